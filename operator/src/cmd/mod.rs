@@ -15,4 +15,5 @@ pub mod serve;
 pub mod status;
 pub mod table;
 pub mod test;
+pub mod ui;
 pub mod watch_request;

@@ -9,6 +9,7 @@ use tokio::runtime::Runtime;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::Mutex;
 
+use crate::cmd::ui::served::Prepared;
 use crate::input::repository::Purpose;
 use crate::input::source::Files;
 use crate::output;
@@ -17,7 +18,7 @@ use crate::standalone::addresses::{Addresses, Bind};
 use crate::standalone::admin::{self, SharedPages};
 use crate::standalone::data_planes::DataPlanes;
 use crate::standalone::endpoints::{BackendOverride, ServiceEndpoints};
-use crate::standalone::reload::{DevMode, Reloader};
+use crate::standalone::reload::{DevMode, Reloaded, Reloader};
 use crate::standalone::sources;
 
 const HELP: &str = "\
@@ -29,6 +30,8 @@ Examples:
   postern serve -f quickstart.yaml --dev
   # Send the requests for one Service to your own process, and listen on port 3000
   postern serve -f quickstart.yaml --dev --backend cafe/orders=http://127.0.0.1:9001 --bind 80=3000
+  # Watch the routing and its traffic in a browser
+  postern serve -f quickstart.yaml --dev --ui
   # Serve Ingresses as ingress-nginx does
   postern serve -f ingress.yaml --dev --ingress --ingress-annotations";
 
@@ -55,6 +58,12 @@ pub struct Args {
     /// Serve /status, /config, /metrics and /readyz at this address
     #[arg(long, value_name = "ADDRESS:PORT")]
     admin: Option<SocketAddr>,
+    /// Also serve the page of `postern ui`, with the live traffic of each rule. Its URL is printed on standard error
+    #[arg(long)]
+    ui: bool,
+    /// Port of that page on 127.0.0.1. The default is a free port
+    #[arg(long, value_name = "PORT", requires = "ui")]
+    ui_port: Option<u16>,
     /// Write an access log to standard output, one JSON object per request
     #[arg(long)]
     access_log: bool,
@@ -92,17 +101,15 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     let endpoints = resolve(&args.backend)?;
     let mut stop = StopSignals::new().map_err(|error| failed("cannot handle signals", error))?;
     let ingresses = args.files.options.ingresses.clone();
+    let prepared = args.ui.then(|| Prepared::new(args.files.name()));
     let mut changes = sources::follow(args.files, Purpose::Serving);
     let first = tokio::select! {
         first = changes.recv() => first.expect("the first load is always sent")?,
         () = stop.recv() => return Ok(Verdict::Success),
     };
-    let gateways = Arc::new(Mutex::new(DataPlanes::new(
-        Addresses::new(args.bind),
-        args.dev,
-        args.access_log,
-        args.zone,
-    )));
+    let gateways = DataPlanes::new(Addresses::new(args.bind), args.dev, args.access_log, args.zone);
+    let gateways =
+        Arc::new(Mutex::new(gateways.with_log_reader(prepared.as_ref().map(Prepared::log_reader))));
     let pages = SharedPages::default();
     let mut reloader = Reloader::new(
         endpoints,
@@ -112,11 +119,21 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
         gateways.clone(),
         args.admin.is_some().then(|| pages.clone()),
     );
-    let outcome = reloader.reload(first).await.map_err(|error| failed("cannot serve", error))?;
-    if outcome.open == 0 && outcome.failed > 0 {
+    let Reloaded { served, open, failed: closed } =
+        reloader.reload(first).await.map_err(|error| failed("cannot serve", error))?;
+    if open == 0 && closed > 0 {
         let hint = "choose free addresses with --bind PORT=ADDRESS:PORT; port 0 picks a free one";
         return Err(Failure::Failed(Message::new("no port could be opened").hint(hint)));
     }
+    // Without a page, this drops the objects, which would take memory until the end.
+    let page = match prepared.zip(Some(served)) {
+        Some((prepared, served)) => {
+            let (page, url) = prepared.start(args.ui_port.unwrap_or(0), served, gateways.clone()).await?;
+            output::stderr(&format!("ui: {url}"));
+            Some(page)
+        }
+        None => None,
+    };
     if let Some(address) = args.admin.map(postern_common::with_ipv4_fallback) {
         let bound = admin::start(address, pages, gateways.clone()).await;
         let bound =
@@ -127,8 +144,10 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
         tokio::select! {
             Some(Ok(changed)) = changes.recv() => {
                 output::stderr("files changed: reloading");
-                if let Err(error) = reloader.reload(changed).await {
-                    output::stderr(&output::as_error(format!("reload failed: {error}")));
+                match (reloader.reload(changed).await, &page) {
+                    (Ok(reloaded), Some(page)) => page.show(reloaded.served),
+                    (Ok(_), None) => {}
+                    (Err(error), _) => output::stderr(&output::as_error(format!("reload failed: {error}"))),
                 }
             },
             () = stop.recv() => break,

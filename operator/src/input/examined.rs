@@ -29,6 +29,11 @@ pub struct Unexamined {
 }
 
 impl Unexamined {
+    /// Returns the reason as an error, whatever else is wrong with the input.
+    pub fn into_failure(self) -> Failure {
+        Failure::Unreadable(self.message)
+    }
+
     /// Returns the outcome of the command: a failure, unless the input has invalid objects.
     pub fn outcome(self, input: &Input) -> Result<Verdict, Failure> {
         let failure = Failure::Unreadable(self.message);

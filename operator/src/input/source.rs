@@ -71,6 +71,12 @@ impl Files {
         self.filename.is_empty() && self.kustomize.is_empty()
     }
 
+    /// Returns the paths, for a title.
+    pub fn name(&self) -> String {
+        Vec::from_iter(self.kustomize.iter().chain(&self.filename).map(|path| path.display().to_string()))
+            .join(", ")
+    }
+
     /// Reads all files except those of tests. Fails if a path of the command line cannot be read or has no manifests, and if
     /// standard input is given twice.
     pub fn read(&self) -> Result<Vec<Argument>, Failure> {

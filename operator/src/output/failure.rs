@@ -72,17 +72,27 @@ impl Message {
 }
 
 impl Failure {
+    /// Returns the fact and the hint.
+    pub fn into_parts(self) -> (String, Option<String>) {
+        match self {
+            Self::Failed(message) | Self::Usage(message) | Self::Unreadable(message) => {
+                (message.fact, message.hint)
+            }
+            Self::Output(error) => (format!("cannot write to standard output: {error}"), None),
+        }
+    }
+
     /// Prints the error and returns the exit code.
     pub fn report(self) -> ExitCode {
-        let (message, code) = match self {
-            Self::Failed(message) => (message, 1),
-            Self::Usage(message) => (message, 2),
-            Self::Unreadable(message) => (message, 3),
+        let code = match &self {
             Self::Output(error) if error.kind() == io::ErrorKind::BrokenPipe => return ExitCode::SUCCESS,
-            Self::Output(error) => (Message::new(format!("cannot write to standard output: {error}")), 1),
+            Self::Failed(_) | Self::Output(_) => 1,
+            Self::Usage(_) => 2,
+            Self::Unreadable(_) => 3,
         };
-        output::stderr(&output::as_error(&message.fact));
-        if let Some(hint) = message.hint {
+        let (fact, hint) = self.into_parts();
+        output::stderr(&output::as_error(fact));
+        if let Some(hint) = hint {
             output::hint(&hint);
         }
         ExitCode::from(code)

@@ -1,7 +1,7 @@
 //! Runs one data plane per Gateway, started and drained as Gateways come and go, and replaced when its settings change.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
+use std::io::{self, Write};
 use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,6 +16,9 @@ use super::addresses::{Addresses, PortConflict};
 /// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` counts.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 
+/// Gets whole lines of a Gateway's access log, on the thread that writes the log.
+pub type LogReader = Arc<dyn Fn(&ObjectKey, &[u8]) + Send + Sync>;
+
 /// The running data planes by Gateway.
 pub struct DataPlanes {
     planes: BTreeMap<ObjectKey, Running>,
@@ -24,6 +27,7 @@ pub struct DataPlanes {
     addresses: Addresses,
     is_dev: bool,
     access_log: bool,
+    log_reader: Option<LogReader>,
     location: Location,
 }
 
@@ -46,7 +50,20 @@ impl DataPlanes {
     /// Creates an empty set, whose data planes will be in this zone.
     pub fn new(addresses: Addresses, is_dev: bool, access_log: bool, zone: Option<String>) -> Self {
         let location = zone.map_or(Location::Unknown, Location::Zone);
-        Self { planes: BTreeMap::new(), draining: JoinSet::new(), addresses, is_dev, access_log, location }
+        Self {
+            planes: BTreeMap::new(),
+            draining: JoinSet::new(),
+            addresses,
+            is_dev,
+            access_log,
+            log_reader: None,
+            location,
+        }
+    }
+
+    /// Passes the access logs of all data planes to a reader, whether or not they are printed.
+    pub fn with_log_reader(self, log_reader: Option<LogReader>) -> Self {
+        Self { log_reader, ..self }
     }
 
     /// Applies the plans. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
@@ -67,7 +84,7 @@ impl DataPlanes {
         let mut applied = BTreeMap::<_, Applied>::new();
         for (gateway, plan) in plans {
             if self.planes.get(gateway).is_none_or(|running| running.variables != plan.variables) {
-                let mut next = self.start(&plan.variables)?;
+                let mut next = self.start(gateway, &plan.variables)?;
                 if let Some(previous) = self.planes.remove(gateway) {
                     previous.plane.hand_over(&mut next.plane).await;
                     self.retire(previous);
@@ -99,12 +116,21 @@ impl DataPlanes {
     }
 
     /// Starts a data plane that has no ports yet.
-    fn start(&self, variables: &Variables) -> io::Result<Running> {
+    fn start(&self, gateway: &ObjectKey, variables: &Variables) -> io::Result<Running> {
+        let access_log = match self.log_reader.clone() {
+            Some(reader) => AccessLogOutput::Writer(Box::new(Tap {
+                gateway: gateway.clone(),
+                reader,
+                prints: self.access_log,
+            })),
+            None if self.access_log => AccessLogOutput::Stdout,
+            None => AccessLogOutput::Off,
+        };
         let mut settings = Settings {
             route_header: self.is_dev,
             name_hosts: self.is_dev,
             location: self.location.clone(),
-            access_log: if self.access_log { AccessLogOutput::Stdout } else { AccessLogOutput::Off },
+            access_log,
             ..Settings::default()
         };
         Options::from_variables(variables).map_err(io::Error::other)?.apply(&mut settings);
@@ -116,5 +142,27 @@ impl DataPlanes {
     fn retire(&mut self, Running { plane, drain, .. }: Running) {
         while self.draining.try_join_next().is_some() {}
         self.draining.spawn(plane.drain(drain));
+    }
+}
+
+/// The destination of an access log that has a reader.
+struct Tap {
+    gateway: ObjectKey,
+    reader: LogReader,
+    /// Whether the log also goes to standard output.
+    prints: bool,
+}
+
+impl Write for Tap {
+    fn write(&mut self, lines: &[u8]) -> io::Result<usize> {
+        (self.reader)(&self.gateway, lines);
+        if self.prints {
+            io::stdout().write_all(lines)?;
+        }
+        Ok(lines.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        if self.prints { io::stdout().flush() } else { Ok(()) }
     }
 }

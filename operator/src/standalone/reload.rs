@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::mem::take;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
@@ -22,7 +23,7 @@ use super::endpoints::{ServiceEndpoints, remove_policy_tls};
 use super::sources::LoadedFiles;
 use super::{echo, missing};
 use crate::input::ingresses::IngressOptions;
-use crate::input::{self, slices};
+use crate::input::{self, Input, slices};
 use crate::output::columns::Columns;
 use crate::output::{self, TITLE, paint};
 use crate::status::conditions::{self, Finding};
@@ -64,13 +65,22 @@ impl DevMode {
     }
 }
 
-/// The number of listener ports after a reload.
-#[derive(Clone, Copy, Debug)]
-pub struct PortCount {
-    /// Open ports.
+/// The result of a reload.
+pub struct Reloaded {
+    /// The objects and their translation.
+    pub served: Served,
+    /// Open listener ports.
     pub open: usize,
     /// Ports that failed to open.
     pub failed: usize,
+}
+
+/// What is served, for a page that shows it.
+pub struct Served {
+    /// The objects with the stand-ins of `--backend` and `--dev`, and their translation.
+    pub input: Input,
+    /// The messages that are not conditions of objects.
+    pub lines: Vec<String>,
 }
 
 impl Reloader {
@@ -101,8 +111,10 @@ impl Reloader {
     /// standard error.
     ///
     /// Fails if a thread cannot be started.
-    pub async fn reload(&mut self, files: LoadedFiles) -> io::Result<PortCount> {
-        let LoadedFiles { loaded, mut lines } = files;
+    pub async fn reload(&mut self, files: LoadedFiles) -> io::Result<Reloaded> {
+        let LoadedFiles { mut loaded, mut lines } = files;
+        let (origins, errors, foreign) =
+            (take(&mut loaded.origins), take(&mut loaded.errors), take(&mut loaded.foreign));
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
         snapshot.settings.all_parameters = self.all_parameters;
         self.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects);
@@ -117,10 +129,30 @@ impl Reloader {
         let translation = self.translate(&snapshot);
         self.publish(&snapshot, &translation, &served);
         lines.extend(input::note_messages(&translation.notes));
-        lines.extend(serve_messages(&translation, &served));
-        self.print_changes(listeners(&translation, &served), lines);
+        lines.extend(port_messages(&served));
+        self.print_changes(
+            listeners(&translation, &served),
+            [lines.clone(), status_messages(&translation)].concat(),
+        );
+        let input = Input {
+            snapshot,
+            origins,
+            translation,
+            // What has no EndpointSlice has no endpoints here.
+            unknown_endpoints: BTreeSet::new(),
+            has_errors: !errors.is_empty(),
+            is_incomplete: false,
+            is_partial: false,
+            differences: Vec::new(),
+            foreign,
+            errors,
+            assumed: Default::default(),
+            clusters: Default::default(),
+            tables: Default::default(),
+        };
         let count = |ports: fn(&Applied) -> usize| served.applied.values().map(ports).sum();
-        Ok(PortCount {
+        Ok(Reloaded {
+            served: Served { input, lines },
             open: count(|applied| applied.open.len()),
             failed: count(|applied| applied.failed.len()),
         })
@@ -176,9 +208,9 @@ impl Reloader {
         let objects = &snapshot.objects;
         let mut old = stamp::present(objects);
         old.gateway_classes.append(&mut self.statuses.gateway_classes);
-        old.gateways.extend(std::mem::take(&mut *self.statuses.gateways));
-        old.listener_sets.extend(std::mem::take(&mut *self.statuses.listener_sets));
-        old.routes.extend(std::mem::take(&mut *self.statuses.routes));
+        old.gateways.extend(take(&mut *self.statuses.gateways));
+        old.listener_sets.extend(take(&mut *self.statuses.listener_sets));
+        old.routes.extend(take(&mut *self.statuses.routes));
         self.statuses = stamp::stamped(translation.statuses.clone(), &old, stamp::now());
         let Some(pages) = &self.pages else { return };
         let configs =
@@ -201,8 +233,8 @@ impl Reloader {
     }
 }
 
-/// Returns messages about everything that is not served as requested.
-fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<String> {
+/// Returns messages about the ports and certificates that are not served as requested.
+fn port_messages(served: &AppliedPlans) -> Vec<String> {
     let mut lines = Vec::new();
     for PortConflict { gateway, port, taken } in &served.conflicts {
         let fact = format!(
@@ -220,6 +252,12 @@ fn serve_messages(translation: &Translation, served: &AppliedPlans) -> Vec<Strin
                 .map(|(secret, why)| output::as_error(format!("Gateway {gateway}: Secret {secret}: {why}"))),
         );
     }
+    lines
+}
+
+/// Returns messages about the conditions that report a problem.
+fn status_messages(translation: &Translation) -> Vec<String> {
+    let mut lines = Vec::new();
     let mut findings = conditions::findings(&translation.statuses);
     findings.extend(conditions::warnings(&translation.statuses));
     lines.extend(

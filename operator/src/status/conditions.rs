@@ -19,6 +19,13 @@ pub struct Finding {
     pub fact: String,
 }
 
+impl Finding {
+    /// Words a difference between the status in a cluster and the expected one as a problem.
+    pub fn out_of_date(&self) -> Self {
+        Self { fact: format!("its status in the cluster is out of date ({})", self.fact), ..self.clone() }
+    }
+}
+
 /// Returns all findings in the order of kinds and names.
 pub fn findings(statuses: &Statuses) -> Vec<Finding> {
     let findings = statuses.conditions().flat_map(|of| {

@@ -10,7 +10,7 @@ use super::guards::{Judged, without_written_headers};
 use super::limits;
 use super::listener_filters::{Filtered, UNAUTHENTICATED};
 use super::request::ExplainRequest;
-use super::view::{Asked, CandidateView, Explained, ListenerView, Winner};
+use super::view::{Asked, BackendRequest, CandidateView, Explained, ListenerView, Winner};
 use crate::describe::access::Place;
 use crate::describe::{self, Answer, FILTER_RESPONDS, Forwarded, Share};
 use crate::input::Input;
@@ -87,7 +87,9 @@ pub fn explain(input: &Input, gateway: &ObjectKey, config: &Config, request: &Ex
     }
     explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
     explained.backends = describe::shares(config, rule, &input.unknown_endpoints);
-    let Preview { response, host, path_and_query, .. } = filtered.preview(describe::filters(rule), winner);
+    let preview = filtered.preview(describe::filters(rule), winner);
+    explained.backend_request = Some(BackendRequest::new(request, &preview));
+    let Preview { response, host, path_and_query, .. } = preview;
     explained.forwarded = Forwarded::new(host, path_and_query);
     let answer = match response {
         // The first filter that responds decides: CORS answers a preflight request before a later redirect is reached.

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use postern_config::routing::{ListenerTable, Verdict};
 use postern_config::{Config, Hostname, Port, RouteName, Transport};
+use postern_dataplane::Preview;
 use serde::Serialize;
 
 use super::guards::Judged;
@@ -40,6 +41,9 @@ pub struct Explained {
     /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forwarded: Option<Forwarded>,
+    /// The whole request as the filters of the listener and the rule leave it.
+    #[serde(skip)]
+    pub backend_request: Option<BackendRequest>,
     /// The target of a redirect.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub location: Option<String>,
@@ -70,6 +74,31 @@ pub struct Explained {
     pub refused: Option<String>,
     /// Whether the request is forwarded or redirected.
     pub is_served: bool,
+}
+
+/// A request after filters, without the headers that the Gateway adds to all requests and without credentials from Secrets.
+#[derive(Serialize)]
+pub struct BackendRequest {
+    pub method: String,
+    /// The path and the query.
+    pub target: String,
+    /// Names and values, beginning with `host`.
+    pub headers: Vec<(String, String)>,
+}
+
+impl BackendRequest {
+    /// Describes what filters have made of a request.
+    pub fn new(request: &ExplainRequest, preview: &Preview) -> Self {
+        let host = ("host".to_owned(), preview.host.as_ref().unwrap_or(&request.authority).clone());
+        let others = preview.headers.iter().filter(|(name, _)| **name != http::header::HOST);
+        let others =
+            others.map(|(name, value)| (name.to_string(), String::from_utf8_lossy(value.as_bytes()).into()));
+        Self {
+            method: request.method.to_string(),
+            target: preview.path_and_query.clone().unwrap_or_else(|| request.target()),
+            headers: std::iter::once(host).chain(others).collect(),
+        }
+    }
 }
 
 /// An error response that a TrafficPolicy replaces.
@@ -224,6 +253,7 @@ impl Explained {
             limits: Vec::new(),
             filters: Vec::new(),
             forwarded: None,
+            backend_request: None,
             location: None,
             backends: Vec::new(),
             timeouts: Vec::new(),

@@ -113,10 +113,7 @@ impl Args {
     /// Returns the unhealthy conditions, and the statuses in a cluster that are out of date.
     fn problems(&self, input: &Input) -> Vec<Finding> {
         let mut problems = conditions::findings(&input.translation.statuses);
-        problems.extend(input.differences.iter().map(|difference| Finding {
-            fact: format!("its status in the cluster is out of date ({})", difference.fact),
-            ..difference.clone()
-        }));
+        problems.extend(input.differences.iter().map(Finding::out_of_date));
         problems.retain(|problem| self.origin.shows(&problem.namespace));
         problems
     }

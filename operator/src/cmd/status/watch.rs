@@ -1,6 +1,6 @@
 //! `postern status --watch`: prints the status again whenever it changes.
 
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use postern_translate::Statuses;
 
@@ -12,11 +12,6 @@ use crate::input::{self, Input, live};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 use crate::standalone::sources::{self, LoadedFiles};
-
-/// The shortest pause between two readings of a cluster.
-const INTERVAL: Duration = Duration::from_secs(2);
-/// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
-const PAUSE_FACTOR: u32 = 5;
 
 /// Runs until the process is stopped. Fails if the objects cannot be read the first time, or if the output is closed.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
@@ -38,7 +33,7 @@ fn follow_cluster(connection: &Connection, printer: &mut Printer<'_>) -> Result<
     let mut began = Instant::now();
     printer.show(live::load(connection, Some(namespace))?, Some(connection))?;
     loop {
-        std::thread::sleep(INTERVAL.max(began.elapsed() * PAUSE_FACTOR));
+        std::thread::sleep(live::pause_after(began.elapsed()));
         began = Instant::now();
         match connection.runtime.block_on(live::read_again(connection, namespace)) {
             Ok(input) => printer.show(input, Some(connection))?,

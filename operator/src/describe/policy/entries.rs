@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::{BackendKey, Filter, ListenerName, Protocol, RouteName, RouteRule, TrafficField};
+use postern_config::{
+    BackendKey, Filter, Layer4Route, ListenerName, Protocol, RouteName, RouteRule, TrafficField,
+};
 use serde::Serialize;
 
 use super::access::Access;
@@ -108,12 +110,10 @@ impl Policies<'_> {
             }
         }
         for (name, route) in &config.layer4_routes {
-            let applied = Applied { backends: self.backend_entries(route.backends()), ..Applied::default() };
             let listeners = route.attachments.iter().map(|it| &it.listener);
-            entries.extend(self.grouped(listeners, Some(name), None, |it| Applied {
-                access: if_covered(self.layer4_access(it, name)),
-                ..applied.clone()
-            }));
+            entries.extend(
+                self.grouped(listeners, Some(name), None, |it| self.applied_to_layer4(it, name, route)),
+            );
         }
         entries
     }
@@ -131,6 +131,12 @@ impl Policies<'_> {
         let access = if_covered(self.access(listener, rule.map(|(_, rule)| rule)));
         let limits = limits::covering(self.config, listener, rule.map(|(route, rule)| (route, rule.index)));
         Applied { settings, backends, filters, access, limits }
+    }
+
+    /// Returns what applies to the connections or datagrams of a route on a listener.
+    pub fn applied_to_layer4(&self, listener: &str, name: &RouteName, route: &Layer4Route) -> Applied {
+        let access = if_covered(self.layer4_access(listener, name));
+        Applied { backends: self.backend_entries(route.backends()), access, ..Applied::default() }
     }
 
     fn backend_entries<'k>(&self, keys: impl Iterator<Item = &'k BackendKey>) -> Vec<BackendEntry> {

@@ -53,6 +53,11 @@ pub struct Connection {
 }
 
 impl Access {
+    /// Returns whether the command line has one of these options.
+    pub fn is_set(&self) -> bool {
+        self.kubeconfig.is_some() || self.context.is_some() || self.controller_name.is_some()
+    }
+
     /// Prepares a connection for reading objects. See [`Self::connect`].
     pub fn connect_for(&self, ingresses: &IngressOptions) -> Result<Connection, Failure> {
         Ok(Connection { ingresses: ingresses.for_cluster(), ..self.connect(Some(READ_TIMEOUT))? })

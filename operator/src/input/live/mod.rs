@@ -16,6 +16,7 @@ pub(super) mod references;
 pub(super) mod stand_ins;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use futures::future::join_all;
 use futures::{StreamExt, stream};
@@ -46,6 +47,10 @@ const MAX_CONCURRENT: usize = 16;
 /// Kinds that may hold anything, and of which only a few objects matter. Of Secrets, nothing is read at all: a cluster says in its
 /// statuses which certificates are invalid, and nobody wants private keys on a laptop.
 const READ_BY_NAME: [&str; 2] = ["ConfigMap", "Secret"];
+/// The shortest pause between two readings of a cluster.
+const INTERVAL: Duration = Duration::from_secs(2);
+/// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
+const PAUSE_FACTOR: u32 = 5;
 
 /// The objects of a cluster, as far as they may be read.
 #[derive(Clone, Default)]
@@ -114,6 +119,11 @@ pub fn load_applied(
 /// Reads and translates the objects for somebody who has been told already what may not be read.
 pub async fn read_again(connection: &Connection, namespace: &str) -> Result<Input, Failure> {
     Ok(read(connection, namespace).await?.translate())
+}
+
+/// Returns how long a command that follows a cluster waits after a reading that took this long.
+pub fn pause_after(reading: Duration) -> Duration {
+    INTERVAL.max(reading * PAUSE_FACTOR)
 }
 
 async fn read(connection: &Connection, namespace: &str) -> Result<Reading, Failure> {

@@ -1,0 +1,128 @@
+// The tab with the differences of `postern diff`. Each one loads the request that shows it.
+import { PROTECTIONS, count } from "../lib/format.js";
+import { html } from "../lib/html.js";
+import { asRequest } from "../lib/location.js";
+import { Empty, List, Loading, Message, Text } from "../parts/basics.js";
+import { Icon } from "../parts/icon.js";
+import { hostLabel } from "../topology/nodes.js";
+import { RequestLine } from "./explanation.js";
+
+/** @import { Example, GatewayChanges, Limit, Reach, Sample, Setting, Taken } from "../types.js" */
+/** @import { Context } from "./policy.js" */
+
+/**
+ * A difference of any kind.
+ * @typedef {{ gateway: string, title: string, removed: string[], added: string[], note?: string, examples: Example[] }} Difference
+ */
+
+/** @param {Taken} taken */
+const describeTaken = ({ by, answer }) => [[by, answer.join("; ")].filter(Boolean).join(": ")];
+
+/**
+ * Describes a setting, with its whole value if the other version has the same description.
+ * @param {Setting} [setting]
+ * @param {Setting} [other]
+ */
+function describeSetting(setting, other) {
+  if (!setting) return ["not set"];
+  const text = setting.description.join("; ");
+  const value = text === other?.description.join("; ") ? JSON.stringify(setting.value) : text;
+  return [`${value}, from ${setting.policy ?? "the rule's own field"}`];
+}
+
+/** @param {Limit} [limit] */
+const describeLimit = (limit) => [limit ? `${limit.description.join("; ")}, from ${limit.policy}` : "no limit"];
+
+/** @param {Reach} reach */
+function describeReach({ rules, isForUnmatchedRequests, example }) {
+  const named = rules.length > 3 ? [count(rules.length, "rule")] : rules;
+  const all = isForUnmatchedRequests ? [...named, "requests that match no rule"] : named;
+  return { note: all.length > 0 ? `for ${all.join(", ")}` : undefined, examples: example ? [example] : [] };
+}
+
+/**
+ * Returns the differences in the order of the command line.
+ * @param {GatewayChanges[]} gateways
+ * @returns {Difference[]}
+ */
+export function listDifferences(gateways) {
+  return gateways.flatMap(({ gateway, access = [], listeners = [], changes, settings = [], limits = [], undecided = [] }) =>
+    [
+      ...access.map((it) => ({
+        title: "Protection",
+        removed: it.old ? [PROTECTIONS[it.old], ...it.removed] : it.removed,
+        added: [PROTECTIONS[it.new], ...it.added],
+        ...describeReach(it),
+      })),
+      ...listeners.map((it) => ({
+        title: `Listener for port ${it.port}, ${hostLabel(it.hostname)}`,
+        removed: it.old ?? ["no listener"],
+        added: it.new ?? ["no listener"],
+        examples: [],
+      })),
+      ...changes.map((it) => ({
+        title: `Routing of ${hostLabel(it.hostname)}`,
+        removed: describeTaken(it.old),
+        added: describeTaken(it.new),
+        note: it.because,
+        examples: it.examples,
+      })),
+      ...settings.map((it) => ({
+        title: `Setting ${it.name}`,
+        removed: describeSetting(it.old, it.new),
+        added: describeSetting(it.new, it.old),
+        ...describeReach(it),
+      })),
+      ...limits.map((it) => ({
+        title: `Rate limit ${it.name}`,
+        removed: describeLimit(it.old),
+        added: describeLimit(it.new),
+        ...describeReach(it),
+      })),
+      ...undecided.map((it) => ({
+        title: `Not compared: port ${it.port}, ${hostLabel(it.hostname)}`,
+        removed: [],
+        added: [],
+        note: `some requests were not compared, since ${it.because}`,
+        examples: [],
+      })),
+    ].map((difference) => ({ gateway, ...difference })),
+  );
+}
+
+/**
+ * @param {Example} example
+ * @returns {Sample}
+ */
+function sampleOf({ request, connection }) {
+  if (request) return request;
+  const [port, transport = "tcp"] = String(connection?.port).split("/");
+  const name = connection?.serverName;
+  return { method: "GET", url: name === undefined ? `${transport}://:${port}` : `tls://${name}:${port}` };
+}
+
+/** @param {{ context: Context, differences?: Difference[], error?: string }} props */
+export function Changes({ context, differences, error }) {
+  if (error) return html`<div class="section"><${Message} notice=${{ severity: "error", fact: error }} /></div>`;
+  if (!differences) return html`<${Loading} label="Comparing the versions" />`;
+  if (differences.length === 0) {
+    return html`<${Empty} icon="ok" title="No differences"><p>Both versions handle every request in the same way.</p><//>`;
+  }
+  const names = new Set([...context.graph.gateways.map((it) => it.gateway.name), ...differences.map((it) => it.gateway)]);
+  const item = (/** @type {Difference} */ { gateway, title, removed, added, note, examples }) => {
+    const load = (/** @type {Sample} */ sample) => html`
+      <button class="suggestion" onClick=${() => context.update(asRequest(sample, names.size > 1 ? gateway : ""))}>
+        <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
+      </button>
+    `;
+    return html`
+      <article class="difference">
+        <p class="row"><strong>${title}</strong><span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}</p>
+        ${removed.map((line) => html`<del>${line}</del>`)} ${added.map((line) => html`<ins>${line}</ins>`)}
+        ${note && html`<p class="muted"><${Text} text=${note} /></p>`}
+        ${examples.length > 0 && html`<${List} class="examples" items=${examples.map(sampleOf)} first=${3}>${load}<//>`}
+      </article>
+    `;
+  };
+  return html`<${List} class="differences" items=${differences}>${item}<//>`;
+}

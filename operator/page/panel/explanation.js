@@ -1,0 +1,216 @@
+// The tab that explains a request, in the order in which the Gateway handles it.
+import { useState } from "preact/hooks";
+import { classes, count, covers, integer } from "../lib/format.js";
+import { html } from "../lib/html.js";
+import { asRequest } from "../lib/location.js";
+import { listenerId } from "../lib/selection.js";
+import { Badge, Empty, List, Loading, Message, More, Section, Text } from "../parts/basics.js";
+import { Icon } from "../parts/icon.js";
+import { hostLabel } from "../topology/nodes.js";
+import { Backends, Limits, Lines, ObjectLink, Settings, shortAnswer } from "./policy.js";
+
+/** @import { Result } from "../lib/queries.js" */
+/** @import { Tone } from "../parts/basics.js" */
+/** @import { Candidate, Explained, Outcome, Outcomes, Sample } from "../types.js" */
+/** @import { Context } from "./policy.js" */
+
+/** How many candidates are listed at first. */
+const FEW = 8;
+
+/** @type {Record<string, [string, Tone]>} */
+const VERDICTS = {
+  exempt: ["exempt", "warning"],
+  replaced: ["replaced", "plain"],
+  audit: ["audit", "plain"],
+  notReached: ["not reached", "plain"],
+  admitted: ["admitted", "good"],
+  dependsOnAddress: ["depends on the address", "warning"],
+  dependsOnService: ["depends on the service", "warning"],
+  answeredByLogin: ["answered by the login", "good"],
+  credentialsRequired: ["credentials required", "error"],
+  refused: ["refused", "error"],
+};
+
+/** @param {{ context: Context, examples: Sample[], outcomes: Result<Outcomes> }} props */
+export function Explanation({ context, examples, outcomes: { data, error, isPending } }) {
+  const [showsBefore, setShowsBefore] = useState(false);
+  if (!context.view.url.trim()) return html`<${Suggestions} context=${context} examples=${examples} />`;
+  if (error) return html`<${Section} title="Request"><${Message} notice=${{ severity: "error", fact: error }} /><//>`;
+  if (!data) return html`<${Loading} label="Explaining" />`;
+  const { now, before } = data;
+  const side = (/** @type {string} */ label, /** @type {Outcome} */ outcome, /** @type {boolean} */ isBefore) => html`
+    <button class="side" data-side=${label} aria-pressed=${showsBefore === isBefore} onClick=${() => setShowsBefore(isBefore)}>
+      <span class="side-label">${label}</span>
+      <${Summary} outcome=${outcome} />
+    </button>
+  `;
+  const shown = before && showsBefore ? before : now;
+  return html`
+    <div class="explanation" aria-busy=${isPending}>
+      <div class="outcomes" role="status">
+        ${before ? [side("Before", before, true), side("After", now, false)] : html`<${Summary} outcome=${now} />`}
+      </div>
+      ${shown.explained && html`<${Steps} context=${context} explained=${shown.explained} sent=${shown.backendRequest} />`}
+    </div>
+  `;
+}
+
+/** @param {{ context: Context, examples: Sample[] }} props */
+function Suggestions({ context, examples }) {
+  const suggestion = (/** @type {Sample} */ sample) => html`
+    <button class="suggestion" onClick=${() => context.update(asRequest(sample))}>
+      <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
+    </button>
+  `;
+  return html`
+    <${Empty} icon="search" title="Explain a request">
+      <p>Type a URL to see which rule takes it and why, what each guard decides, and what the backend receives. Nothing is sent.</p>
+    <//>
+    ${examples.length > 0 && html`<${Section} title="Try one">${examples.map(suggestion)}<//>`}
+    <${Section} title="Other protocols">
+      <p class="muted">Use <code>tcp://:5432</code>, <code>udp://:53</code> or <code>tls://db.example.com</code>.</p>
+    <//>
+  `;
+}
+
+/** @param {{ sample: Sample }} props */
+export function RequestLine({ sample: { method, url, headers = {} } }) {
+  return html`
+    <span class="request-text">
+      <span>${url.startsWith("http") && html`<b>${method}</b>${" "}`}${url}</span>
+      ${Object.entries(headers).map(([name, value]) => html`<span class="muted">${name}: ${value}</span>`)}
+    </span>
+  `;
+}
+
+/**
+ * Returns the tone, the title and the reason of an outcome.
+ * @param {Outcome} outcome
+ * @returns {["good" | "error" | "note", string, string]}
+ */
+function summarize({ explained, error }) {
+  if (!explained) return ["note", "Cannot be explained", [error?.fact, error?.hint].filter(Boolean).join(": ")];
+  const { refused, answer, replaced, location, isServed, backends } = explained;
+  if (refused) return ["error", "No response", refused];
+  if (answer) {
+    const reason = replaced
+      ? `${answer.because}; TrafficPolicy ${replaced.policy} replaces the ${replaced.status} with ${replaced.with}`
+      : location
+        ? `location ${location}`
+        : answer.because;
+    return [isServed ? "good" : "error", answer.status ? `Responds ${shortAnswer(answer)}` : "Dropped", reason];
+  }
+  const names = backends.filter((it) => it.weight > 0).map((it) => it.backend ?? "an invalid reference");
+  return ["good", "Forwarded", `to ${names.join(", ")}`];
+}
+
+/** @param {{ outcome: Outcome }} props */
+function Summary({ outcome }) {
+  const [tone, title, reason] = summarize(outcome);
+  const winner = outcome.explained?.winner?.name;
+  return html`
+    <span class="outcome ${tone}">
+      <${Icon} name=${tone === "good" ? "ok" : tone} />
+      <span>
+        <strong class="outcome-title">${title}</strong>
+        <span class="outcome-reason"><${Text} text=${reason} /></span>
+        ${winner && html`<span class="muted">by <span class="winner">${winner}</span></span>`}
+      </span>
+    </span>
+  `;
+}
+
+/** @param {{ context: Context, explained: Explained, sent: Outcome["backendRequest"] }} props */
+function Steps({ context, explained, sent }) {
+  const { gateway = "", listener, access, filters, settings, timeouts = [], retry, responseHeaders } = explained;
+  const guard = (/** @type {NonNullable<Explained["access"]>["policies"][number]} */ { policy, verdict, status, because }) => {
+    const [label, tone] = VERDICTS[verdict] ?? [verdict, "plain"];
+    const consequence = verdict === "audit" ? `, would refuse with ${status}` : verdict === "refused" ? ` with ${status}` : "";
+    return html`
+      <p class="row" data-verdict=${verdict}>
+        <${ObjectLink} context=${context} kind="AccessPolicy" name=${policy} /><span class="grow" />
+        <${Badge} tone=${tone}>${label}${status && consequence}<//>
+      </p>
+      ${because && html`<p class="muted"><${Text} text=${because} /></p>`}
+    `;
+  };
+  const lines = (/** @type {string} */ title, /** @type {string[]} */ lines) =>
+    lines.length > 0 && html`<${Section} title=${title}><${Lines} lines=${lines} /><//>`;
+  const changes = Object.entries(responseHeaders ?? {});
+  return html`
+    <div class="steps">
+      ${listener &&
+      html`<${Section} title="Listener">
+        <p class="row">
+          <button class="link strong" onClick=${() => context.select(listenerId(gateway, listener.name))}>${listener.name}</button>
+          <span class="muted">${listener.protocol} ${listener.port}, ${hostLabel(listener.hostname)}, Gateway ${gateway}</span>
+        </p>
+        ${listener.clientCertificate && html`<p class="muted">client certificate ${listener.clientCertificate}</p>`}
+        <${Lines} lines=${listener.filters ?? []} />
+      <//>`}
+      ${explained.candidates.length > 0 && html`<${Candidates} context=${context} explained=${explained} />`}
+      ${access && html`<${Section} title="Guards"><${List} items=${access.policies}>${guard}<//><//>`}
+      <${Limits} context=${context} limits=${explained.limits} />
+      ${lines("Filters", filters)}
+      ${sent &&
+      html`<${Section} title="The backend receives">
+        <pre class="wire"><b>${sent.method}</b> ${sent.target}${sent.headers.map(
+          ([name, value]) => html`${"\n"}<span class="muted">${name}:</span> ${value}`,
+        )}</pre>
+        <p class="muted small">Without forwarding headers, and before changes by guards and by the filters of a backendRef.</p>
+      <//>`}
+      <${Backends} context=${context} gateway=${gateway} shares=${explained.backends} />
+      ${lines("Timeouts and retries", retry ? [...timeouts, `retry: ${retry}`] : timeouts)}
+      ${settings && html`<${Section} title="Settings"><${Settings} context=${context} kind="TrafficPolicy" settings=${settings} /><//>`}
+      ${lines(
+        "Response headers",
+        changes.map(([name, values]) => (values.length > 0 ? `${name}: ${values.join(", ")}` : `${name} is removed`)),
+      )}
+    </div>
+  `;
+}
+
+/**
+ * Lists the candidates in order of precedence. Of many, it begins with those that match, and those of the request's host.
+ * @param {{ context: Context, explained: Explained }} props
+ */
+function Candidates({ context, explained: { candidates, winner, request, connection, gateway = "", listener } }) {
+  const [more, setMore] = useState(0);
+  const host = request?.host ?? connection?.serverName ?? "";
+  const relevance = (/** @type {Candidate} */ it) => (it.outcome !== "mismatch" ? 0 : covers(it.hostname, host) ? 1 : 2);
+  const places = [0, 1, 2].flatMap((level) => candidates.flatMap((it, index) => (relevance(it) === level ? index : [])));
+  // Of thousands, the rules that do not match are rarely of interest while there is one that does.
+  const first = winner && candidates.length > 4 * FEW ? candidates.filter((it) => it.outcome !== "mismatch").length + 2 : FEW;
+  const shown = places.slice(0, Math.min(first, FEW) + more).sort((one, other) => one - other);
+  const noun = request ? "request" : String(connection?.port).endsWith("/udp") ? "datagram" : "connection";
+  const select = (/** @type {Candidate} */ { name, hostname }) => {
+    const node = context.graph.nodes.get(listenerId(gateway, listener?.name ?? ""));
+    const found = node?.kind === "listener" && node.rules.find(({ rule }) => rule.candidate === name && rule.hostname === hostname);
+    if (found) context.select(found.id);
+  };
+  const item = (/** @type {number} */ index) => {
+    const { name, hostname, conditions, outcome, because = "" } = candidates[index];
+    const beats = winner?.beatsTheNextOn ? `, and beats the next candidate on ${winner.beatsTheNextOn}` : "";
+    const verdict = { matched: `takes the ${noun}${beats}`, outranked: `matches, loses on ${because}`, mismatch: because }[outcome];
+    return html`
+      <li class=${classes("candidate", outcome)}>
+        <span class="position">${integer(index + 1)}</span>
+        <div>
+          <button class="link candidate-name" onClick=${() => select(candidates[index])}>${name}</button>
+          <p class="small muted">${[hostname !== "*" && hostname, conditions].filter(Boolean).join(", ")}</p>
+          <p class="verdict"><${Text} text=${verdict} /></p>
+        </div>
+        <${Icon} name=${outcome === "mismatch" ? "x" : "check"} />
+      </li>
+    `;
+  };
+  const hidden = candidates.length - shown.length;
+  return html`
+    <${Section} title="Candidates" aside=${html`<span class="muted">${count(candidates.length, "rule")}, in order of precedence</span>`}>
+      <ol class="candidates">
+        ${shown.map(item)}
+      </ol>
+      ${hidden > 0 && html`<${More} hidden=${hidden} shown=${more} onMore=${setMore} />`}
+    <//>
+  `;
+}

@@ -1,0 +1,270 @@
+// The JSON of the server, as far as the page reads it. `operator/src/cmd/ui` produces it, mostly with the code of `-o json`.
+
+export type Severity = "error" | "warning" | "note";
+export type Protection = "open" | "restricted" | "external" | "login" | "closed";
+/** A number, or a text such as `53/udp`. */
+export type Port = number | string;
+
+export interface Notice {
+  severity: Severity;
+  fact: string;
+  hint?: string;
+}
+
+export interface State {
+  version: number;
+  failure: Notice | null;
+  subject: { name: string; against: string | null };
+  hasTraffic: boolean;
+}
+
+export interface Sample {
+  method: string;
+  url: string;
+  headers?: Record<string, string>;
+}
+
+// The topology
+
+/** A response of the Gateway itself. */
+export interface Reply {
+  short: string;
+  because: string;
+  isFault: boolean;
+}
+
+export interface Rule {
+  route: string;
+  object: string;
+  rule?: number;
+  match?: number;
+  label: string;
+  candidate: string;
+  hostname: string;
+  path?: string;
+  conditions?: string;
+  filters?: string[];
+  protection?: Protection;
+  isLimited?: boolean;
+  backends: { backend?: string; percent: number; reply?: Reply }[];
+  reply?: Reply;
+}
+
+export interface Listener {
+  name: string;
+  object: string;
+  port: Port;
+  protocol: string;
+  hostname: string;
+  clientCertificate?: string;
+  rules: Rule[];
+}
+
+export interface Backend {
+  endpoints?: string[];
+  tls?: string;
+}
+
+export interface Gateway {
+  name: string;
+  listeners: Listener[];
+  backends: Record<string, Backend>;
+}
+
+export interface Unattached {
+  object: string;
+  namespace: string;
+  hostnames: string[];
+  reason: string;
+  message: string;
+  severity: Severity;
+}
+
+export interface Topology {
+  gateways: Gateway[];
+  unattached: Unattached[];
+  problems: { severity: Severity; object: string; subject: string; fact: string }[];
+  notices: Notice[];
+  empty?: Notice;
+  examples: Sample[];
+}
+
+// `postern lint`
+
+export interface Finding {
+  origin?: string;
+  object: string;
+  path: string;
+  fact: string;
+  hint: string;
+}
+
+export interface Lint {
+  findings: Finding[];
+  warnings: Finding[];
+  unchecked: string[];
+}
+
+// `postern policy`
+
+export interface Setting {
+  name: string;
+  value: unknown;
+  description: string[];
+  policy?: string;
+  level: string;
+  isEnforced: boolean;
+  overrides?: string[];
+}
+
+export interface Limit {
+  policy: string;
+  target: string;
+  name: string;
+  description: string[];
+}
+
+export interface Applied {
+  settings: Setting[];
+  backends: { backend: string; settings: Setting[] }[];
+  filters: string[];
+  access?: {
+    protection: Protection;
+    policies: { policy: string; replacedBy?: string; isAudit: boolean; checks: string[] }[];
+    unmet?: string;
+  };
+  limits?: Limit[];
+}
+
+// `postern route`
+
+export interface Answer {
+  status?: number;
+  reason?: string;
+  because: string;
+}
+
+export interface Share {
+  backend?: string;
+  weight: number;
+  percent: number;
+  filters?: string[];
+  forwarded?: { host?: string; path?: string };
+  sessionPersistence?: string;
+  endpoints?: string[];
+  tls?: unknown;
+  proxyProtocol?: string;
+  settings?: Setting[];
+  answer?: Answer;
+}
+
+export interface Candidate {
+  name: string;
+  hostname: string;
+  conditions: string;
+  outcome: "matched" | "outranked" | "mismatch";
+  because?: string;
+}
+
+export interface Explained {
+  request?: { method: string; url: string; host: string };
+  connection?: { port: Port; serverName?: string };
+  gateway?: string;
+  listener?: { name: string; port: Port; protocol: string; hostname: string; clientCertificate?: string; filters?: string[] };
+  candidates: Candidate[];
+  winner?: { name: string; beatsTheNextOn?: string };
+  access?: { policies: { policy: string; verdict: string; status?: number; because?: string }[] };
+  limits?: Limit[];
+  filters: string[];
+  location?: string;
+  backends: Share[];
+  timeouts?: string[];
+  retry?: string;
+  settings?: Setting[];
+  responseHeaders?: Record<string, string[]>;
+  replaced?: { status: number; policy: string; with: string };
+  answer?: Answer;
+  refused?: string;
+  isServed: boolean;
+}
+
+export interface Outcome {
+  explained?: Explained;
+  backendRequest?: { method: string; target: string; headers: [string, string][] };
+  error?: Notice;
+}
+
+export interface Outcomes {
+  now: Outcome;
+  before?: Outcome;
+}
+
+// Details
+
+export interface Details {
+  origin?: string;
+  errors: string[];
+  conditions: { part: string; type: string; status: string; reason: string; message: string; isHealthy: boolean }[];
+  facts: [string, string[]][];
+  backends: Share[];
+  policy?: Applied;
+  example?: Sample;
+}
+
+// `postern diff`
+
+export interface Example {
+  request?: Sample;
+  connection?: { port: Port; serverName?: string };
+}
+
+export interface Taken {
+  by?: string;
+  answer: string[];
+}
+
+export interface Reach {
+  rules: string[];
+  isForUnmatchedRequests: boolean;
+  example?: Example;
+}
+
+export interface GatewayChanges {
+  gateway: string;
+  listeners?: { port: Port; hostname: string; old?: string[]; new?: string[] }[];
+  changes: { hostname: string; old: Taken; new: Taken; because: string; examples: Example[] }[];
+  settings?: (Reach & { name: string; old?: Setting; new?: Setting })[];
+  access?: (Reach & { old?: Protection; new: Protection; removed: string[]; added: string[] })[];
+  limits?: (Reach & { name: string; old?: Limit; new?: Limit })[];
+  undecided?: { port: Port; hostname: string; because: string }[];
+}
+
+// Live traffic
+
+export interface Series {
+  rates: number[];
+  errorRates: number[];
+  latencies: (number | null)[];
+  rate: number;
+  requests: number;
+  errors: number;
+  latency: number;
+  p99: number | null;
+}
+
+export interface Traffic {
+  charts: Record<string, Series>;
+  notices: Notice[];
+  requests: {
+    time: string;
+    method: string;
+    host: string;
+    path: string;
+    status: number;
+    reason: string | null;
+    client: string;
+    backend: string | null;
+    milliseconds: number;
+  }[];
+  logFailure: Notice | null;
+}

@@ -1,0 +1,156 @@
+//! Reads files or a cluster into a model, and again whenever they change.
+
+use std::time::{Duration, Instant};
+
+use postern_translate::{Translator, manifest};
+
+use super::board::Board;
+use super::model::Model;
+use crate::foreign;
+use crate::input::live::access::Connection;
+use crate::input::options::Options;
+use crate::input::repository::Purpose;
+use crate::input::source::Files;
+use crate::input::{self, live};
+use crate::output;
+use crate::output::failure::Failure;
+use crate::standalone::sources::{Follower, LoadedFiles};
+
+/// How long a model of a cluster is kept while its routing stays the same. `lint` also looks at objects that do not affect routing.
+const REFRESH: Duration = Duration::from_secs(30);
+
+/// Where the models come from.
+pub struct Reader {
+    source: Source,
+    namespace: Option<String>,
+}
+
+enum Source {
+    Files(Box<Manifests>),
+    Cluster(Box<Cluster>),
+}
+
+/// One version of manifests, or an older and a newer one.
+struct Manifests {
+    follower: Follower,
+    options: Options,
+    /// One for the newer and one for the older version, so that only what has changed is translated again.
+    translators: [Translator; 2],
+}
+
+/// A cluster, and the manifests that would be applied to it.
+struct Cluster {
+    connection: Connection,
+    applied: Option<Follower>,
+}
+
+impl Reader {
+    /// Reads the texts of files. Fails if a path cannot be read.
+    pub fn of_files(older: Option<Files>, files: &Files, namespace: Option<String>) -> Result<Self, Failure> {
+        let versions = Vec::from_iter(older.into_iter().chain([files.clone()]));
+        let follower = Follower::start(versions, Purpose::Analysis, manifest::DEFAULT_NAMESPACE)?;
+        let manifests =
+            Manifests { follower, options: files.options.clone(), translators: Default::default() };
+        Ok(Self { source: Source::Files(Box::new(manifests)), namespace })
+    }
+
+    /// Prepares to read a cluster, as it is after the files are applied. Fails if one of their paths cannot be read.
+    pub fn of_cluster(
+        connection: Connection,
+        files: &Files,
+        namespace: Option<String>,
+    ) -> Result<Self, Failure> {
+        let default = namespace.as_ref().unwrap_or(&connection.namespace);
+        let follow = || Follower::start(vec![files.clone()], Purpose::Analysis, default);
+        let applied = (!files.is_empty()).then(follow).transpose()?;
+        Ok(Self { source: Source::Cluster(Box::new(Cluster { connection, applied })), namespace })
+    }
+
+    /// Returns whether the models show a cluster as it is, so that its traffic belongs to their rules.
+    pub fn is_plain_cluster(&self) -> bool {
+        matches!(&self.source, Source::Cluster(cluster) if cluster.applied.is_none())
+    }
+
+    /// Returns the current model. Fails if the files make no sense together, or if the API server does not respond.
+    pub fn read(&mut self) -> Result<Model, Failure> {
+        match &mut self.source {
+            Source::Files(manifests) => manifests.read(self.namespace.clone()),
+            Source::Cluster(cluster) => cluster.read(self.namespace.clone()),
+        }
+    }
+
+    /// Publishes every change, until the process is stopped.
+    pub fn follow(mut self, board: &Board) -> ! {
+        let (mut last_reading, mut published) = (Duration::ZERO, Instant::now());
+        loop {
+            let is_polled = match &mut self.source {
+                Source::Files(manifests) => {
+                    manifests.follower.wait();
+                    false
+                }
+                Source::Cluster(_) => {
+                    std::thread::sleep(live::pause_after(std::mem::take(&mut last_reading)));
+                    true
+                }
+            };
+            if is_polled && !board.is_watched() {
+                continue;
+            }
+            let began = Instant::now();
+            let read = self.read();
+            last_reading = began.elapsed();
+            let posted = board.current();
+            let is_known = |model: &Model| posted.failure.is_none() && model.is_like(&posted.model);
+            if !(is_polled && published.elapsed() < REFRESH && read.as_ref().is_ok_and(is_known)) {
+                board.publish(read.map_err(Into::into));
+                published = Instant::now();
+            }
+        }
+    }
+}
+
+impl Manifests {
+    fn read(&mut self, namespace: Option<String>) -> Result<Model, Failure> {
+        let mut versions = self.follower.load()?;
+        let mut options = self.options.clone();
+        options.ingresses = options.ingresses.among(versions.iter().map(|it| &it.loaded.objects));
+        let translate = |LoadedFiles { loaded, mut lines }, translator: &mut Translator| {
+            let (input, more) = input::translate_with(translator, loaded, &options);
+            lines.extend(more);
+            (input, lines)
+        };
+        let [of_newer, of_older] = &mut self.translators;
+        let (input, mut lines) = translate(versions.pop().expect("each version is loaded"), of_newer);
+        let (before, older_lines) = versions.pop().map(|older| translate(older, of_older)).unzip();
+        // An object that is missing from the older version would look like a change, so its errors matter. Its warnings do not.
+        let error = output::as_error("");
+        let older_errors = older_lines.iter().flatten().filter_map(|line| line.strip_prefix(&error));
+        lines.extend(
+            older_errors.map(|fact| format!("{}{fact}", output::as_warning("in the older version: "))),
+        );
+        Ok(Model::new(input, before, &lines, namespace))
+    }
+}
+
+impl Cluster {
+    fn read(&mut self, namespace: Option<String>) -> Result<Model, Failure> {
+        let connection = &self.connection;
+        let own = namespace.as_ref().unwrap_or(&connection.namespace);
+        let (input, before, mut lines) = match &mut self.applied {
+            None => live::load_silently(connection, own).map(|(input, lines)| (input, None, lines))?,
+            Some(follower) => {
+                follower.reread();
+                let LoadedFiles { loaded, mut lines } = follower.load()?.remove(0);
+                let ([before, mut after], more) = live::load_applied(connection, own, &loaded.objects)?;
+                lines.extend(more);
+                // The statuses in the cluster cannot follow manifests that are not applied.
+                after.differences.clear();
+                (after.origins, after.errors) = (loaded.origins, loaded.errors);
+                (after, Some(before), lines)
+            }
+        };
+        let report = foreign::load(Some(connection), &input, namespace.as_deref());
+        lines.extend(report.unread.iter().map(output::as_warning));
+        Ok(Model { foreign: Some(report.findings), ..Model::new(input, before, &lines, namespace) })
+    }
+}

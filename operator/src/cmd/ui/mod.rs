@@ -1,0 +1,123 @@
+//! `postern ui`: a page that shows the routing, explains a request, and previews a change.
+//!
+//! `follow` turns files or a cluster into a `model`, and puts each new one on the `board`. The `server` responds to the page with
+//! `views` of that model, which call the code of the other commands, and with `traffic`. The page itself is in `operator/page`.
+
+mod board;
+mod follow;
+mod model;
+mod notice;
+pub mod served;
+mod server;
+mod traffic;
+mod views;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use clap::ArgGroup;
+use tokio::runtime::Runtime;
+
+use self::board::{Board, Subject};
+use self::follow::Reader;
+use crate::input::live::access::Access;
+use crate::input::source::Files;
+use crate::output;
+use crate::output::failure::{Failure, Message, Verdict};
+
+const HELP: &str = "\
+Open the printed URL in a browser. The page is read-only, and follows edits of the files or the cluster. It is served only on \
+127.0.0.1, and the URL contains a random token that keeps other users of this machine out.
+
+With --cluster, the page also shows live traffic. That needs RBAC permissions to list pods, and to get pods/proxy and pods/log, in \
+the namespaces of the Gateways. For the traffic of local files, use `postern serve --ui`.
+
+Examples:
+  postern ui -f quickstart.yaml
+  # Mark what has changed since the Git branch main
+  postern ui -f manifests --against main:manifests
+  postern ui --cluster
+  # Show what `kubectl apply -f gateway.yaml` would change
+  postern ui --cluster -f gateway.yaml";
+
+/// Show the routing in a browser, explain requests as you type them, and preview changes
+#[derive(clap::Args)]
+#[command(after_help = HELP)]
+#[command(group(ArgGroup::new("origin").args(["filename", "kustomize", "cluster"]).required(true).multiple(true)))]
+pub struct Args {
+    #[command(flatten)]
+    files: Files,
+    /// Compare with these older manifests: a file, a folder, or REVISION:PATH in the current Git repository. With -k and no -f, a
+    /// kustomization. Can be repeated
+    #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
+    against: Vec<PathBuf>,
+    /// Read the objects from the cluster of your kubeconfig, with your RBAC permissions. With -f or -k, show what `kubectl apply` of
+    /// the manifests would change. Nothing is applied
+    #[arg(long)]
+    cluster: bool,
+    #[command(flatten)]
+    access: Access,
+    /// Show only the Gateways of this namespace. With --cluster, it is also the namespace of manifests that have none
+    #[arg(short, long, value_name = "NAMESPACE")]
+    namespace: Option<String>,
+    /// Show all namespaces, which is the default
+    #[arg(short = 'A', long, conflicts_with = "namespace")]
+    all_namespaces: bool,
+    /// Port of the page on 127.0.0.1. 0 picks a free port
+    #[arg(long, value_name = "PORT", default_value_t = 0)]
+    port: u16,
+}
+
+/// Serves the page until the process is stopped. Fails if the objects cannot be read the first time, or if the port is in use.
+pub fn run(args: &Args) -> Result<Verdict, Failure> {
+    let (mut reader, subject) = args.reader()?;
+    let traffic = match reader.is_plain_cluster() {
+        // A log has pauses of any length, so it needs a connection without a timeout.
+        true => Some(traffic::cluster::start(args.access.connect(None)?)),
+        false => None,
+    };
+    let board = Arc::new(Board::new(subject, reader.read()?, traffic));
+    let runtime = Runtime::new()
+        .map_err(|error| Failure::Failed(Message::new(format!("cannot start a runtime: {error}"))))?;
+    let url = runtime.block_on(server::start(args.port, "--port", Arc::clone(&board)))?;
+    output::stdout(&format!("{url}\n"))?;
+    output::stderr("open this URL in a browser, and press Ctrl-C to stop");
+    reader.follow(&board)
+}
+
+impl Args {
+    /// Prepares to read what the command line names. Fails if its options do not go together.
+    fn reader(&self) -> Result<(Reader, Subject), Failure> {
+        let Self { files, against, access, .. } = self;
+        let usage = |fact, hint| Err(Failure::Usage(Message::new(fact).hint(hint)));
+        if files.is_empty() && !against.is_empty() {
+            return usage("--against compares two versions of manifests", "add the newer one with -f or -k");
+        }
+        // The plugin of kubectl needs no option to read a cluster.
+        if self.cluster || files.is_empty() {
+            files.options.refuse_for_cluster(!files.is_empty())?;
+            let connection = access.connect_for(&files.options.ingresses)?;
+            let subject = match files.is_empty() {
+                true => Subject { name: "cluster".into(), against: None },
+                false => Subject { name: files.name(), against: Some("cluster".into()) },
+            };
+            return Ok((Reader::of_cluster(connection, files, self.namespace.clone())?, subject));
+        }
+        if access.is_set() {
+            return usage(
+                "--kubeconfig, --context and --controller-name apply to a cluster",
+                "add --cluster",
+            );
+        }
+        if files.filename.iter().chain(against).filter(|path| path.as_os_str() == "-").count() > 1 {
+            return usage("`-` can be given only once", "save the other version in a file");
+        }
+        let (given, options) = (against.clone(), files.options.clone());
+        let older = (!against.is_empty()).then(|| match files.filename.is_empty() {
+            true => Files { filename: Vec::new(), kustomize: given, options },
+            false => Files { filename: given, kustomize: Vec::new(), options },
+        });
+        let subject = Subject { name: files.name(), against: older.as_ref().map(Files::name) };
+        Ok((Reader::of_files(older, files, self.namespace.clone())?, subject))
+    }
+}

@@ -1,0 +1,115 @@
+//! The questions that the page asks. None of them changes anything, and they are not a public interface.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use axum::body::Bytes;
+use axum::extract::{DefaultBodyLimit, State};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+use axum::{Json, Router};
+use http::{StatusCode, header};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use tokio::task::spawn_blocking;
+
+use crate::cmd::diff;
+use crate::cmd::ui::board::{Board, Posted};
+use crate::cmd::ui::model::Model;
+use crate::cmd::ui::traffic::Wanted;
+use crate::cmd::ui::views::details::{self, Selection};
+use crate::cmd::ui::views::question::Question;
+use crate::cmd::ui::views::{problems, topology};
+
+/// The largest body of a question.
+const MAX_BODY_BYTES: usize = 256 << 10;
+
+/// Held during `lint` and `diff`. They can take seconds, and a series of edits must not start one of them for each.
+static ANALYSIS: Mutex<()> = Mutex::new(());
+
+type Shared = State<Arc<Board>>;
+
+/// Returns the routes below `/api`.
+pub fn router(board: Arc<Board>) -> Router {
+    Router::new()
+        .route("/api/state", post(state))
+        .route("/api/topology", get(topology))
+        .route("/api/lint", get(lint))
+        .route("/api/diff", get(changes))
+        .route("/api/route", post(route))
+        .route("/api/details", post(details))
+        .route("/api/traffic", post(traffic))
+        .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
+        .with_state(board)
+}
+
+/// The version that the page has, or 0.
+#[derive(Deserialize)]
+struct Known {
+    version: u64,
+}
+
+/// Responds when there is another version than the known one, or after some seconds.
+async fn state(State(board): Shared, Json(known): Json<Known>) -> Response {
+    let Posted { version, failure, .. } = board.next(known.version).await;
+    let has_traffic = board.traffic.is_some();
+    Json(json!({ "version": version, "failure": failure, "subject": board.subject, "hasTraffic": has_traffic }))
+        .into_response()
+}
+
+async fn topology(State(board): Shared) -> Response {
+    let model = board.current().model;
+    compute(move || model.topology.get_or_init(|| encode(&topology::view(&model))).clone()).await
+}
+
+async fn lint(State(board): Shared) -> Response {
+    analyze(board, |model| model.findings.get_or_init(|| encode(&problems::lint(model))).clone()).await
+}
+
+async fn changes(State(board): Shared) -> Response {
+    analyze(board, |model| {
+        let compare = |before| diff::compare([before, &*model.input], model.namespace.as_deref());
+        model.changes.get_or_init(|| encode(&model.before.as_ref().map(compare))).clone()
+    })
+    .await
+}
+
+async fn route(State(board): Shared, Json(question): Json<Question>) -> Response {
+    compute(move || encode(&question.answer(&board.current().model))).await
+}
+
+async fn details(State(board): Shared, Json(selection): Json<Selection>) -> Response {
+    compute(move || encode(&details::view(&board.current().model.input, &selection))).await
+}
+
+async fn traffic(State(board): Shared, Json(mut wanted): Json<Wanted>) -> Response {
+    compute(move || {
+        // Only the names of Gateways that are shown may get into requests to a cluster.
+        let model = board.current().model;
+        wanted.restrict(|gateway| model.input.translation.plans.contains_key(gateway));
+        encode(&board.traffic.as_ref().map(|traffic| traffic.view(&wanted)))
+    })
+    .await
+}
+
+/// Runs one slow analysis at a time, each on the model that is the latest when its turn comes.
+async fn analyze(board: Arc<Board>, work: fn(&Model) -> Bytes) -> Response {
+    compute(move || {
+        let _turn = ANALYSIS.lock().unwrap_or_else(PoisonError::into_inner);
+        work(&board.current().model)
+    })
+    .await
+}
+
+/// Responds with JSON that is computed on another thread, so that other questions do not wait for it.
+async fn compute(work: impl FnOnce() -> Bytes + Send + 'static) -> Response {
+    match spawn_blocking(work).await {
+        Ok(json) => ([(header::CONTENT_TYPE, "application/json")], json).into_response(),
+        Err(_) => {
+            (StatusCode::INTERNAL_SERVER_ERROR, "postern has failed: see its terminal\n").into_response()
+        }
+    }
+}
+
+fn encode(view: &impl Serialize) -> Bytes {
+    serde_json::to_vec(view).expect("views have only what JSON has").into()
+}

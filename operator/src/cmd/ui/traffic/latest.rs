@@ -1,0 +1,123 @@
+//! The latest requests of each rule, from access logs.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::time::{Duration, Instant};
+
+use postern_config::ObjectKey;
+use serde::Serialize;
+
+use super::metrics::RuleKey;
+use crate::cmd::watch_request::record::Record;
+
+/// The most requests that are kept of one rule.
+const MAX_REQUESTS: usize = 20;
+/// The most rules whose requests are kept.
+const MAX_RULES: usize = 1_000;
+/// The most lines that are parsed in a second, of all Gateways together.
+pub const MAX_LINES: u32 = 500;
+/// The most characters that are kept of a method, a host or a path, which clients choose.
+const MAX_TEXT: usize = 256;
+
+/// A request as the page shows it. The access log has no query, and headers are left out.
+#[derive(Clone, Serialize)]
+pub struct Request {
+    time: String,
+    method: String,
+    host: String,
+    path: String,
+    /// 0 if the client disconnected first.
+    status: u16,
+    reason: Option<String>,
+    client: String,
+    backend: Option<String>,
+    milliseconds: f64,
+}
+
+/// The requests by Gateway and rule, newest first.
+#[derive(Default)]
+pub struct Latest {
+    rules: BTreeMap<(ObjectKey, RuleKey), VecDeque<Request>>,
+    /// When the current second began, and how many lines were parsed in it.
+    second: Option<(Instant, u32)>,
+}
+
+impl Latest {
+    /// Adds the requests among some lines of a Gateway's log. If there are too many, the last ones count.
+    pub fn add(&mut self, gateway: &ObjectKey, text: &[u8], now: Instant) {
+        self.second.take_if(|(began, _)| now.duration_since(*began) >= Duration::from_secs(1));
+        let (_, parsed) = self.second.get_or_insert((now, 0));
+        let lines = text.rsplit(|byte| *byte == b'\n').filter(|line| !line.is_empty());
+        let lines = Vec::from_iter(lines.take((MAX_LINES - *parsed) as usize));
+        *parsed += lines.len() as u32;
+        for record in lines.into_iter().rev().filter_map(|line| Record::parse(str::from_utf8(line).ok()?)) {
+            self.insert(gateway, record);
+        }
+    }
+
+    /// Returns the requests of a rule.
+    pub fn of(&self, gateway: &ObjectKey, rule: &RuleKey) -> Vec<Request> {
+        self.rules.get(&(gateway.clone(), rule.clone())).into_iter().flatten().cloned().collect()
+    }
+
+    fn insert(&mut self, gateway: &ObjectKey, record: Record) {
+        let Record {
+            time, method, host, path, status, reason, client, route, rule, backend, duration, ..
+        } = record;
+        let key = (gateway.clone(), (route, rule));
+        if self.rules.len() >= MAX_RULES && !self.rules.contains_key(&key) {
+            let quietest =
+                self.rules.iter().min_by_key(|(_, requests)| requests.front().map(|it| it.time.as_str()));
+            if let Some(quietest) = quietest.map(|(key, _)| key.clone()) {
+                self.rules.remove(&quietest);
+            }
+        }
+        let [method, host, path] =
+            [method, host, path].map(|text| text.chars().take(MAX_TEXT).collect::<String>());
+        let requests = self.rules.entry(key).or_default();
+        let milliseconds = duration * 1000.0;
+        // Workers and pods deliver their lines in batches, so a line can be older than the one before it.
+        let place = requests.partition_point(|it| it.time > time);
+        requests.insert(
+            place,
+            Request { time, method, host, path, status, reason, client, backend, milliseconds },
+        );
+        requests.truncate(MAX_REQUESTS);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn line(rule: usize, number: usize) -> String {
+        let record = json!({
+            "time": format!("{number:08}"), "http.request.method": "GET", "url.scheme": "http", "server.address": "a",
+            "server.port": 80, "url.path": "é".repeat(1000), "http.response.status_code": 200, "client.address": "::1",
+            "route": "HTTPRoute/shop/app", "rule": rule, "duration": 0.001,
+        });
+        format!("{record}\n")
+    }
+
+    #[test]
+    fn requests_rules_texts_and_lines_are_bounded_and_the_newest_stay() {
+        let (mut latest, gateway, start) = (Latest::default(), ObjectKey::new("shop", "web"), Instant::now());
+        let key = |rule| ("HTTPRoute/shop/app".parse().ok(), Some(rule));
+        latest.add(&gateway, String::from_iter((0..600).map(|it| line(0, it))).as_bytes(), start);
+        latest.add(&gateway, line(0, 600).as_bytes(), start);
+        let kept = latest.of(&gateway, &key(0));
+        assert_eq!(
+            (kept.len(), &*kept[0].time, kept[0].path.chars().count()),
+            (MAX_REQUESTS, "00000599", MAX_TEXT)
+        );
+        for rule in 1..=MAX_RULES {
+            latest.add(
+                &gateway,
+                line(rule, 1000 + rule).as_bytes(),
+                start + Duration::from_secs(rule as u64),
+            );
+        }
+        assert_eq!((latest.rules.len(), latest.of(&gateway, &key(0)).len()), (MAX_RULES, 0));
+    }
+}

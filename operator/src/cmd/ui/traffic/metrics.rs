@@ -1,0 +1,141 @@
+//! Reads the counts of each rule from the metrics of a data plane.
+
+use std::collections::BTreeMap;
+
+use postern_config::RouteName;
+
+/// The histograms of requests, and of forwarded connections.
+const FAMILIES: [&str; 2] =
+    ["http_server_request_duration_seconds_", "postern_layer4_connection_duration_seconds_"];
+
+/// A rule, a route that forwards connections, or neither for the requests that match no rule.
+pub type RuleKey = (Option<RouteName>, Option<usize>);
+
+/// The requests or connections of a rule.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Counts {
+    /// All that have ended.
+    pub requests: u64,
+    /// Responses with a 5xx status, and connections that failed.
+    pub errors: u64,
+    /// Their total duration.
+    pub seconds: f64,
+    /// How many took at most so many microseconds.
+    buckets: BTreeMap<u64, u64>,
+}
+
+impl Counts {
+    /// Adds other counts.
+    pub fn add(&mut self, other: &Self) {
+        self.requests = self.requests.saturating_add(other.requests);
+        self.errors = self.errors.saturating_add(other.errors);
+        self.seconds += other.seconds;
+        other.buckets.iter().for_each(|(bound, count)| self.add_to_bucket(*bound, *count));
+    }
+
+    fn add_to_bucket(&mut self, bound: u64, count: u64) {
+        let sum = self.buckets.entry(bound).or_default();
+        *sum = sum.saturating_add(count);
+    }
+
+    /// Returns what was counted after `earlier`. Counters that have decreased have started again at 0.
+    pub fn since(&self, earlier: &Self) -> Self {
+        let Some(requests) = self.requests.checked_sub(earlier.requests) else { return self.clone() };
+        let bucket = |(bound, count): (&u64, &u64)| {
+            (*bound, count.saturating_sub(earlier.buckets.get(bound).copied().unwrap_or_default()))
+        };
+        Self {
+            requests,
+            errors: self.errors.saturating_sub(earlier.errors),
+            seconds: (self.seconds - earlier.seconds).max(0.0),
+            buckets: self.buckets.iter().map(bucket).collect(),
+        }
+    }
+
+    /// Returns the milliseconds that 99 % took at most, or `None` if that is beyond the last bucket. A histogram knows no more.
+    pub fn p99_bound(&self) -> Option<f64> {
+        let needed = self.requests - self.requests / 100;
+        self.buckets.iter().find(|(_, count)| **count >= needed).map(|(bound, _)| *bound as f64 / 1000.0)
+    }
+}
+
+/// Returns the counts in a text of OpenMetrics. Lines that it does not understand are skipped.
+pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
+    let mut rules = BTreeMap::new();
+    for line in text.lines() {
+        add_sample(&mut rules, line);
+    }
+    rules
+}
+
+fn add_sample(rules: &mut BTreeMap<RuleKey, Counts>, line: &str) -> Option<()> {
+    let (part, rest) = FAMILIES.iter().find_map(|family| line.strip_prefix(family))?.split_once('{')?;
+    // No value of these labels has a quote or a comma. An exemplar may follow the value.
+    let (labels, rest) = rest.split_once("\"} ")?;
+    let value: f64 = rest.split(' ').next()?.parse().ok().filter(|value: &f64| value.is_finite())?;
+    let label = |name: &str| {
+        let mut pairs = labels.split("\",").filter_map(|pair| pair.split_once("=\""));
+        pairs.find(|(other, _)| *other == name).map(|(_, value)| value)
+    };
+    let key = (label("route").and_then(|it| it.parse().ok()), label("rule").and_then(|it| it.parse().ok()));
+    let counts = rules.entry(key).or_default();
+    match part {
+        "sum" => counts.seconds += value,
+        "count" => {
+            let has_failed = || label("error_type").is_some_and(|it| !it.is_empty());
+            let is_error =
+                label("http_response_status_code").map_or_else(has_failed, |it| it.starts_with('5'));
+            let (requests, errors) = (value as u64, if is_error { value as u64 } else { 0 });
+            counts.add(&Counts { requests, errors, ..Counts::default() });
+        }
+        "bucket" => {
+            let bound: f64 = label("le")?.parse().ok().filter(|bound: &f64| bound.is_finite())?;
+            counts.add_to_bucket((bound * 1e6).round() as u64, value as u64);
+        }
+        _ => {}
+    }
+    Some(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(status: u16, fast: u64, all: u64) -> String {
+        let labels = format!(r#"http_response_status_code="{status}",route="HTTPRoute/shop/app",rule="1""#);
+        let name = FAMILIES[0];
+        format!(
+            "{name}sum{{{labels}}} {all}.5\n{name}count{{{labels}}} {all}\n\
+             {name}bucket{{le=\"0.005\",{labels}}} {fast} # {{trace_id=\"ab\"}} 0.001\n\
+             {name}bucket{{le=\"0.25\",{labels}}} {all}\n{name}bucket{{le=\"+Inf\",{labels}}} {all}\n"
+        )
+    }
+
+    fn counts(text: &str) -> Counts {
+        parse(text).remove(&("HTTPRoute/shop/app".parse().ok(), Some(1))).expect("the rule is there")
+    }
+
+    #[test]
+    fn series_of_a_rule_add_up_and_only_5xx_is_an_error() {
+        let all =
+            counts(&[text(200, 95, 95), text(404, 3, 3), text(503, 0, 2), "nonsense{\n".into()].concat());
+        assert_eq!((all.requests, all.errors, all.seconds, all.p99_bound()), (100, 2, 101.5, Some(250.0)));
+        assert_eq!(counts(&text(200, 99, 100)).p99_bound(), Some(5.0));
+    }
+
+    #[test]
+    fn difference_survives_a_restart() {
+        let [first, second] = [counts(&text(200, 1, 10)), counts(&text(200, 6, 15))];
+        let difference = second.since(&first);
+        assert_eq!((difference.requests, difference.seconds, difference.p99_bound()), (5, 5.0, Some(5.0)));
+        assert_eq!(first.since(&second), first);
+    }
+
+    #[test]
+    fn connection_with_an_error_type_is_an_error() {
+        let line = |more| format!("{}count{{route=\"TCPRoute/shop/db\"{more}}} 2\n", FAMILIES[1]);
+        let rules = parse(&(line("") + &line(",error_type=\"connect_failed\"")));
+        let all = &rules[&("TCPRoute/shop/db".parse().ok(), None)];
+        assert_eq!((all.requests, all.errors), (4, 2));
+    }
+}

@@ -1,0 +1,166 @@
+//! The details of what the user has selected: its place in the files, its conditions, and the policies in force.
+
+use postern_config::{BackendKey, Config, Hostname, ObjectKey, RouteName};
+use postern_translate::Part;
+use postern_translate::api::Condition;
+use postern_translate::kinds::KindInfo;
+use serde::{Deserialize, Serialize};
+
+use super::{example, object_name};
+use crate::describe::policy::Policies;
+use crate::describe::policy::entries::{Applied, BackendEntry};
+use crate::describe::sample::Sample;
+use crate::describe::{self, Share};
+use crate::input::{Input, messages};
+use crate::status::conditions::{is_unhealthy, parent_name};
+
+/// An object, and the part of a Gateway that it stands for. Each field narrows those before it.
+#[derive(Deserialize)]
+pub struct Selection {
+    /// `HTTPRoute shop/app`
+    object: String,
+    gateway: Option<ObjectKey>,
+    backend: Option<BackendKey>,
+    listener: Option<String>,
+    route: Option<RouteName>,
+    rule: Option<usize>,
+    r#match: Option<usize>,
+    hostname: Option<String>,
+}
+
+/// What is known about a selection. Of the object itself, nothing but its name and its conditions is shown.
+#[derive(Default, Serialize)]
+pub struct Details<'a> {
+    /// File and line.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    origin: Option<String>,
+    /// Why the object is invalid.
+    errors: Vec<String>,
+    conditions: Vec<ConditionView<'a>>,
+    /// Labels with their values.
+    facts: Vec<(&'static str, Vec<String>)>,
+    backends: Vec<Share>,
+    /// What `postern policy -o json` prints for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    policy: Option<Applied>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    example: Option<Sample>,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ConditionView<'a> {
+    /// The listener or parent that it is about; empty for the whole object.
+    part: String,
+    #[serde(flatten)]
+    condition: &'a Condition,
+    is_healthy: bool,
+}
+
+/// Returns the details of a selection. They are empty for what is no longer there.
+pub fn view<'a>(input: &'a Input, selection: &Selection) -> Details<'a> {
+    let mut details = Details::default();
+    details.add_object(input, selection);
+    let plan = selection.gateway.as_ref().and_then(|key| input.translation.plans.get_key_value(key));
+    let Some((gateway, plan)) = plan else { return details };
+    let policies = Policies::new(&input.snapshot.objects, gateway, &plan.config);
+    match (&selection.backend, &selection.listener, &selection.route) {
+        (Some(backend), ..) => {
+            let entry = BackendEntry { backend: backend.clone(), settings: policies.of_backend(backend) };
+            let backends = Vec::from_iter(Some(entry).filter(|it| !it.settings.is_empty()));
+            details.policy = Some(Applied { backends, ..Applied::default() });
+        }
+        (None, Some(listener), Some(route)) => {
+            _ = details.add_rule(input, &policies, listener, route, selection)
+        }
+        (None, Some(listener), None) => details.add_listener(&policies, listener),
+        (None, None, _) => {
+            let status = input.translation.statuses.gateways.get(gateway);
+            details.fact("Addresses", status.iter().flat_map(|it| &it.addresses).map(|it| &it.value));
+        }
+    }
+    details
+}
+
+impl<'a> Details<'a> {
+    fn fact(&mut self, label: &'static str, values: impl IntoIterator<Item = impl ToString>) {
+        let values = Vec::from_iter(values.into_iter().map(|value| value.to_string()));
+        self.facts.extend((!values.is_empty()).then_some((label, values)));
+    }
+
+    fn add_object(&mut self, input: &'a Input, Selection { object, listener, route, .. }: &Selection) {
+        let Some((kind, name)) = object.split_once(' ') else { return };
+        let (namespace, name) = name.split_once('/').unwrap_or(("", name));
+        let key = KindInfo::find(kind).map(|info| (info.kind, ObjectKey::new(namespace, name)));
+        self.origin = key.and_then(|key| input.origins.get(&key)).map(ToString::to_string);
+        let errors = input.errors.iter().filter(|error| error.object.as_ref() == Some(object));
+        self.errors = errors.map(|it| format!("{}:{}: {}", it.source, it.line, messages::fact(it))).collect();
+        // The name of a ListenerSet's listener begins with that of the set.
+        let only = listener.as_ref().filter(|_| route.is_none()).and_then(|name| name.rsplit('/').next());
+        for of in input.translation.statuses.conditions() {
+            if of.name != name || object_name(of.kind, of.namespace, of.name) != *object {
+                continue;
+            }
+            let part = match (of.part, only) {
+                (Part::Whole, None) => String::new(),
+                (Part::Parent(parent), None) => format!("on {}", parent_name(parent, namespace)),
+                (Part::Listener(own), Some(only)) if own == only => String::new(),
+                // A Gateway can have dozens of listeners, so only their problems are listed with it.
+                (Part::Listener(own), None) if of.conditions.iter().any(is_unhealthy) => {
+                    format!("listener {own}")
+                }
+                _ => continue,
+            };
+            let view = |condition| ConditionView {
+                part: part.clone(),
+                condition,
+                is_healthy: !is_unhealthy(condition),
+            };
+            self.conditions.extend(of.conditions.iter().map(view));
+        }
+    }
+
+    fn add_listener(&mut self, policies: &Policies<'_>, name: &str) {
+        let Some(listener) = policies.config.listeners.get(name) else { return };
+        self.fact("Protocol", [describe::protocol(&listener.protocol)]);
+        self.fact("Port", [listener.port]);
+        self.fact("Hostname", [describe::hostname(listener.hostname.as_ref())]);
+        self.fact("Certificates", listener.protocol.termination().iter().flat_map(|(names, _)| *names));
+        self.fact("Client certificate", describe::client_certificate(&listener.protocol));
+        self.fact("TLS options", describe::tls_options(listener));
+        self.fact("Filters", describe::listener_filters(listener));
+        self.policy = (!listener.protocol.is_layer4()).then(|| policies.applied(name, None));
+    }
+
+    /// Returns `None` if the rule is no longer there.
+    fn add_rule(
+        &mut self,
+        input: &Input,
+        policies: &Policies<'_>,
+        listener: &str,
+        route: &RouteName,
+        selection: &Selection,
+    ) -> Option<()> {
+        let (config, unknown): (&Config, _) = (policies.config, &input.unknown_endpoints);
+        let (port, of_listener): (_, Option<&Hostname>) =
+            config.listeners.get(listener).map(|it| (it.port, it.hostname.as_ref()))?;
+        let own = selection.hostname.clone().filter(|hostname| hostname != "*");
+        let hostname = own.unwrap_or_else(|| describe::hostname(of_listener));
+        self.fact("Hostname", [&hostname]);
+        if let Some(layer4) = config.layer4_routes.get(route) {
+            self.backends = describe::layer4_shares(config, layer4, unknown);
+            self.policy = Some(policies.applied_to_layer4(listener, route, layer4));
+            self.example = Some(example::connection(config, port, &hostname));
+            return Some(());
+        }
+        let rule = config.routes.get(route)?.rules.iter().find(|rule| Some(rule.index) == selection.rule)?;
+        self.fact("Name", &rule.name);
+        self.fact("Matches", rule.matches.iter().map(describe::conditions));
+        self.fact("Filters", describe::filters(rule));
+        self.fact("Responds", describe::answer(rule).map(|it| format!("{}: {}", it.short(), it.because)));
+        self.backends = describe::shares(config, rule, unknown);
+        self.policy = Some(policies.applied(listener, Some((route, rule))));
+        self.example = example::request(config, port, &hostname, rule.matches.get(selection.r#match?)?);
+        Some(())
+    }
+}

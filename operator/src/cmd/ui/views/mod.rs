@@ -1,0 +1,27 @@
+//! What the page shows of a model. Every decision is made by the code of another command.
+
+pub mod details;
+mod example;
+pub mod problems;
+pub mod question;
+pub mod topology;
+
+use postern_config::{ObjectKey, RouteName};
+use postern_translate::ingress_of;
+
+/// Names an object as findings and errors do: `HTTPRoute shop/app`, or `GatewayClass postern`.
+fn object_name(kind: &str, namespace: &str, name: &str) -> String {
+    if namespace.is_empty() { format!("{kind} {name}") } else { format!("{kind} {namespace}/{name}") }
+}
+
+/// Names the object that a user has written: an Ingress, for all that it was converted into.
+fn written_object(kind: &str, key: &ObjectKey) -> String {
+    match ingress_of(key) {
+        Some(ingress) => format!("Ingress {ingress}"),
+        None => object_name(kind, &key.namespace, &key.name),
+    }
+}
+
+fn route_object(route: &RouteName) -> String {
+    written_object(route.kind.as_str(), &route.key)
+}

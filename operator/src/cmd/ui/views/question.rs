@@ -1,0 +1,151 @@
+//! The request box: reads what the user has typed as `postern route` reads its arguments, and explains it.
+
+use std::net::IpAddr;
+
+use serde::{Deserialize, Serialize};
+
+use crate::cmd::route::connection::ExplainConnection;
+use crate::cmd::route::request::{self, ExplainRequest, Header};
+use crate::cmd::route::tokens::{self, Claim};
+use crate::cmd::route::view::{BackendRequest, Explained};
+use crate::cmd::route::{ask, ask_connection};
+use crate::cmd::ui::model::Model;
+use crate::cmd::ui::notice::Notice;
+use crate::input::Input;
+use crate::input::name::GatewayName;
+use crate::output::failure::{Failure, Message};
+
+/// The most headers, and the most claims, of a request.
+const MAX_LINES: usize = 200;
+
+/// The fields of the request box. Those that are empty are not set.
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub struct Question {
+    method: String,
+    /// An HTTP URL, or `tcp://:PORT`, `udp://:PORT` or `tls://NAME[:PORT]`.
+    url: String,
+    /// One `NAME: VALUE` on each line.
+    headers: String,
+    client: String,
+    user: String,
+    /// One `NAME=VALUE` on each line.
+    claims: String,
+    gateway: String,
+}
+
+/// The explanation in the current version, and in the older one if there is one.
+#[derive(Serialize)]
+pub struct Answers {
+    now: Answer,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    before: Option<Answer>,
+}
+
+#[derive(Serialize)]
+#[serde(untagged, rename_all_fields = "camelCase")]
+enum Answer {
+    Explained {
+        /// What `postern route -o json` prints.
+        explained: Box<Explained>,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        backend_request: Option<BackendRequest>,
+    },
+    Failed {
+        error: Notice,
+    },
+}
+
+impl Question {
+    /// Explains the request in each version of a model.
+    pub fn answer(&self, model: &Model) -> Answers {
+        let answer = |input: &Input| match self.explain(input, model.namespace.as_deref()) {
+            Ok(mut explained) => Answer::Explained {
+                backend_request: explained.backend_request.take().filter(|_| explained.answer.is_none()),
+                explained: Box::new(explained),
+            },
+            Err(failure) => Answer::Failed { error: failure.into() },
+        };
+        Answers { now: answer(&model.input), before: model.before.as_ref().map(answer) }
+    }
+
+    fn explain(&self, input: &Input, namespace: Option<&str>) -> Result<Explained, Failure> {
+        let usage = |fact: String| Failure::Usage(Message::new(fact));
+        let name = given(&self.gateway).map(str::parse::<GatewayName>).transpose();
+        let name = name.map_err(|why| usage(format!("Gateway: {why}")))?;
+        let gateway = name.map(|name| name.find(input, namespace)).transpose()?;
+        let address = |text: &str| text.parse().map_err(|_| format!("`{text}` is not an IP address"));
+        let client: Option<IpAddr> = given(&self.client).map(address).transpose().map_err(usage)?;
+        match connection(self.url.trim(), client).map_err(usage)? {
+            Some(connection) => ask_connection(input, gateway.as_ref(), &connection),
+            None => ask(input, gateway.as_ref(), &self.request(client).map_err(usage)?),
+        }
+    }
+
+    fn request(&self, client: Option<IpAddr>) -> Result<ExplainRequest, String> {
+        let method = request::method(given(&self.method).unwrap_or("GET"))?;
+        let headers: Vec<Header> = lines("header", &self.headers)?;
+        let claims: Vec<Claim> = lines("claim", &self.claims)?;
+        let request = ExplainRequest::new(method, self.url.trim(), &headers)?;
+        let user = given(&self.user).map(Into::into);
+        Ok(ExplainRequest { client, user, claims: tokens::payload(&claims), ..request })
+    }
+}
+
+fn given(field: &str) -> Option<&str> {
+    Some(field.trim()).filter(|text| !text.is_empty())
+}
+
+/// Parses each line that is not empty. Fails with the number of the first invalid one.
+fn lines<T: std::str::FromStr<Err: std::fmt::Display>>(noun: &str, text: &str) -> Result<Vec<T>, String> {
+    if text.lines().count() > MAX_LINES {
+        return Err(format!("there are more than {MAX_LINES} {noun}s: remove some"));
+    }
+    let numbered = text.lines().zip(1..).filter_map(|(line, number)| Some((given(line)?, number)));
+    numbered.map(|(line, number)| line.parse().map_err(|why| format!("{noun} {number}: {why}"))).collect()
+}
+
+/// Returns the connection or datagram that a URL stands for, or `None` if it has another scheme.
+fn connection(url: &str, client: Option<IpAddr>) -> Result<Option<ExplainConnection>, String> {
+    let Some((scheme @ ("tcp" | "udp" | "tls"), rest)) = url.split_once("://") else { return Ok(None) };
+    let rest = rest.trim_end_matches('/');
+    let (name, port) = rest.rsplit_once(':').map_or((rest, None), |(name, port)| (name, Some(port)));
+    let number = |port: &str| port.parse::<u16>().map_err(|_| format!("`{port}` is not a port"));
+    Ok(Some(match (scheme, port.map(number).transpose()?) {
+        ("tls", port) => ExplainConnection::new(port, None, Some(name), client),
+        (_, None) => return Err(format!("`{url}` has no port: use {scheme}://:PORT")),
+        ("udp", port) => ExplainConnection::new(None, port, None, client),
+        (_, port) => ExplainConnection::new(port, None, None, client),
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn urls_stand_for_connections_and_datagrams() {
+        let parse =
+            |url| connection(url, None).map(|it| it.map(|it| format!("{} {}", it.port, it.server_name)));
+        for (url, expected) in [
+            ("tcp://:5432", "5432 "),
+            ("tcp://db.example:5432/", "5432 "),
+            ("udp://:53", "53/udp "),
+            ("tls://DB.example", "443 db.example"),
+            ("tls://db.example:8443", "8443 db.example"),
+        ] {
+            assert_eq!(parse(url), Ok(Some(expected.into())), "{url}");
+        }
+        assert_eq!(parse("http://a/tcp://"), Ok(None));
+        assert_eq!(parse("tcp://db"), Err("`tcp://db` has no port: use tcp://:PORT".into()));
+        assert_eq!(parse("udp://:99999"), Err("`99999` is not a port".into()));
+    }
+
+    #[test]
+    fn an_invalid_line_is_named_and_their_number_is_limited() {
+        let headers = |text: &str| lines::<Header>("header", text).map(|all| all.len());
+        assert_eq!(headers("a: b\n\n c: d \n"), Ok(2));
+        assert_eq!(headers("a: b\n\nc"), Err("header 3: use the form 'NAME: VALUE'".into()));
+        assert!(headers(&"a: b\n".repeat(MAX_LINES + 1)).is_err());
+    }
+}
