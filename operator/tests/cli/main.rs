@@ -23,4 +23,5 @@ mod serve;
 #[cfg(target_os = "linux")]
 mod sockets;
 mod tls;
+mod ui;
 mod watches;

@@ -43,9 +43,25 @@ pub fn get(address: SocketAddr, host: &str, path: &str, headers: &[&str]) -> Res
 
 /// Sends GET over TCP, and fails if there is no response.
 pub fn try_get(address: SocketAddr, host: &str, path: &str, headers: &[&str]) -> io::Result<Response> {
+    exchange(connect(address)?, host, path, headers)
+}
+
+/// Sends POST with JSON over TCP.
+pub fn post(address: SocketAddr, host: &str, path: &str, headers: &[&str], json: &str) -> Response {
+    let extra: String = headers.iter().map(|line| format!("{line}\r\n")).collect();
+    let content = format!("content-type: application/json\r\ncontent-length: {}\r\n\r\n{json}", json.len());
+    let request = format!("POST {path} HTTP/1.1\r\nhost: {host}\r\nconnection: close\r\n{extra}{content}");
+    let response = connect(address).and_then(|mut stream| {
+        stream.write_all(request.as_bytes())?;
+        read(&mut BufReader::new(stream))
+    });
+    response.unwrap_or_else(|error| panic!("POST {host}{path} at {address}: {error}"))
+}
+
+fn connect(address: SocketAddr) -> io::Result<TcpStream> {
     let stream = TcpStream::connect_timeout(&address, Duration::from_secs(5))?;
     stream.set_read_timeout(Some(Duration::from_secs(10)))?;
-    exchange(stream, host, path, headers)
+    Ok(stream)
 }
 
 /// Sends GET over any stream.
