@@ -1,5 +1,5 @@
 // Joins the server's data with what the user has chosen, and arranges the page.
-import { useCallback, useMemo, useState } from "preact/hooks";
+import { useCallback, useMemo, useRef, useState } from "preact/hooks";
 import { Header } from "./header.js";
 import { html } from "./lib/html.js";
 import { NO_FILTER, useView } from "./lib/location.js";
@@ -28,14 +28,17 @@ const LOST = {
   hint: "if it has stopped, start it again and open its new URL",
 };
 
+/** @type {Notice} */
+const PARTIAL = { severity: "warning", fact: "some objects could not be read, and the tab Problems says which" };
+
 export function App() {
   const { state, link, revision } = useServer();
   const [view, update] = useView();
   /** @type {Result<Topology>} */
   const { data, error } = useQuery("topology", revision);
   // A failed question leaves the last topology on the screen.
-  const last = useMemo(() => ({ topology: data }), []);
-  const topology = (last.topology = data ?? last.topology);
+  const last = useRef(data);
+  const topology = (last.current = data ?? last.current);
   const failure = link === "lost" ? LOST : error ? { severity: "error", fact: error } : state?.failure;
   let content = html`<${Loading} label="Loading the routing" />`;
   if (link === "unauthorized") {
@@ -52,7 +55,8 @@ export function App() {
   return html`
     <${Header} state=${state} link=${link} />
     <main>
-      ${failure && link !== "unauthorized" && html`<div class="banner" role="alert"><${Message} notice=${failure} /></div>`} ${content}
+      ${failure && link !== "unauthorized" && html`<div class="banner" role="alert"><${Message} notice=${failure} /></div>`}
+      ${content}
     </main>
   `;
 }
@@ -71,7 +75,12 @@ function useTraffic(isLive, selected) {
     return node.kind === "gateway" ? { gateway: node.gateway.name } : undefined;
   };
   const charts = Object.fromEntries([...inView, ...(selected ? [selected] : [])].map((node) => [node.id, placeOf(node)]));
-  return [useQuery("traffic", isLive ? `${ticks}` : "", { charts, selected: selected && placeOf(selected) }), setInView];
+  /** @type {Result<Traffic>} */
+  const result = useQuery("traffic", isLive ? `${ticks}` : "", { charts, selected: selected && placeOf(selected) });
+  // Scrolling changes the question, too, but the latest requests are out of date only after another selection.
+  const answered = useRef(selected?.id);
+  if (!result.isPending) answered.current = selected?.id;
+  return [{ ...result, isPending: answered.current !== selected?.id }, setInView];
 }
 
 /** @param {{ state: State, topology: Topology, revision: string, view: View, update: Update }} props */
@@ -101,19 +110,22 @@ function Workspace({ state, topology, revision, view, update }) {
   const select = useCallback((/** @type {string} */ id) => update({ select: id, tab: "details" }), []);
   const deselect = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && update({ select: "" });
 
+  const gateways = topology.gateways.map((it) => it.name);
   const isEmpty = shown.gateways.length + shown.unattached.length === 0;
   const errors = topology.notices.filter((notice) => notice.severity === "error");
   const banners = [...errors.slice(0, 1), ...(traffic.data?.notices.slice(0, 2) ?? [])];
+  if (topology.isPartial) banners.push(PARTIAL);
   if (topology.empty && !isEmpty) banners.push({ ...topology.empty, severity: "warning" });
   return html`
-    <${RequestBox} view=${view} update=${update} gateways=${topology.gateways.map((it) => it.name)} example=${topology.examples[0]?.url} />
+    <${RequestBox} view=${view} update=${update} gateways=${gateways} example=${topology.examples[0]?.url} />
     <div class="workspace">
       <section class="topology" aria-label="Topology" onKeyDown=${deselect}>
         <${Toolbar} graph=${graph} shown=${shown} view=${view} update=${update} isComparing=${isComparing} />
         ${banners.map((notice) => html`<div class="banner" role="status"><${Message} notice=${notice} /></div>`)}
-        ${isEmpty
-          ? html`<${Nothing} why=${topology.empty} isFiltered=${isFiltered(view)} update=${update} />`
-          : html`<${Canvas}
+        ${
+          isEmpty
+            ? html`<${Nothing} why=${topology.empty} isFiltered=${isFiltered(view)} update=${update} />`
+            : html`<${Canvas}
               key="canvas"
               graph=${graph}
               shown=${shown}
@@ -122,7 +134,8 @@ function Workspace({ state, topology, revision, view, update }) {
               charts=${traffic.data?.charts}
               onSelect=${select}
               onShow=${state.hasTraffic ? onShow : undefined}
-            />`}
+            />`
+        }
       </section>
       <${Panel}
         context=${{ graph, view, update, select, revision }}

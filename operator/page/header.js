@@ -49,7 +49,9 @@ export function Header({ state, link }) {
         ${against && html`<span class="muted">against</span><code class="clip" title=${against}>${against}</code>`}
       </p>
       <p class="link-state ${tone}" role="status"><i /><span class="optional">${status}</span></p>
-      <button class="button quiet" aria-label="Switch between light and dark" onClick=${toggleTheme}><${Icon} name="theme" /></button>
+      <button class="button quiet" aria-label="Switch between light and dark" onClick=${toggleTheme}>
+        <${Icon} name="theme" />
+      </button>
     </header>
   `;
 }

@@ -12,7 +12,9 @@ const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TR
 export function RequestBox({ view, update, gateways, example = "https://shop.example.com/cart" }) {
   const url = useRef(/** @type {HTMLInputElement | null} */ (null));
   const [isOpen, setOpen] = useState(false);
-  const extras = [...view.headers.split("\n"), ...view.claims.split("\n"), view.client, view.user].filter((it) => it.trim()).length;
+  const extras = [...view.headers.split("\n"), ...view.claims.split("\n"), view.client, view.user].filter((it) =>
+    it.trim(),
+  ).length;
   // A request that is loaded from a difference or a link must not depend on fields that are hidden.
   useEffect(() => void (extras > 0 && setOpen(true)), [extras > 0]);
   useEffect(() => {
@@ -32,7 +34,8 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
     spellcheck: false,
     autocomplete: "off",
     autocapitalize: "off",
-    onInput: (/** @type {{ currentTarget: HTMLInputElement }} */ event) => update({ [name]: event.currentTarget.value, tab: "request" }),
+    onInput: (/** @type {{ currentTarget: HTMLInputElement }} */ event) =>
+      update({ [name]: event.currentTarget.value, tab: "request" }),
   });
   /** The URL can have a value that is not among the usual ones. */
   const options = (/** @type {string[]} */ usual, /** @type {string} */ current) =>
@@ -41,6 +44,7 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
     update(NO_REQUEST);
     url.current?.focus();
   };
+  const placeholder = `Type a URL, such as ${example}`;
   const method = view.method || "GET";
   return html`
     <form class="request" aria-label="Request to explain" onSubmit=${(/** @type {Event} */ event) => event.preventDefault()}>
@@ -49,16 +53,22 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
           <select aria-label="Method" ...${bind("method")} value=${method} disabled=${/^(tcp|udp|tls):/.test(view.url)}>
             ${options(METHODS, method)}
           </select>
-          <input ref=${url} aria-label="URL" aria-keyshortcuts="/" placeholder="Type a URL, such as ${example}" ...${bind("url")} />
-          ${view.url
-            ? html`<button type="button" class="button quiet" aria-label="Clear the request" onClick=${clear}><${Icon} name="x" /></button>`
-            : html`<kbd class="optional" aria-hidden="true">/</kbd>`}
+          <input ref=${url} aria-label="URL" aria-keyshortcuts="/" placeholder=${placeholder} ...${bind("url")} />
+          ${
+            view.url
+              ? html`<button type="button" class="button quiet" aria-label="Clear the request" onClick=${clear}>
+                  <${Icon} name="x" />
+                </button>`
+              : html`<kbd class="optional" aria-hidden="true">/</kbd>`
+          }
         </div>
-        ${(gateways.length > 1 || view.gateway) &&
-        html`<select aria-label="Gateway" ...${bind("gateway")}>
+        ${
+          (gateways.length > 1 || view.gateway) &&
+          html`<select aria-label="Gateway" ...${bind("gateway")}>
           <option value="">Any Gateway</option>
           ${options(gateways, view.gateway)}
-        </select>`}
+        </select>`
+        }
         <button type="button" class="button" aria-expanded=${isOpen} aria-controls="extras" onClick=${() => setOpen(!isOpen)}>
           <${Icon} name="filter" /><span class="optional">Headers and identity</span>
           ${extras > 0 && html`<span class="count">${extras}</span>`}

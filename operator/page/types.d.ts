@@ -85,6 +85,7 @@ export interface Topology {
   unattached: Unattached[];
   problems: { severity: Severity; object: string; subject: string; fact: string }[];
   notices: Notice[];
+  isPartial: boolean;
   empty?: Notice;
   examples: Sample[];
 }
@@ -173,7 +174,7 @@ export interface Explained {
   listener?: { name: string; port: Port; protocol: string; hostname: string; clientCertificate?: string; filters?: string[] };
   candidates: Candidate[];
   winner?: { name: string; beatsTheNextOn?: string };
-  access?: { policies: { policy: string; verdict: string; status?: number; because?: string }[] };
+  access?: { verdict: string; policies: { policy: string; verdict: string; status?: number; because?: string }[] };
   limits?: Limit[];
   filters: string[];
   location?: string;

@@ -25,10 +25,12 @@ const short = (value) => (value >= 100 ? integer(value) : String(Number(value.to
 export const percent = (value) => `${short(value)}%`;
 
 /** @param {number} value Per second. */
-export const rate = (value) => (value >= 1000 ? `${short(value / 1000)}k/s` : `${short(value >= 10 ? Math.round(value) : value)}/s`);
+export const rate = (value) =>
+  value >= 1000 ? `${short(value / 1000)}k/s` : `${short(value >= 10 ? Math.round(value) : value)}/s`;
 
 /** @param {number} milliseconds */
-export const duration = (milliseconds) => (milliseconds >= 1000 ? `${short(milliseconds / 1000)} s` : `${short(milliseconds)} ms`);
+export const duration = (milliseconds) =>
+  milliseconds >= 1000 ? `${short(milliseconds / 1000)} s` : `${short(milliseconds)} ms`;
 
 /**
  * Splits a text at the first separator. The second part is empty if there is none.

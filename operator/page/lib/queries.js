@@ -68,7 +68,7 @@ export function useQuery(name, revision, question) {
     if (wanted.isBusy) return;
     (async () => {
       wanted.isBusy = true;
-      for (let sent; wanted.revision && (sent?.revision !== wanted.revision || sent.body !== wanted.body); ) {
+      for (let sent; wanted.revision && (sent?.revision !== wanted.revision || sent.body !== wanted.body);) {
         const { body } = (sent = { ...wanted });
         try {
           const data = /** @type {T} */ (await ask(name, body));

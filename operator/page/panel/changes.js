@@ -12,7 +12,13 @@ import { RequestLine } from "./explanation.js";
 
 /**
  * A difference of any kind.
- * @typedef {{ gateway: string, title: string, removed: string[], added: string[], note?: string, examples: Example[] }} Difference
+ * @typedef {object} Difference
+ * @property {string} gateway
+ * @property {string} title
+ * @property {string[]} removed
+ * @property {string[]} added
+ * @property {string} [note]
+ * @property {Example[]} examples
  */
 
 /** @param {Taken} taken */
@@ -117,7 +123,9 @@ export function Changes({ context, differences, error }) {
     `;
     return html`
       <article class="difference">
-        <p class="row"><strong>${title}</strong><span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}</p>
+        <p class="row">
+          <strong>${title}</strong><span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}
+        </p>
         ${removed.map((line) => html`<del>${line}</del>`)} ${added.map((line) => html`<ins>${line}</ins>`)}
         ${note && html`<p class="muted"><${Text} text=${note} /></p>`}
         ${examples.length > 0 && html`<${List} class="examples" items=${examples.map(sampleOf)} first=${3}>${load}<//>`}

@@ -48,7 +48,7 @@ export function DetailsTab({ context, node, traffic }) {
   /** @type {Result<Details>} */
   const { data, error, isPending } = useQuery("details", node ? context.revision : "", node && selectionOf(node));
   if (!node && context.view.select) {
-    return html`<${Empty} icon="note" title="The selection is gone"><p>It was removed or renamed, or has moved to another place.</p><//>`;
+    return html`<${Empty} icon="note" title="The selection is gone"><p>It was removed, renamed or moved.</p><//>`;
   }
   if (!node) {
     return html`
@@ -66,13 +66,16 @@ export function DetailsTab({ context, node, traffic }) {
         <p class="muted">${kind}</p>
         <h2>${name}</h2>
         ${data?.origin && html`<p class="origin"><${Icon} name="file" label="file and line" />${data.origin}</p>`}
-        ${example &&
-        html`<button class="button" onClick=${() => context.update(asRequest(example, gateway))}>
+        ${
+          example &&
+          html`<button class="button" onClick=${() => context.update(asRequest(example, gateway))}>
           Explain a request for it<${Icon} name="arrow" />
-        </button>`}
+        </button>`
+        }
       </div>
       ${error && html`<${Section} title="Details"><${Message} notice=${{ severity: "error", fact: error }} /><//>`}
-      ${data ? html`<${Body} context=${context} node=${node} details=${data} traffic=${traffic} />` : !error && html`<${Loading} label="Loading" />`}
+      ${data && html`<${Body} context=${context} node=${node} details=${data} traffic=${traffic} />`}
+      ${!data && !error && html`<${Loading} label="Loading" />`}
     </div>
   `;
 }
@@ -89,30 +92,34 @@ function Body({ context, node, details: { errors, conditions, facts, backends, p
   ];
   const unattached = node.kind === "object" ? node.unattached : undefined;
   // Errors and conditions already say why the other routes are not attached.
-  if (unattached && errors.length + conditions.length === 0) findings.push({ severity: unattached.severity, fact: unattached.message });
+  if (unattached && errors.length + conditions.length === 0)
+    findings.push({ severity: unattached.severity, fact: unattached.message });
   const finding = (/** @type {Issue} */ issue) =>
     html`<${Message} notice=${issue}>${issue.path && html`<p class="mono small">${issue.path}</p>`}<//>`;
   const condition = (/** @type {Details["conditions"][number]} */ { part, type, status, reason, message, isHealthy }) => html`
     <p class="row">
       <${Icon} name=${isHealthy ? "ok" : "error"} label=${isHealthy ? "healthy" : "unhealthy"} />
-      <strong>${type}</strong><span class="muted">${part}</span><span class="grow" />
+      <strong title=${type}>${type.replace("postern.dev/", "")}</strong><span class="muted clip grow" title=${part}>${part}</span>
       <${Badge} tone=${isHealthy ? "plain" : "error"} title=${message}>${isHealthy ? status : `${status}: ${reason}`}<//>
     </p>
     ${!isHealthy && html`<p><${Text} text=${message} /></p>`}
   `;
-  const conditionList = conditions.length > 0 && html`<${Section} title="Conditions"><${List} items=${conditions}>${condition}<//><//>`;
+  const conditionList =
+    conditions.length > 0 && html`<${Section} title="Conditions"><${List} items=${conditions}>${condition}<//><//>`;
   const isHealthy = conditions.every((it) => it.isHealthy);
   const gateway = node.kind === "object" ? "" : node.gateway.name;
   return html`
     ${findings.length > 0 && html`<${Section} title="Findings"><${List} class="messages" items=${findings}>${finding}<//><//>`}
     ${!isHealthy && conditionList}
     ${traffic && (node.kind === "rule" || node.kind === "gateway") && html`<${LiveTraffic} node=${node} traffic=${traffic} />`}
-    ${facts.length > 0 &&
-    html`<${Section} title="Configuration">
+    ${
+      facts.length > 0 &&
+      html`<${Section} title="Configuration">
       <dl class="facts">
         ${facts.map(([label, lines]) => html`<dt>${label}</dt><dd><${Lines} lines=${lines} /></dd>`)}
       </dl>
-    <//>`}
+    <//>`
+    }
     ${node.kind === "backend" && html`<${Endpoints} endpoints=${node.backend.endpoints} />`}
     <${Backends} context=${context} gateway=${gateway} shares=${backends} />
     ${policy && node.kind === "listener" && html`<p class="aside muted">For requests that match no rule:</p>`}
@@ -125,11 +132,13 @@ function Endpoints({ endpoints }) {
   const item = (/** @type {string} */ address) => html`<span class="mono">${address}</span>`;
   return html`
     <${Section} title="Ready endpoints">
-      ${!endpoints
-        ? html`<p class="muted">Unknown: no EndpointSlice of this backend could be read.</p>`
-        : endpoints.length === 0
-          ? html`<p class="failed">No endpoint is ready.</p>`
-          : html`<${List} items=${endpoints} first=${12}>${item}<//>`}
+      ${
+        !endpoints
+          ? html`<p class="muted">Unknown: no EndpointSlice of this backend could be read.</p>`
+          : endpoints.length === 0
+            ? html`<p class="failed">No endpoint is ready.</p>`
+            : html`<${List} items=${endpoints} first=${12}>${item}<//>`
+      }
     <//>
   `;
 }

@@ -7,7 +7,7 @@ import { listenerId } from "../lib/selection.js";
 import { Badge, Empty, List, Loading, Message, More, Section, Text } from "../parts/basics.js";
 import { Icon } from "../parts/icon.js";
 import { hostLabel } from "../topology/nodes.js";
-import { Backends, Limits, Lines, ObjectLink, Settings, shortAnswer } from "./policy.js";
+import { Backends, Limits, Lines, ObjectLink, TrafficSettings, shortAnswer } from "./policy.js";
 
 /** @import { Result } from "../lib/queries.js" */
 /** @import { Tone } from "../parts/basics.js" */
@@ -31,6 +31,12 @@ const VERDICTS = {
   refused: ["refused", "error"],
 };
 
+/** @type {Record<string, string>} */
+const ASSUMPTIONS = {
+  dependsOnAddress: "if a guard admits the client's address",
+  dependsOnService: "if the authorization service admits it",
+};
+
 /** @param {{ context: Context, examples: Sample[], outcomes: Result<Outcomes> }} props */
 export function Explanation({ context, examples, outcomes: { data, error, isPending } }) {
   const [showsBefore, setShowsBefore] = useState(false);
@@ -50,9 +56,25 @@ export function Explanation({ context, examples, outcomes: { data, error, isPend
       <div class="outcomes" role="status">
         ${before ? [side("Before", before, true), side("After", now, false)] : html`<${Summary} outcome=${now} />`}
       </div>
+      ${shown.error?.hint && html`<${Hint} context=${context} hint=${shown.error.hint} />`}
       ${shown.explained && html`<${Steps} context=${context} explained=${shown.explained} sent=${shown.backendRequest} />`}
     </div>
   `;
+}
+
+/**
+ * What to do about an error. Where the command line offers `--gateway` options, the page offers buttons.
+ * @param {{ context: Context, hint: string }} props
+ */
+function Hint({ context, hint }) {
+  const choice = (/** @type {RegExpExecArray} */ [, gateway]) => html`
+    <button class="suggestion" onClick=${() => context.update({ gateway })}>
+      <span class="request-text">${gateway}</span><${Icon} name="arrow" />
+    </button>
+  `;
+  const choices = [...hint.matchAll(/`--gateway ([^`]+)`/g)].map(choice);
+  if (choices.length > 0) return html`<${Section} title="Choose a Gateway">${choices}<//>`;
+  return html`<${Section} title="Fix"><${Text} text=${hint} /><//>`;
 }
 
 /** @param {{ context: Context, examples: Sample[] }} props */
@@ -64,7 +86,8 @@ function Suggestions({ context, examples }) {
   `;
   return html`
     <${Empty} icon="search" title="Explain a request">
-      <p>Type a URL to see which rule takes it and why, what each guard decides, and what the backend receives. Nothing is sent.</p>
+      <p>Type a URL to see which rule takes it and why, what each guard decides, and what the backend receives.</p>
+      <p>Nothing is sent.</p>
     <//>
     ${examples.length > 0 && html`<${Section} title="Try one">${examples.map(suggestion)}<//>`}
     <${Section} title="Other protocols">
@@ -89,7 +112,7 @@ export function RequestLine({ sample: { method, url, headers = {} } }) {
  * @returns {["good" | "error" | "note", string, string]}
  */
 function summarize({ explained, error }) {
-  if (!explained) return ["note", "Cannot be explained", [error?.fact, error?.hint].filter(Boolean).join(": ")];
+  if (!explained) return ["note", "Cannot be explained", error?.fact ?? ""];
   const { refused, answer, replaced, location, isServed, backends } = explained;
   if (refused) return ["error", "No response", refused];
   if (answer) {
@@ -108,6 +131,7 @@ function summarize({ explained, error }) {
 function Summary({ outcome }) {
   const [tone, title, reason] = summarize(outcome);
   const winner = outcome.explained?.winner?.name;
+  const assumption = ASSUMPTIONS[outcome.explained?.access?.verdict ?? ""];
   return html`
     <span class="outcome ${tone}">
       <${Icon} name=${tone === "good" ? "ok" : tone} />
@@ -115,6 +139,7 @@ function Summary({ outcome }) {
         <strong class="outcome-title">${title}</strong>
         <span class="outcome-reason"><${Text} text=${reason} /></span>
         ${winner && html`<span class="muted">by <span class="winner">${winner}</span></span>`}
+        ${assumption && html`<span class="assumption">${assumption}</span>`}
       </span>
     </span>
   `;
@@ -139,29 +164,35 @@ function Steps({ context, explained, sent }) {
   const changes = Object.entries(responseHeaders ?? {});
   return html`
     <div class="steps">
-      ${listener &&
-      html`<${Section} title="Listener">
+      ${
+        listener &&
+        html`<${Section} title="Listener">
         <p class="row">
-          <button class="link strong" onClick=${() => context.select(listenerId(gateway, listener.name))}>${listener.name}</button>
+          <button class="link strong" onClick=${() => context.select(listenerId(gateway, listener.name))}>
+            ${listener.name}
+          </button>
           <span class="muted">${listener.protocol} ${listener.port}, ${hostLabel(listener.hostname)}, Gateway ${gateway}</span>
         </p>
         ${listener.clientCertificate && html`<p class="muted">client certificate ${listener.clientCertificate}</p>`}
         <${Lines} lines=${listener.filters ?? []} />
-      <//>`}
+      <//>`
+      }
       ${explained.candidates.length > 0 && html`<${Candidates} context=${context} explained=${explained} />`}
       ${access && html`<${Section} title="Guards"><${List} items=${access.policies}>${guard}<//><//>`}
       <${Limits} context=${context} limits=${explained.limits} />
       ${lines("Filters", filters)}
-      ${sent &&
-      html`<${Section} title="The backend receives">
+      ${
+        sent &&
+        html`<${Section} title="The backend receives">
         <pre class="wire"><b>${sent.method}</b> ${sent.target}${sent.headers.map(
           ([name, value]) => html`${"\n"}<span class="muted">${name}:</span> ${value}`,
         )}</pre>
         <p class="muted small">Without forwarding headers, and before changes by guards and by the filters of a backendRef.</p>
-      <//>`}
+      <//>`
+      }
       <${Backends} context=${context} gateway=${gateway} shares=${explained.backends} />
       ${lines("Timeouts and retries", retry ? [...timeouts, `retry: ${retry}`] : timeouts)}
-      ${settings && html`<${Section} title="Settings"><${Settings} context=${context} kind="TrafficPolicy" settings=${settings} /><//>`}
+      <${TrafficSettings} context=${context} settings=${settings} />
       ${lines(
         "Response headers",
         changes.map(([name, values]) => (values.length > 0 ? `${name}: ${values.join(", ")}` : `${name} is removed`)),
@@ -185,28 +216,32 @@ function Candidates({ context, explained: { candidates, winner, request, connect
   const noun = request ? "request" : String(connection?.port).endsWith("/udp") ? "datagram" : "connection";
   const select = (/** @type {Candidate} */ { name, hostname }) => {
     const node = context.graph.nodes.get(listenerId(gateway, listener?.name ?? ""));
-    const found = node?.kind === "listener" && node.rules.find(({ rule }) => rule.candidate === name && rule.hostname === hostname);
+    const found =
+      node?.kind === "listener" && node.rules.find(({ rule }) => rule.candidate === name && rule.hostname === hostname);
     if (found) context.select(found.id);
   };
   const item = (/** @type {number} */ index) => {
     const { name, hostname, conditions, outcome, because = "" } = candidates[index];
     const beats = winner?.beatsTheNextOn ? `, and beats the next candidate on ${winner.beatsTheNextOn}` : "";
-    const verdict = { matched: `takes the ${noun}${beats}`, outranked: `matches, loses on ${because}`, mismatch: because }[outcome];
+    const verdict = { matched: `takes the ${noun}${beats}`, outranked: `matches, loses on ${because}`, mismatch: because }[
+      outcome
+    ];
     return html`
       <li class=${classes("candidate", outcome)}>
         <span class="position">${integer(index + 1)}</span>
         <div>
           <button class="link candidate-name" onClick=${() => select(candidates[index])}>${name}</button>
           <p class="small muted">${[hostname !== "*" && hostname, conditions].filter(Boolean).join(", ")}</p>
-          <p class="verdict"><${Text} text=${verdict} /></p>
+          <p class="verdict">${verdict}</p>
         </div>
         <${Icon} name=${outcome === "mismatch" ? "x" : "check"} />
       </li>
     `;
   };
+  const total = html`<span class="muted">${count(candidates.length, "rule")}, in order of precedence</span>`;
   const hidden = candidates.length - shown.length;
   return html`
-    <${Section} title="Candidates" aside=${html`<span class="muted">${count(candidates.length, "rule")}, in order of precedence</span>`}>
+    <${Section} title="Candidates" aside=${total}>
       <ol class="candidates">
         ${shown.map(item)}
       </ol>

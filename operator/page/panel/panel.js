@@ -26,9 +26,23 @@ export function Panel({ context, examples, outcomes, lint, diff, node, traffic }
   const problems = graph.issues.filter((issue) => issue.severity !== "note");
   const differences = diff?.data ? listDifferences(diff.data) : undefined;
   const tabs = [
-    { id: "request", label: "Request", content: html`<${Explanation} context=${context} examples=${examples} outcomes=${outcomes} />` },
-    { id: "details", label: "Details", content: html`<${DetailsTab} key=${view.select} context=${context} node=${node} traffic=${traffic} />` },
-    { id: "problems", label: "Problems", count: problems.length, tone: problems[0]?.severity, content: html`<${Problems} context=${context} lint=${lint} />` },
+    {
+      id: "request",
+      label: "Request",
+      content: html`<${Explanation} context=${context} examples=${examples} outcomes=${outcomes} />`,
+    },
+    {
+      id: "details",
+      label: "Details",
+      content: html`<${DetailsTab} key=${view.select} context=${context} node=${node} traffic=${traffic} />`,
+    },
+    {
+      id: "problems",
+      label: "Problems",
+      count: problems.length,
+      tone: problems[0]?.severity,
+      content: html`<${Problems} context=${context} lint=${lint} />`,
+    },
   ];
   if (diff) {
     const content = html`<${Changes} context=${context} differences=${differences} error=${diff.error} />`;
@@ -61,7 +75,7 @@ export function Panel({ context, examples, outcomes, lint, diff, node, traffic }
     <section class="panel" aria-label="Inspector">
       <div class="tabs" role="tablist" onKeyDown=${onKeyDown}>${tabs.map(button)}</div>
       <div class="panel-body" onClick=${keepFocus}>
-        <div key=${`${current.id} ${view.select}`} id="tab-content" role="tabpanel" tabindex="0" aria-labelledby="tab-${current.id}">
+        <div key="${current.id} ${view.select}" id="tab-content" role="tabpanel" tabindex="0" aria-labelledby="tab-${current.id}">
           ${current.content}
         </div>
       </div>

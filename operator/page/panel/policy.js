@@ -27,16 +27,17 @@ export const shortAnswer = ({ status, reason }) => [status ?? "dropped", reason]
  * @param {{ context: Context, kind: string, name: string }} props
  */
 export function ObjectLink({ context, kind, name }) {
-  return html`<button class="link" title="${kind} ${name}" onClick=${() => context.select(objectId(`${kind} ${name}`))}>${name}</button>`;
+  const object = `${kind} ${name}`;
+  return html`<button class="link" title=${object} onClick=${() => context.select(objectId(object))}>${name}</button>`;
 }
 
 /** @param {{ lines: string[] }} props */
 export function Lines({ lines }) {
-  return lines.map((line) => html`<p class="value"><${Text} text=${line} /></p>`);
+  return lines.map((line) => html`<p class="value">${line}</p>`);
 }
 
 /** @param {{ context: Context, kind: string, settings: Setting[] }} props */
-export function Settings({ context, kind, settings }) {
+function Settings({ context, kind, settings }) {
   const link = (/** @type {string} */ name) => html`<${ObjectLink} context=${context} kind=${kind} name=${name} />`;
   const item = (/** @type {Setting} */ { name, description, policy, level, isEnforced, overrides }) => html`
     <p class="row"><strong class="mono">${name}</strong>${isEnforced && html`<${Badge} icon="lock">enforced<//>`}</p>
@@ -47,6 +48,12 @@ export function Settings({ context, kind, settings }) {
     </p>
   `;
   return html`<${List} items=${settings}>${item}<//>`;
+}
+
+/** @param {{ context: Context, settings?: Setting[] }} props */
+export function TrafficSettings({ context, settings = [] }) {
+  const list = html`<${Settings} context=${context} kind="TrafficPolicy" settings=${settings} />`;
+  return settings.length > 0 && html`<${Section} title="Settings">${list}<//>`;
 }
 
 /** @param {{ context: Context, limits?: Limit[] }} props */
@@ -73,18 +80,22 @@ export function Backends({ context, gateway, shares }) {
     ];
     return html`
       <p class="row">
-        ${backend
-          ? html`<button class="link strong" onClick=${() => context.select(backendId(gateway, backend))}>${backend}</button>`
-          : html`<strong>invalid reference</strong>`}
+        ${
+          backend
+            ? html`<button class="link strong" onClick=${() => context.select(backendId(gateway, backend))}>${backend}</button>`
+            : html`<strong>invalid reference</strong>`
+        }
         ${Boolean(share.tls) && html`<${Badge} icon="lock">TLS<//>`}
         <span class="grow" />
         <span class="muted">weight ${share.weight}</span>
         <span class="meter"><i style=${{ width: `${share.percent}%` }} /></span>
         <span class="share">${percent(share.percent)}</span>
       </p>
-      ${answer
-        ? html`<p class="failed">${shortAnswer(answer)}: <${Text} text=${answer.because} /></p>`
-        : html`<p class="muted">${endpoints ? endpoints.slice(0, 8).join(", ") + more : "endpoints unknown"}</p>`}
+      ${
+        answer
+          ? html`<p class="failed">${shortAnswer(answer)}: <${Text} text=${answer.because} /></p>`
+          : html`<p class="muted">${endpoints ? endpoints.slice(0, 8).join(", ") + more : "endpoints unknown"}</p>`
+      }
       <${Lines} lines=${notes.filter(Boolean)} />
       ${settings && html`<${Settings} context=${context} kind="BackendPolicy" settings=${settings} />`}
     `;
@@ -99,21 +110,25 @@ export function Backends({ context, gateway, shares }) {
 export function Policy({ context, policy: { access, limits, settings, backends, filters } }) {
   const link = (/** @type {string} */ kind, /** @type {string} */ name) =>
     html`<${ObjectLink} context=${context} kind=${kind} name=${name} />`;
-  const guard = (/** @type {NonNullable<Applied["access"]>["policies"][number]} */ { policy, replacedBy, isAudit, checks }) => html`
+  const guard = (
+    /** @type {NonNullable<Applied["access"]>["policies"][number]} */ { policy, replacedBy, isAudit, checks },
+  ) => html`
     <p class="row">${link("AccessPolicy", policy)}${isAudit && html`<${Badge} tone="warning">audit<//>`}</p>
-    ${replacedBy ? html`<p class="muted">replaced by ${link("AccessPolicy", replacedBy)}</p>` : html`<${Lines} lines=${checks} />`}
+    ${replacedBy && html`<p class="muted">replaced by ${link("AccessPolicy", replacedBy)}</p>`}
+    ${!replacedBy && html`<${Lines} lines=${checks} />`}
   `;
   const tone = access?.protection === "closed" ? "error" : access?.protection === "open" ? "plain" : "good";
   const isEmpty = !access && !limits && settings.length + backends.length + filters.length === 0;
   return html`
-    ${access &&
-    html`<${Section} title="Guards" aside=${html`<${Badge} tone=${tone}>${PROTECTIONS[access.protection]}<//>`}>
+    ${
+      access &&
+      html`<${Section} title="Guards" aside=${html`<${Badge} tone=${tone}>${PROTECTIONS[access.protection]}<//>`}>
       ${access.unmet && html`<p class="failed">${link("AccessPolicy", access.unmet)} is required, and is not in force</p>`}
       ${access.policies.length > 0 && html`<${List} items=${access.policies}>${guard}<//>`}
-    <//>`}
+    <//>`
+    }
     <${Limits} context=${context} limits=${limits} />
-    ${settings.length > 0 &&
-    html`<${Section} title="Settings"><${Settings} context=${context} kind="TrafficPolicy" settings=${settings} /><//>`}
+    <${TrafficSettings} context=${context} settings=${settings} />
     ${backends.map(
       (it) => html`
         <${Section} title="Backend settings" aside=${html`<span class="muted">${it.backend}</span>`}>
@@ -121,10 +136,12 @@ export function Policy({ context, policy: { access, limits, settings, backends, 
         <//>
       `,
     )}
-    ${filters.length > 0 &&
-    html`<${Section} title="HTTPFilters">
+    ${
+      filters.length > 0 &&
+      html`<${Section} title="HTTPFilters">
       <${List} items=${filters}>${(/** @type {string} */ name) => link("HTTPFilter", name)}<//>
-    <//>`}
+    <//>`
+    }
     ${isEmpty && html`<${Section} title="Policies"><p class="muted">No policy applies.</p><//>`}
   `;
 }

@@ -13,16 +13,19 @@ export function Problems({ context: { graph, select }, lint }) {
   const issues = lint.error ? [{ severity: "error", fact: `lint has failed: ${lint.error}` }, ...graph.issues] : graph.issues;
   const item = (/** @type {Issue} */ issue) => {
     const { object, subject, origin, path } = issue;
+    const show = () => object && select(locate(graph, { ...issue, object }));
     const place = [origin, path].filter(Boolean).join(" · ");
     return html`
       <${Message} notice=${issue}>
-        ${object && html`<button class="link strong" onClick=${() => select(locate(graph, { ...issue, object }))}>${subject ?? object}</button>`}
+        ${object && html`<button class="link strong" onClick=${show}>${subject ?? object}</button>`}
         ${place && html`<p class="mono small muted">${place}</p>`}
       <//>
     `;
   };
   if (issues.length === 0 && !lint.isPending) {
-    return html`<${Empty} icon="ok" title="No problems"><p>All conditions are healthy, and <code>postern lint</code> finds nothing.</p><//>`;
+    return html`
+      <${Empty} icon="ok" title="No problems"><p>All conditions are healthy, and <code>postern lint</code> finds nothing.</p><//>
+    `;
   }
   return html`
     <div class="section problems" aria-busy=${lint.isPending}>

@@ -18,14 +18,18 @@ export function LiveTraffic({ node, traffic: { data, isPending } }) {
     <${Section} title="Traffic" aside=${html`<span class="muted">last 2 minutes</span>`}>
       ${series ? html`<${Tiles} series=${series} noun=${noun} />` : html`<p class="muted">${nothing}</p>`}
     <//>
-    ${isHttp &&
-    html`<${Section} title=${node.kind === "rule" ? "Latest requests" : "Latest requests without a rule"}>
-      ${data?.logFailure
-        ? html`<${Message} notice=${{ ...data.logFailure, severity: "warning" }} />`
-        : data?.requests.length && !isPending
-          ? html`<${List} class="list requests" items=${data.requests} first=${5}>${request}<//>`
-          : html`<p class="muted">Waiting for requests in the access log.</p>`}
-    <//>`}
+    ${
+      isHttp &&
+      html`<${Section} title=${node.kind === "rule" ? "Latest requests" : "Latest requests without a rule"}>
+      ${
+        data?.logFailure
+          ? html`<${Message} notice=${{ ...data.logFailure, severity: "warning" }} />`
+          : data?.requests.length && !isPending
+            ? html`<${List} class="list requests" items=${data.requests} first=${5}>${request}<//>`
+            : html`<p class="muted">Waiting for requests in the access log.</p>`
+      }
+    <//>`
+    }
   `;
 }
 

@@ -83,7 +83,8 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
   useLayoutEffect(() => reveal(path?.winner ?? path?.listener), [path?.winner, path?.listener, isMeasured]);
   useLayoutEffect(followScroll, [layout]);
   useLayoutEffect(() => {
-    if (movesFocus.current) /** @type {HTMLElement | null | undefined} */ (scroller.current?.querySelector("[tabindex='0']"))?.focus();
+    if (movesFocus.current)
+      /** @type {HTMLElement | null | undefined} */ (scroller.current?.querySelector("[tabindex='0']"))?.focus();
     movesFocus.current = false;
   });
 
@@ -93,7 +94,9 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
   // The one box that Tab stops at is always drawn, so that scrolling does not take the focus away.
   const stop = layout.boxes.find((box) => box.key === focusedKey) ?? layout.boxes.find((box) => box.node && box.y >= offset);
   const boxes = layout.boxes.filter((box) => isInView(box) || box === stop);
-  const edges = layout.edges.filter(({ from, to }) => Math.min(from.y, to.y) < bottom && Math.max(from.y, to.y) + to.height > top);
+  const edges = layout.edges.filter(
+    ({ from, to }) => Math.min(from.y, to.y) < bottom && Math.max(from.y, to.y) + to.height > top,
+  );
   const reached = new Set(edges.filter((edge) => isTaken(edge, path)).map((edge) => edge.to));
   useEffect(() => onShow?.(boxes.flatMap((box) => box.node ?? [])), [layout, top, bottom]);
 
@@ -119,10 +122,12 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
     }
     const isSticky = box.column === "listener" && !columns.isStacked;
     const isStopped = key === path?.winner && !path.isServed;
+    const marks = classes(node.isChanged && "changed", isStopped && "stopped", box.child && "joined");
+    const content = { node, reply, path, series: charts?.[node.id], hasEndpoints: columns.hasEndpoints };
     const button = html`
       <button
         key=${key}
-        class=${classes("node", node.kind, state, node.severity, node.isChanged && "changed", isStopped && "stopped", box.child && "joined")}
+        class=${classes("node", node.kind, state, node.severity, marks)}
         style=${isSticky ? { height: row.height } : place}
         data-id=${node.id}
         tabindex=${box === stop ? 0 : -1}
@@ -130,7 +135,7 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
         onFocus=${() => setFocusedKey(key)}
         onClick=${() => onSelect(node.id)}
       >
-        <${NodeContent} node=${node} reply=${reply} path=${path} series=${charts?.[node.id]} hasEndpoints=${columns.hasEndpoints} />
+        <${NodeContent} ...${content} />
       </button>
     `;
     if (isSticky) {
@@ -140,7 +145,10 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
     if (node.kind !== "backend" || !columns.hasEndpoints) return button;
     const kind = classes("node endpoints", state, !node.backend.endpoints && "unknown");
     const style = { ...row, ...across(columns.endpoints) };
-    return [button, html`<div key="${key} end" class=${kind} style=${style}><${EndpointsContent} node=${node} reply=${reply} /></div>`];
+    return [
+      button,
+      html`<div key="${key} end" class=${kind} style=${style}><${EndpointsContent} node=${node} reply=${reply} /></div>`,
+    ];
   };
 
   const title = (/** @type {Span} */ span, /** @type {string} */ text) => html`<span style=${across(span)}>${text}</span>`;

@@ -46,7 +46,12 @@ export function Edges({ boxes, edges, columns, range: [top, bottom], winner, pat
   const rank = (/** @type {Edge} */ edge) => Number(isSelected(edge)) + 2 * Number(isTaken(edge, path));
   const ordered = [...edges].sort((one, other) => rank(one) - rank(other));
   const style = (/** @type {Edge} */ edge) =>
-    classes(edge.isFault && "fault", edge.percent === 0 && "unused", isSelected(edge) && "selected", isTaken(edge, path) && "lit");
+    classes(
+      edge.isFault && "fault",
+      edge.percent === 0 && "unused",
+      isSelected(edge) && "selected",
+      isTaken(edge, path) && "lit",
+    );
   const curve = (/** @type {Edge} */ edge) => {
     const [from, to] = [middle(edge.from), middle(edge.to)];
     return html`<path class="edge ${style(edge)}" d="M${left} ${from}C${center} ${from} ${center} ${to} ${right} ${to}" />`;

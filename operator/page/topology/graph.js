@@ -3,7 +3,8 @@ import { covers, splitOnce } from "../lib/format.js";
 import { backendId, backendObject, gatewayId, listenerId, objectId, ruleId } from "../lib/selection.js";
 
 /** @import { View } from "../lib/location.js" */
-/** @import { Backend, Gateway, GatewayChanges, Lint, Listener, Notice, Rule, Severity, Topology, Unattached } from "../types.js" */
+/** @import { Backend, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
+/** @import { Severity, Topology, Unattached } from "../types.js" */
 
 /**
  * A problem from any source.
@@ -144,11 +145,24 @@ export function buildGraph(topology, lint, diff) {
       return add({ kind: "listener", id, object, gateway, listener, rules, severity, isChanged });
     });
     const object = `Gateway ${gateway.name}`;
-    return add({ kind: "gateway", id: gatewayId(gateway.name), object, gateway, listeners, severity: issuesOf(object)[0]?.severity });
+    return add({
+      kind: "gateway",
+      id: gatewayId(gateway.name),
+      object,
+      gateway,
+      listeners,
+      severity: issuesOf(object)[0]?.severity,
+    });
   });
   const unattached = topology.unattached.map((unattached) => {
     const { object, severity } = unattached;
-    return add({ kind: "object", id: objectId(object), object, unattached, severity: severity === "note" ? undefined : severity });
+    return add({
+      kind: "object",
+      id: objectId(object),
+      object,
+      unattached,
+      severity: severity === "note" ? undefined : severity,
+    });
   });
   return { gateways, unattached, nodes, issues, issuesOf, namespaces: [...namespaces].sort() };
 }
@@ -163,7 +177,8 @@ const namespaceOf = ({ route }) => route.split("/")[1];
 export const hostnameOf = ({ rule, listener }) => (rule.hostname === "*" ? listener.hostname : rule.hostname);
 
 /** @param {View} view */
-export const isFiltered = ({ namespace, search, problems, changed }) => Boolean(namespace || search.trim() || problems || changed);
+export const isFiltered = ({ namespace, search, problems, changed }) =>
+  Boolean(namespace || search.trim() || problems || changed);
 
 /**
  * Returns what passes the filters.

@@ -1,7 +1,7 @@
 // Places the nodes in columns, in one pass from top to bottom.
 //
-// A backend stands beside the first rule that uses it, and is repeated if another such rule is far below. So no edge is longer than
-// a screen, however many rules there are.
+// A backend stands beside the first rule that uses it, and is repeated if another such rule is far below. So no edge is longer
+// than a screen, however many rules there are.
 import { backendId } from "../lib/selection.js";
 
 /** @import { Reply } from "../types.js" */
@@ -31,8 +31,8 @@ export const CARD = 52;
 const GAP = 10;
 const ROW = CARD + GAP;
 const HEADING = 34;
-/** A backend that is further above a rule than this is repeated. */
-const REACH = 5 * ROW;
+/** A backend that is more rows above a rule than this is repeated. A narrow window also shows few rows. */
+const REACH = { wide: 5, stacked: 1 };
 
 /**
  * Returns the columns for a width. Narrow ones have no endpoints, and then have listeners above their rules.
@@ -45,7 +45,7 @@ export function columnsFor(width) {
   const inner = Math.min(width, 1600) - 2 * margin;
   const [trunk, fan, stub] = isStacked ? [20, 44, 0] : [36, 72, hasEndpoints ? 20 : 0];
   const room = inner - trunk - fan - stub;
-  const shares = isStacked ? [0, 0.64, 0.36, 0] : hasEndpoints ? [0.165, 0.47, 0.19, 0.175] : [0.21, 0.53, 0.26, 0];
+  const shares = isStacked ? [0, 0.64, 0.36, 0] : hasEndpoints ? [0.165, 0.47, 0.19, 0.175] : [0.25, 0.51, 0.24, 0];
   const [first, second, third, fourth] = shares.map((share) => Math.round(share * room));
   const wide = { left: margin, width: inner };
   const rule = { left: margin + first + trunk, width: second };
@@ -74,7 +74,7 @@ export function layOut(graph, shown, isStacked) {
     for (const node of gateway.listeners) {
       const listener = add({ key: node.id, column: "listener", y, height: CARD, node });
       if (isStacked) y += ROW;
-      const placed = { bottom: y, boxes: new Map() };
+      const placed = { bottom: y, boxes: new Map(), reach: (isStacked ? REACH.stacked : REACH.wide) * ROW };
       for (const rule of node.rules) {
         // Backends may lag behind their rules by one row.
         y = Math.max(y, placed.bottom - ROW);
@@ -105,7 +105,7 @@ export function layOut(graph, shown, isStacked) {
  * @param {Layout} layout
  * @param {Box} from
  * @param {RuleNode} rule
- * @param {{ bottom: number, boxes: Map<string, Box> }} placed
+ * @param {{ bottom: number, boxes: Map<string, Box>, reach: number }} placed
  */
 function addTargets(graph, layout, from, { gateway, rule }, placed) {
   const targets = rule.reply ? [{ percent: 100, reply: rule.reply, backend: undefined }] : rule.backends;
@@ -113,7 +113,7 @@ function addTargets(graph, layout, from, { gateway, rule }, placed) {
     // A backend without endpoints is still shown, and one whose backendRef redirects is not.
     const node = backend && (!reply || reply.isFault) ? graph.nodes.get(backendId(gateway.name, backend)) : undefined;
     let to = node && placed.boxes.get(node.id);
-    if (!to || from.y - to.y > REACH) {
+    if (!to || from.y - to.y > placed.reach) {
       const y = Math.max(placed.bottom, from.y);
       to = { key: `${from.key} ${index}`, column: "backend", y, height: CARD, node, reply, parent: from };
       layout.boxes.push(to);

@@ -39,6 +39,8 @@ function Marks({ node: { severity, isChanged } }) {
 function Rate({ series }) {
   if (!series) return null;
   const top = Math.max(...series.rates);
+  const failed = (100 * series.errors) / series.requests;
+  const share = failed < 1 ? "<1%" : percent(Math.round(failed));
   return html`
     <span class="rate">
       <span class="spark">
@@ -46,7 +48,7 @@ function Rate({ series }) {
         ${series.errors > 0 && html`<${Chart} values=${series.errorRates} top=${top} tone="error" />`}
       </span>
       <span class="numbers">
-        ${series.errors > 0 && html`<span class="failed" title="errors">${percent(Math.ceil((100 * series.errors) / series.requests))}</span>`}
+        ${series.errors > 0 && html`<span class="failed" title="errors">${share}</span>`}
         <span title="requests per second">${rate(series.rate)}</span>
       </span>
     </span>
@@ -105,10 +107,12 @@ function RuleContent({ node, path, series }) {
         <span class="muted clip grow" title=${`${host} ${name}`}>${host && html`<span class="host">${host}</span>`}${name}</span>
         ${filters && html`<${Icon} name="filter" label=${`filters: ${filters.join(", ")}`} />`}
         ${isLimited && html`<${Icon} name="limit" label="rate limited" />`}
-        ${protection !== "open" &&
-        html`<${Badge} tone=${protection === "closed" ? "error" : "good"} icon="lock" title=${PROTECTIONS[protection]}>
+        ${
+          protection !== "open" &&
+          html`<${Badge} tone=${protection === "closed" ? "error" : "good"} icon="lock" title=${PROTECTIONS[protection]}>
           <span class="optional">${PROTECTIONS[protection]}</span>
-        <//>`}
+        <//>`
+        }
       </span>
     </span>
     <${Rate} series=${series} />

@@ -71,10 +71,14 @@ impl Files {
         self.filename.is_empty() && self.kustomize.is_empty()
     }
 
-    /// Returns the paths, for a title.
+    /// Returns the paths for a title, with the name of the current folder in place of `.`.
     pub fn name(&self) -> String {
-        Vec::from_iter(self.kustomize.iter().chain(&self.filename).map(|path| path.display().to_string()))
-            .join(", ")
+        let current = std::env::current_dir().unwrap_or_default();
+        let name = |path: &PathBuf| match current.file_name().filter(|_| path == Path::new(".")) {
+            Some(folder) => folder.display().to_string(),
+            None => path.display().to_string(),
+        };
+        Vec::from_iter(self.kustomize.iter().chain(&self.filename).map(name)).join(", ")
     }
 
     /// Reads all files except those of tests. Fails if a path of the command line cannot be read or has no manifests, and if

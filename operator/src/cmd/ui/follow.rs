@@ -16,7 +16,7 @@ use crate::output;
 use crate::output::failure::Failure;
 use crate::standalone::sources::{Follower, LoadedFiles};
 
-/// How long a model of a cluster is kept while its routing stays the same. `lint` also looks at objects that do not affect routing.
+/// How long a model of a cluster is kept while its routing stays the same. `lint` also looks at other objects.
 const REFRESH: Duration = Duration::from_secs(30);
 
 /// Where the models come from.

@@ -29,8 +29,8 @@ const HELP: &str = "\
 Open the printed URL in a browser. The page is read-only, and follows edits of the files or the cluster. It is served only on \
 127.0.0.1, and the URL contains a random token that keeps other users of this machine out.
 
-With --cluster, the page also shows live traffic. That needs RBAC permissions to list pods, and to get pods/proxy and pods/log, in \
-the namespaces of the Gateways. For the traffic of local files, use `postern serve --ui`.
+With --cluster, the page also shows live traffic. That needs RBAC permissions to list pods, and to get pods/proxy and pods/log, \
+in the namespaces of the Gateways. For the traffic of local files, use `postern serve --ui`.
 
 Examples:
   postern ui -f quickstart.yaml
@@ -51,8 +51,8 @@ pub struct Args {
     /// kustomization. Can be repeated
     #[arg(long, value_name = "FILE", conflicts_with = "cluster")]
     against: Vec<PathBuf>,
-    /// Read the objects from the cluster of your kubeconfig, with your RBAC permissions. With -f or -k, show what `kubectl apply` of
-    /// the manifests would change. Nothing is applied
+    /// Read the objects from the cluster of your kubeconfig, with your RBAC permissions. With -f or -k, show what
+    /// `kubectl apply` of the manifests would change. Nothing is applied
     #[arg(long)]
     cluster: bool,
     #[command(flatten)]

@@ -60,7 +60,9 @@ fn missing_permissions_are_named() {
     let (_cluster, page) = start("ui-forbidden", "", |path| {
         !["/log", "/metrics", "endpointslices"].iter().any(|it| path.ends_with(it))
     });
-    let notices = page.get("topology")["notices"].to_string();
+    let topology = page.get("topology");
+    assert_eq!(topology["isPartial"], true);
+    let notices = topology["notices"].to_string();
     assert!(notices.contains("you lack permission") && notices.contains("EndpointSlice"), "{notices}");
     let is_complete = |it: &Value| it["notices"][0].is_object() && it["logFailure"].is_object();
     let found = eventually("both failures are known", || traffic(&page), is_complete);
@@ -90,7 +92,8 @@ fn manifests_are_compared_with_the_cluster_as_by_diff() {
     let route = |path: &str| {
         format!(
             "{{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {{name: added}},
-              spec: {{parentRefs: [{{name: web}}], hostnames: [app.shop.test], rules: [{{matches: [{{path: {{value: {path}}}}}]}}]}}}}"
+              spec: {{parentRefs: [{{name: web}}], hostnames: [app.shop.test],
+                rules: [{{matches: [{{path: {{value: {path}}}}}]}}]}}}}"
         )
     };
     let folder = Folder::with("ui-apply", &[("route.yaml", &route("/first"))]);

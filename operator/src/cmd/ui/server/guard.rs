@@ -45,7 +45,8 @@ impl Guard {
         // Without any Trusted Types policy, assigning a string to `innerHTML` and the like throws.
         let policy = format!(
             "default-src 'none'; script-src 'self' 'sha256-{script}'; style-src 'self'; img-src 'self'; connect-src 'self'; \
-             base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'"
+             base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
+             require-trusted-types-for 'script'; trusted-types 'none'"
         );
         let policy = HeaderValue::try_from(policy).expect("the policy is ASCII");
         Ok((Self { authorization: digest(&SHA256, format!("Bearer {token}").as_bytes()), policy }, token))

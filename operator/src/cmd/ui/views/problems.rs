@@ -121,7 +121,7 @@ fn reason(input: &Input, route: &AnyRoute<'_>) -> Option<(Severity, String, Stri
     }
 }
 
-/// Runs the checks of `postern lint`. Those of a cluster's certificates are left out, so that the page never reads a Secret there.
+/// Runs the checks of `postern lint`. Those of a cluster's certificates are left out, so that no Secret is requested.
 pub fn lint(model: &Model) -> Examined {
     let input = &model.input;
     let certificates = if input.is_live() { Certificates::default() } else { Certificates::of(input) };

@@ -23,11 +23,14 @@ const EXAMPLES: usize = 4;
 
 /// Everything that the page draws before the user selects something.
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Topology<'a> {
     gateways: Vec<Gateway>,
     unattached: Vec<Unattached>,
     problems: Vec<Problem>,
     notices: &'a [Notice],
+    /// Whether there may be more objects, which could not be read. The notices say which.
+    is_partial: bool,
     /// Why there is no Gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
     empty: Option<Notice>,
@@ -148,6 +151,7 @@ pub fn view(model: &Model) -> Topology<'_> {
         unattached: problems::unattached(model, &attached),
         problems: problems::of_conditions(model, &attached),
         notices: &model.notices,
+        is_partial: input.is_partial,
         examples,
     }
 }
