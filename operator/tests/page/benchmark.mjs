@@ -1,0 +1,82 @@
+// Measures the page with 5,000 routes, and fails if a median misses its target.
+import { gzipSync } from "node:zlib";
+import { folder, open, script, start, writeManyRoutes } from "./harness.mjs";
+
+const RUNS = 9;
+
+/**
+ * Runs in the page, and returns the time at which a text is on the screen, in milliseconds since 1970.
+ * @param {[string, string]} wanted A selector and a part of its text.
+ */
+async function painted([selector, text]) {
+  const isThere = () => [...document.querySelectorAll(selector)].some((it) => it.textContent.includes(text));
+  const frame = () => new Promise(requestAnimationFrame);
+  const end = performance.now() + 20_000;
+  do await frame();
+  while (!isThere() && performance.now() < end);
+  // A task runs after the frame is drawn.
+  await new Promise((resolve) => setTimeout(resolve));
+  return Date.now();
+}
+
+await script(async (scope, browser) => {
+  const { path, edit } = folder(scope);
+  writeManyRoutes(path);
+  const [usable, explained, edited] = [[], [], []];
+  const files = new Map();
+  let page;
+  // Each run has a new server, which has computed no view yet, and a new profile.
+  for (let run = 0; run < RUNS; run++) {
+    await page?.close();
+    const { url, stop } = await start(scope, ["ui", "-f", path]);
+    page = await open(scope, browser, "about:blank");
+    page.on("response", (response) => response.url().includes("/api/") || files.set(new URL(response.url()).pathname, response));
+    const opened = Date.now();
+    await page.goto(url, { waitUntil: "commit" });
+    usable.push((await page.evaluate(painted, [".node.rule", "/app-"])) - opened);
+    for (const [name, response] of files) if (!Buffer.isBuffer(response)) files.set(name, await response.body());
+    if (run < RUNS - 1) await stop();
+  }
+  const settle = async () => {
+    await page.getByRole("tab", { name: "Problems" }).click();
+    await page.getByText("No problems").waitFor();
+    await page.waitForTimeout(1000);
+  };
+  await settle();
+  for (let run = 0; run < RUNS; run++) {
+    const typed = await page.locator("[name=url]").evaluate(
+      (input, url) => {
+        const began = Date.now();
+        input.value = url;
+        input.dispatchEvent(new Event("input"));
+        return began;
+      },
+      `http://team-${run * 5}.example.com/app-${run * 11}/x`,
+    );
+    explained.push((await page.evaluate(painted, [".node.rule.lit", `team-${run * 5}/app-${run * 11} `])) - typed);
+    await page.waitForTimeout(200);
+  }
+  await page.getByLabel("Clear the request").click();
+  await page.locator(".scroller").evaluate((it) => it.scrollTo(0, 0));
+  for (let run = 0; run < RUNS; run++) {
+    await settle();
+    const written = Date.now();
+    // The longest prefix comes first, so the rule is in view.
+    edit("team-10.yaml", `value: /app-${run}}`, `value: /edited-rule-${run}}`);
+    edited.push((await page.evaluate(painted, [".node.rule", `/edited-rule-${run}`])) - written);
+  }
+
+  const size = [...files.values()].reduce((sum, body) => sum + gzipSync(body).length, 0) / 1024;
+  for (const [name, values, target, unit] of [
+    ["usable after opening", usable, 1000, "ms"],
+    ["a request explained", explained, 100, "ms"],
+    ["an edit shown", edited, 500, "ms"],
+    [`${files.size} files with gzip`, [Math.ceil(size)], 100, "KiB"],
+  ]) {
+    values.sort((one, other) => one - other);
+    const median = values[Math.floor(values.length / 2)];
+    const range = values.length > 1 ? ` (${values[0]} to ${values.at(-1)})` : "";
+    console.log(`${median <= target ? "ok    " : "FAILED"}  ${name}: ${median} ${unit}${range}, target ${target} ${unit}`);
+    if (median > target) process.exitCode = 1;
+  }
+});

@@ -1,0 +1,73 @@
+// `postern ui --cluster`, in the network of a test cluster that has Postern and docs/cluster.yaml installed.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ROOT, cli, eventually, folder, launch, open, rule, send, shows, start } from "./harness.mjs";
+
+const browser = await launch();
+after(() => browser.close());
+
+const kubectl = (...words) => execFileSync("kubectl", words, { encoding: "utf8", timeout: 60_000 }).trim();
+const ARGUMENTS = ["ui", "--cluster", "-n", "cafe"];
+const address = kubectl("get", "gateway", "web", "-n", "cafe", "-o", "jsonpath={.status.addresses[0].value}");
+
+/** Sends requests until the page shows a text. */
+const underTraffic = (page, selector, pattern) =>
+  eventually(async () => {
+    assert.equal(await send({ address, port: 80, host: "shop.example.com", path: "/menu/today" }), 200);
+    await sleep(100);
+    assert.match((await page.locator(selector).allTextContents()).join("\n"), pattern);
+  });
+
+test("a request is explained as by the command line, and its traffic is shown", async (t) => {
+  const page = await open(t, browser, (await start(t, ARGUMENTS)).url);
+  const url = "http://shop.example.com/menu";
+  const { winner, backends } = cli(["route", "--cluster", "-n", "cafe", url]).json;
+  await page.getByLabel("URL", { exact: true }).fill(url);
+  await shows(page, ".winner", [winner.name]);
+  await shows(page, "[data-section=Backends] p.muted", [backends[0].endpoints.join(", ")]);
+  await rule(page, "/menu").click();
+  await underTraffic(page, "[data-tile=Rate] .small", /^\d+ requests$/);
+  await underTraffic(page, ".requests", /200.*GET \/menu\/today.*to cafe\/menu:8080/s);
+  await shows(page, "[data-tile=Errors] strong", ["0%"]);
+  await shows(page, ".banner", []);
+});
+
+test("an edit of the cluster appears without a reload", async (t) => {
+  const page = await open(t, browser, (await start(t, ARGUMENTS)).url);
+  await shows(page, ".node.rule .title", ["/carte", "/menu"]);
+  t.after(() => kubectl("apply", "-f", join(ROOT, "docs/cluster.yaml")));
+  const patch = [{ op: "replace", path: "/spec/rules/1/matches/0/path/value", value: "/list" }];
+  kubectl("patch", "httproute", "menu", "-n", "cafe", "--type=json", "-p", JSON.stringify(patch));
+  await shows(page, ".node.rule .title", ["/list", "/menu"]);
+});
+
+test("manifests are compared with the cluster, which stays as it is", async (t) => {
+  const { path, edit } = folder(t, { "cafe.yaml": join(ROOT, "docs/cluster.yaml") });
+  edit("cafe.yaml", "value: /carte", "value: /list");
+  const page = await open(t, browser, (await start(t, [...ARGUMENTS, "-f", path])).url);
+  await page.locator(".difference .suggestion", { hasText: "/list" }).first().click();
+  await shows(page, ".outcome-title", ["Responds 404", "Responds 301"]);
+  assert.doesNotMatch(kubectl("get", "httproute", "menu", "-n", "cafe", "-o", "jsonpath={.spec}"), /\/list/);
+});
+
+test("a user with few permissions is told which ones are missing", async (t) => {
+  const name = "page-viewer";
+  const kinds = "gateways.gateway.networking.k8s.io,httproutes.gateway.networking.k8s.io,services,pods";
+  t.after(() => kubectl("delete", "role,rolebinding", name, "-n", "cafe", "--ignore-not-found"));
+  kubectl("create", "role", name, "-n", "cafe", "--verb=list", `--resource=${kinds}`);
+  kubectl("create", "rolebinding", name, "-n", "cafe", `--role=${name}`, `--user=${name}`);
+  const config = JSON.parse(kubectl("config", "view", "--raw", "--minify", "--flatten", "-o", "json"));
+  config.users[0].user.as = name;
+  const kubeconfig = join(folder(t).path, "kubeconfig");
+  writeFileSync(kubeconfig, JSON.stringify(config), { mode: 0o600 });
+  await eventually(() => kubectl("--kubeconfig", kubeconfig, "get", "httproutes", "-n", "cafe"));
+
+  const page = await open(t, browser, (await start(t, [...ARGUMENTS, "--kubeconfig", kubeconfig])).url);
+  await rule(page, "/menu").click();
+  await shows(page, ".banner", /you lack permission to get pods\/proxy in namespace cafe/);
+  await shows(page, "[data-section='Latest requests']", /RBAC permission get on pods\/log/);
+});

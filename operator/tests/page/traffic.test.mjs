@@ -1,0 +1,43 @@
+// The live view of `postern serve --ui`.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { QUICKSTART, eventually, folder, launch, open, rule, send, shows, start } from "./harness.mjs";
+
+const browser = await launch();
+after(() => browser.close());
+
+test("each rule has its own requests, errors and latency, also after an edit", async (t) => {
+  const { path, edit } = folder(t, { "cafe.yaml": QUICKSTART });
+  const { url, port } = await start(t, ["serve", "-f", path, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const get = async (path) => send({ port: await port(), host: "cafe.localhost", path });
+  const page = await open(t, browser, url);
+  await rule(page, "/api/orders").click();
+  await shows(page, "[data-section=Traffic] p", ["No requests so far."]);
+  await shows(page, ".link-state", ["Live traffic"]);
+
+  for (let index = 0; index < 30; index++) assert.equal(await get(`/api/orders/${index}`), 200);
+  for (let index = 0; index < 5; index++) assert.equal(await get("/carte"), 301);
+  assert.equal(await get("/nowhere"), 404);
+  await shows(page, "[data-tile=Rate] .small", ["30 requests"]);
+  await shows(page, "[data-tile=Errors] strong", ["0%"]);
+  await shows(page, "[data-tile='Mean latency']", /[\d.]+ ms.*p99 ≤ \d+ ms/);
+  await shows(page, ".requests li:first-child", /200.*GET \/api\/orders\/29.*from 127\.0\.0\.1 to cafe\/orders:8080/s);
+  await shows(page, ".node.rule:has(.chart) .title", ["/carte", "/api/orders"]);
+
+  edit("cafe.yaml", "{ name: orders, port: 8080 }", "{ name: missing, port: 8080 }");
+  await eventually(async () => assert.equal(await page.locator(".node.rule.error").count(), 1));
+  for (let index = 0; index < 10; index++) assert.equal(await get("/api/orders"), 500);
+  await shows(page, "[data-tile=Errors] :is(strong, .small)", ["25%", "10 errors"]);
+  await shows(page, ".node.rule .failed", ["25%"]);
+  await shows(page, ".requests li:first-child .badge", ["500"]);
+
+  await page.click(".node.gateway");
+  await shows(page, "[data-tile=Rate] .small", ["46 requests"]);
+  await shows(page, ".requests .mono", ["GET /nowhere"]);
+});
+
+test("without data planes, there is no traffic to show", async (t) => {
+  const page = await open(t, browser, (await start(t, ["ui", "-f", QUICKSTART])).url);
+  await rule(page, "/api/orders").click();
+  await shows(page, ".details h3", ["Configuration", "Backends", "Policies", "Conditions"]);
+});
