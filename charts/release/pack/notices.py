@@ -6,6 +6,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from archive import sha256, to_json
+from embedded import modules
 from linked import Crate, Linked, fail
 
 # Also in the folders of a crate, where the C libraries that it bundles have theirs.
@@ -48,6 +49,12 @@ def sbom(linked: Linked, version: str, digest: str, created: str) -> bytes:
             entry |= {"type": "application", "hashes": hashes(sha256(linked.programs[crate.name]))}
             dependencies[reference] += runtimes
         components.append(entry)
+    for module in modules():
+        reference = f"{module.name}@{module.version}"
+        origin = {"purl": f"pkg:npm/{reference}", "hashes": [{"alg": "SHA-512", "content": module.sha512}]}
+        components.append(component(module.name, module.version, module.license) | origin)
+        dependencies[reference] = []
+        dependencies[f"postern@{version}"].append(reference)
     image = {"type": "container", "bom-ref": "image", "name": "postern", "version": version, "hashes": hashes(digest.split(":")[1])}
     return to_json(
         {
@@ -84,6 +91,11 @@ def licenses(linked: Linked) -> bytes:
             lines.append(f"    Copyright {', '.join(crate.authors) or 'its authors'}. The crate has no license file of its own.")
         for file in files:
             users.setdefault(_text(file), []).append(f"{crate.name} {crate.version}, {file.relative_to(crate.folder)}")
+
+    lines += ["", "The page of `postern ui` contains unmodified files of these npm packages:", ""]
+    for module in modules():
+        lines.append(f"{module.name} {module.version}: {module.license}")
+        users.setdefault(_text(module.license_file), []).append(f"{module.name} {module.version}, {module.license_file.name}")
 
     users.setdefault(_text(linked.unicode_license), []).append(f"rust-std {linked.rust}, for its Unicode tables")
     glibc = next((names for names in GLIBC_LICENSES if all(Path(name).is_file() for name in names)), None)

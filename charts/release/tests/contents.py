@@ -57,7 +57,7 @@ def check_archive(path, name, program, krew):
 def check_sbom(sbom, programs, licenses):
     components = {f"{it['name']}-{it['version']}": it for it in sbom["components"]}
     names = {it["name"] for it in sbom["components"]}
-    assert {"glibc", "rust-std", "pingora-core", "ring", "kube"} <= names
+    assert {"glibc", "rust-std", "pingora-core", "ring", "kube", "preact", "htm"} <= names
     # CycloneDX takes a component that is not in the graph to have unknown dependencies.
     assert {it["ref"] for it in sbom["dependencies"]} == {"image", *(it["bom-ref"] for it in sbom["components"])}
     assert sbom["serialNumber"] == uuid.UUID(sbom["serialNumber"]).urn
@@ -76,6 +76,8 @@ def check_sbom(sbom, programs, licenses):
         assert "purl" not in component or f"\n{component['name']} {component['version']}: " in text, component
     for license_text in ("GNU LESSER GENERAL PUBLIC LICENSE", "Mozilla Public License", "Permission is hereby granted", "zstd/LICENSE"):
         assert license_text in text, license_text
+    for module in ("preact", "htm"):
+        assert re.search(rf"^{module} [\d.]+, LICENSE$", text, re.MULTILINE), module
     assert re.search(r"^rust-std .*\n=+\n\nUNICODE LICENSE V3", text, re.MULTILINE)
 
 
