@@ -23,18 +23,17 @@ await script(async (scope, browser) => {
   const { path, edit } = folder(scope);
   writeManyRoutes(path);
   const [usable, explained, edited] = [[], [], []];
-  const files = new Map();
+  const files = new Set();
   let page;
   // Each run has a new server, which has computed no view yet, and a new profile.
   for (let run = 0; run < RUNS; run++) {
     await page?.close();
     const { url, stop } = await start(scope, ["ui", "-f", path]);
     page = await open(scope, browser, "about:blank");
-    page.on("response", (response) => response.url().includes("/api/") || files.set(new URL(response.url()).pathname, response));
+    page.on("request", (request) => request.url().includes("/api/") || files.add(new URL(request.url()).pathname));
     const opened = Date.now();
     await page.goto(url, { waitUntil: "commit" });
     usable.push((await page.evaluate(painted, [".node.rule", "/app-"])) - opened);
-    for (const [name, response] of files) if (!Buffer.isBuffer(response)) files.set(name, await response.body());
     if (run < RUNS - 1) await stop();
   }
   const settle = async () => {
@@ -66,7 +65,8 @@ await script(async (scope, browser) => {
     edited.push((await page.evaluate(painted, [".node.rule", `/edited-rule-${run}`])) - written);
   }
 
-  const size = [...files.values()].reduce((sum, body) => sum + gzipSync(body).length, 0) / 1024;
+  const download = async (name) => (await fetch(new URL(name, page.url()))).arrayBuffer();
+  const size = (await Promise.all([...files].map(download))).reduce((sum, body) => sum + gzipSync(body).length, 0) / 1024;
   for (const [name, values, target, unit] of [
     ["usable after opening", usable, 1000, "ms"],
     ["a request explained", explained, 100, "ms"],
