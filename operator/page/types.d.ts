@@ -189,8 +189,15 @@ export interface Explained {
   isServed: boolean;
 }
 
+export interface Shortlist {
+  total: number;
+  /** From the most relevant candidate: its index in `candidates`, and its index among all. */
+  places: [number, number][];
+}
+
 export interface Outcome {
   explained?: Explained;
+  shortlist?: Shortlist;
   backendRequest?: { method: string; target: string; headers: [string, string][] };
   error?: Notice;
 }

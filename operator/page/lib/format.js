@@ -50,7 +50,7 @@ export function splitOnce(text, separator) {
 export const classes = (...names) => names.filter(Boolean).join(" ");
 
 /**
- * Returns whether a hostname, which may be a wildcard, covers a host. It only orders and filters what is shown.
+ * Returns whether a hostname, which may be a wildcard, covers a host. It only filters what is shown.
  * @param {string} hostname
  * @param {string} host
  */

@@ -1,6 +1,6 @@
 // The tab that explains a request, in the order in which the Gateway handles it.
 import { useState } from "preact/hooks";
-import { classes, count, covers, integer } from "../lib/format.js";
+import { classes, count, integer } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { asRequest } from "../lib/location.js";
 import { listenerId } from "../lib/selection.js";
@@ -11,7 +11,7 @@ import { Backends, Limits, Lines, ObjectLink, TrafficSettings, shortAnswer } fro
 
 /** @import { Result } from "../lib/queries.js" */
 /** @import { Tone } from "../parts/basics.js" */
-/** @import { Candidate, Explained, Outcome, Outcomes, Sample } from "../types.js" */
+/** @import { Candidate, Explained, Outcome, Outcomes, Sample, Shortlist } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /** How many candidates are listed at first. */
@@ -57,7 +57,7 @@ export function Explanation({ context, examples, outcomes: { data, error, isPend
         ${before ? [side("Before", before, true), side("After", now, false)] : html`<${Summary} outcome=${now} />`}
       </div>
       ${shown.error?.hint && html`<${Hint} context=${context} hint=${shown.error.hint} />`}
-      ${shown.explained && html`<${Steps} context=${context} explained=${shown.explained} sent=${shown.backendRequest} />`}
+      ${shown.explained && html`<${Steps} context=${context} ...${shown} />`}
     </div>
   `;
 }
@@ -145,8 +145,8 @@ function Summary({ outcome }) {
   `;
 }
 
-/** @param {{ context: Context, explained: Explained, sent: Outcome["backendRequest"] }} props */
-function Steps({ context, explained, sent }) {
+/** @param {{ context: Context, explained: Explained, shortlist: Shortlist } & Outcome} props */
+function Steps({ context, explained, shortlist, backendRequest: sent }) {
   const { gateway = "", listener, access, filters, settings, timeouts = [], retry, responseHeaders } = explained;
   const guard = (/** @type {NonNullable<Explained["access"]>["policies"][number]} */ { policy, verdict, status, because }) => {
     const [label, tone] = VERDICTS[verdict] ?? [verdict, "plain"];
@@ -177,7 +177,7 @@ function Steps({ context, explained, sent }) {
         <${Lines} lines=${listener.filters ?? []} />
       <//>`
       }
-      ${explained.candidates.length > 0 && html`<${Candidates} context=${context} explained=${explained} />`}
+      ${shortlist.total > 0 && html`<${Candidates} context=${context} explained=${explained} shortlist=${shortlist} />`}
       ${access && html`<${Section} title="Guards"><${List} items=${access.policies}>${guard}<//><//>`}
       <${Limits} context=${context} limits=${explained.limits} />
       ${lines("Filters", filters)}
@@ -202,17 +202,15 @@ function Steps({ context, explained, sent }) {
 }
 
 /**
- * Lists the candidates in order of precedence. Of many, it begins with those that match, and those of the request's host.
- * @param {{ context: Context, explained: Explained }} props
+ * Lists the candidates in order of precedence. Of many, it begins with the most relevant ones.
+ * @param {{ context: Context, explained: Explained, shortlist: Shortlist }} props
  */
-function Candidates({ context, explained: { candidates, winner, request, connection, gateway = "", listener } }) {
+function Candidates({ context, explained, shortlist: { total, places } }) {
+  const { candidates, winner, request, connection, gateway = "", listener } = explained;
   const [more, setMore] = useState(0);
-  const host = request?.host ?? connection?.serverName ?? "";
-  const relevance = (/** @type {Candidate} */ it) => (it.outcome !== "mismatch" ? 0 : covers(it.hostname, host) ? 1 : 2);
-  const places = [0, 1, 2].flatMap((level) => candidates.flatMap((it, index) => (relevance(it) === level ? index : [])));
-  // Of thousands, the rules that do not match are rarely of interest while there is one that does.
-  const first = winner && candidates.length > 4 * FEW ? candidates.filter((it) => it.outcome !== "mismatch").length + 2 : FEW;
-  const shown = places.slice(0, Math.min(first, FEW) + more).sort((one, other) => one - other);
+  // Of hundreds, the rules that do not match are rarely of interest while there is one that does.
+  const first = winner && total > 4 * FEW ? candidates.filter((it) => it.outcome !== "mismatch").length + 2 : FEW;
+  const shown = places.slice(0, Math.min(first, FEW) + more).sort(([one], [other]) => one - other);
   const noun = request ? "request" : String(connection?.port).endsWith("/udp") ? "datagram" : "connection";
   const select = (/** @type {Candidate} */ { name, hostname }) => {
     const node = context.graph.nodes.get(listenerId(gateway, listener?.name ?? ""));
@@ -220,32 +218,31 @@ function Candidates({ context, explained: { candidates, winner, request, connect
       node?.kind === "listener" && node.rules.find(({ rule }) => rule.candidate === name && rule.hostname === hostname);
     if (found) context.select(found.id);
   };
-  const item = (/** @type {number} */ index) => {
+  const item = (/** @type {[number, number]} */ [index, position]) => {
     const { name, hostname, conditions, outcome, because = "" } = candidates[index];
     const beats = winner?.beatsTheNextOn ? `, and beats the next candidate on ${winner.beatsTheNextOn}` : "";
-    const verdict = { matched: `takes the ${noun}${beats}`, outranked: `matches, loses on ${because}`, mismatch: because }[
-      outcome
-    ];
+    const verdicts = { matched: `takes the ${noun}${beats}`, outranked: `matches, loses on ${because}`, mismatch: because };
     return html`
       <li class=${classes("candidate", outcome)}>
-        <span class="position">${integer(index + 1)}</span>
+        <span class="position">${integer(position + 1)}</span>
         <div>
           <button class="link candidate-name" onClick=${() => select(candidates[index])}>${name}</button>
           <p class="small muted">${[hostname !== "*" && hostname, conditions].filter(Boolean).join(", ")}</p>
-          <p class="verdict">${verdict}</p>
+          <p class="verdict">${verdicts[outcome]}</p>
         </div>
         <${Icon} name=${outcome === "mismatch" ? "x" : "check"} />
       </li>
     `;
   };
-  const total = html`<span class="muted">${count(candidates.length, "rule")}, in order of precedence</span>`;
+  const aside = html`<span class="muted">${count(total, "rule")}, in order of precedence</span>`;
   const hidden = candidates.length - shown.length;
   return html`
-    <${Section} title="Candidates" aside=${total}>
+    <${Section} title="Candidates" aside=${aside}>
       <ol class="candidates">
         ${shown.map(item)}
       </ol>
       ${hidden > 0 && html`<${More} hidden=${hidden} shown=${more} onMore=${setMore} />`}
+      ${hidden === 0 && total > shown.length && html`<p class="muted more">Run <code>postern route</code> to list all.</p>`}
     <//>
   `;
 }

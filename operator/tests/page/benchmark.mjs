@@ -25,7 +25,7 @@ await script(async (scope, browser) => {
   const [usable, explained, edited] = [[], [], []];
   const files = new Set();
   let page;
-  // Each run has a new server, which has computed no view yet, and a new profile.
+  // Each run has a new server and a new profile.
   for (let run = 0; run < RUNS; run++) {
     await page?.close();
     const { url, stop } = await start(scope, ["ui", "-f", path]);

@@ -131,6 +131,11 @@ test("of 5,000 rules only those in view are drawn, and a request scrolls to its 
     assert.ok(y > 150 && y < 850, `${selector} is at ${y}`);
   }
   assert.ok((await page.locator(".node").count()) < 100);
+  await shows(page, ".candidate.matched .position", [await page.textContent(".node.rule.lit .position")]);
+  await shows(page, ".candidate-name", /^(team-42\/.*\n?){3}$/);
+  for (let step = 0; step < 4; step++) await page.click("button.more");
+  await shows(page, ".more", ["Run postern route to list all."]);
+  assert.equal(await page.locator(".candidate").count(), 200);
   await page.locator(".node.rule.lit").focus();
   await page.keyboard.press("End");
   await shows(page, ":focus .position", ["5,000"]);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use postern_config::routing::{ListenerTable, Verdict};
+use postern_config::routing::{Condition, ListenerTable, Mismatch, Verdict};
 use postern_config::{Config, Hostname, Port, RouteName, Transport};
 use postern_dataplane::Preview;
 use serde::Serialize;
@@ -164,6 +164,8 @@ pub struct CandidateView {
     pub outcome: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
+    #[serde(skip)]
+    pub is_for_other_hosts: bool,
 }
 
 #[derive(Serialize)]
@@ -235,7 +237,18 @@ impl CandidateView {
             Verdict::Outranked(advantage) => ("outranked", Some(advantage.to_string())),
             Verdict::Mismatch(mismatch) => ("mismatch", Some(mismatch.to_string())),
         };
-        Self { name, hostname: describe::hostname(hostname), conditions, outcome, because }
+        let is_for_other_hosts = matches!(
+            verdict,
+            Verdict::Mismatch(Mismatch { condition: Condition::Hostname | Condition::ServerName, .. })
+        );
+        Self {
+            name,
+            hostname: describe::hostname(hostname),
+            conditions,
+            outcome,
+            because,
+            is_for_other_hosts,
+        }
     }
 }
 

@@ -58,7 +58,12 @@ async fn state(State(board): Shared, Json(known): Json<Known>) -> Response {
 
 async fn topology(State(board): Shared) -> Response {
     let model = board.current().model;
-    compute(move || model.topology.get_or_init(|| encode(&topology::view(&model))).clone()).await
+    compute(move || topology_of(&model)).await
+}
+
+/// Returns the topology as JSON, which is computed by the first call.
+pub fn topology_of(model: &Model) -> Bytes {
+    model.topology.get_or_init(|| encode(&topology::view(model))).clone()
 }
 
 async fn lint(State(board): Shared) -> Response {

@@ -40,6 +40,9 @@ pub async fn start(port: u16, flag: &str, board: Arc<Board>) -> Result<String, F
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map_err(failed)?;
     let address = listener.local_addr().map_err(failed)?;
     let (guard, token) = Guard::new(assets::import_map())?;
+    // It is then ready by the time that a browser has started.
+    let first = board.current().model;
+    tokio::task::spawn_blocking(move || api::topology_of(&first));
     let app =
         api::router(board).fallback(assets::serve).layer(from_fn_with_state(Arc::new(guard), guard::check));
     tokio::spawn(accept(listener, app));

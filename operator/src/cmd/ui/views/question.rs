@@ -1,5 +1,6 @@
 //! The request box: reads what the user has typed as `postern route` reads its arguments, and explains it.
 
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
@@ -7,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::cmd::route::connection::ExplainConnection;
 use crate::cmd::route::request::{self, ExplainRequest, Header};
 use crate::cmd::route::tokens::{self, Claim};
-use crate::cmd::route::view::{BackendRequest, Explained};
+use crate::cmd::route::view::{BackendRequest, CandidateView, Explained};
 use crate::cmd::route::{ask, ask_connection};
 use crate::cmd::ui::model::Model;
 use crate::cmd::ui::notice::Notice;
@@ -17,6 +18,8 @@ use crate::output::failure::{Failure, Message};
 
 /// The most headers, and the most claims, of a request.
 const MAX_LINES: usize = 200;
+/// The most candidates that the page gets for a keystroke. A listener can have thousands.
+const MAX_CANDIDATES: usize = 200;
 
 /// The fields of the request box. Those that are empty are not set.
 #[derive(Default, Deserialize)]
@@ -46,8 +49,9 @@ pub struct Answers {
 #[serde(untagged, rename_all_fields = "camelCase")]
 enum Answer {
     Explained {
-        /// What `postern route -o json` prints.
+        /// What `postern route -o json` prints, with only the most relevant candidates if there are too many.
         explained: Box<Explained>,
+        shortlist: Shortlist,
         #[serde(skip_serializing_if = "Option::is_none")]
         backend_request: Option<BackendRequest>,
     },
@@ -56,12 +60,39 @@ enum Answer {
     },
 }
 
+/// Which candidates an explanation has kept.
+#[derive(Serialize)]
+struct Shortlist {
+    /// How many there were.
+    total: usize,
+    /// For each one that is kept, from the most relevant: its index among those, and its index among all.
+    places: Vec<(usize, usize)>,
+}
+
+impl Shortlist {
+    /// Keeps the candidates that match, then those for the request's host, and then others, in their order of precedence.
+    fn cut(candidates: &mut Vec<CandidateView>) -> Self {
+        let total = candidates.len();
+        let mut by_relevance = Vec::from_iter(0..total);
+        by_relevance
+            .sort_by_key(|it| (candidates[*it].outcome == "mismatch", candidates[*it].is_for_other_hosts));
+        by_relevance.truncate(MAX_CANDIDATES);
+        let kept = Vec::from_iter(BTreeSet::from_iter(by_relevance.iter().copied()));
+        let numbered = std::mem::take(candidates).into_iter().enumerate();
+        candidates.extend(numbered.filter(|(index, _)| kept.binary_search(index).is_ok()).map(|(_, it)| it));
+        let places =
+            by_relevance.into_iter().map(|index| (kept.partition_point(|other| *other < index), index));
+        Self { total, places: places.collect() }
+    }
+}
+
 impl Question {
     /// Explains the request in each version of a model.
     pub fn answer(&self, model: &Model) -> Answers {
         let answer = |input: &Input| match self.explain(input, model.namespace.as_deref()) {
             Ok(mut explained) => Answer::Explained {
                 backend_request: explained.backend_request.take().filter(|_| explained.answer.is_none()),
+                shortlist: Shortlist::cut(&mut explained.candidates),
                 explained: Box::new(explained),
             },
             Err(failure) => Answer::Failed { error: failure.into() },
