@@ -82,9 +82,10 @@ export function DetailsTab({ context, node, traffic }) {
 
 /** @param {{ context: Context, node: Node, details: Details, traffic?: Result<Traffic> }} props */
 function Body({ context, node, details: { errors, conditions, facts, backends, policy }, traffic }) {
-  // Unhealthy conditions are listed below with the others, but a status that is out of date and a warning are not.
+  const isHealthy = conditions.every((it) => it.isHealthy);
+  // Unhealthy conditions have their own section. Warnings, and the errors of an Ingress, which has no conditions, do not.
   const isOwn = (/** @type {Issue} */ issue) =>
-    !(issue.isCondition && issue.severity === "error") && (node.kind !== "rule" || isAboutRule(issue, node.rule));
+    !(issue.isCondition && issue.severity === "error" && !isHealthy) && (node.kind !== "rule" || isAboutRule(issue, node.rule));
   /** @type {Issue[]} */
   const findings = [
     ...errors.map((fact) => /** @type {const} */ ({ severity: "error", fact })),
@@ -106,7 +107,6 @@ function Body({ context, node, details: { errors, conditions, facts, backends, p
   `;
   const conditionList =
     conditions.length > 0 && html`<${Section} title="Conditions"><${List} items=${conditions}>${condition}<//><//>`;
-  const isHealthy = conditions.every((it) => it.isHealthy);
   const gateway = node.kind === "object" ? "" : node.gateway.name;
   return html`
     ${findings.length > 0 && html`<${Section} title="Findings"><${List} class="messages" items=${findings}>${finding}<//><//>`}

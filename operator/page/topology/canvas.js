@@ -109,10 +109,11 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
   };
 
   const draw = (/** @type {Box} */ box) => {
-    const { key, node, reply, heading } = box;
+    const { key, node, reply, heading, note } = box;
     const row = { top: `${box.y}px`, height: `${box.height}px` };
     const place = { ...row, ...across(columns[box.column]) };
     if (heading) return html`<h2 key=${key} class="node heading" style=${place}>${heading}<span class="rule-line" /></h2>`;
+    if (note) return html`<p key=${key} class="node remark" style=${place}>${note}</p>`;
     const isLit = key === path?.listener || key === path?.winner || reached.has(box);
     const isPassed = path && !isLit && !path.matching.has(key) && box.column !== "wide";
     const state = classes(isLit && "lit", isPassed && "passed", reply?.isFault && "fault");

@@ -37,7 +37,7 @@ export function Edges({ boxes, edges, columns, range: [top, bottom], winner, pat
   };
   const start = (/** @type {Box} */ listener) => (isStacked ? listener.y + CARD : middle(listener));
   const tree = boxes.map((box) => {
-    if (box.column === "rule") return branch(box);
+    if (box.node?.kind === "rule") return branch(box);
     return box.bottom ? `M${trunk} ${clamp(start(box))}V${clamp(Math.max(start(box), box.bottom - CARD / 2 - 8))}` : "";
   });
   const [left, right] = [rule.left + rule.width, backend.left];

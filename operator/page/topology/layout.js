@@ -15,9 +15,10 @@ import { backendId } from "../lib/selection.js";
  * @property {Column} column
  * @property {number} y
  * @property {number} height
- * @property {Node} [node] Absent for a heading and for a reply.
+ * @property {Node} [node] Absent for a heading, a note and a reply.
  * @property {Reply} [reply] The response of the Gateway itself, in place of a backend.
  * @property {string} [heading]
+ * @property {string} [note]
  * @property {number} [bottom] The end of a listener's rules, which it stays beside during scrolling.
  * @property {Box} [parent] The box that the left arrow key leads to.
  * @property {Box} [child] The box that the right arrow key leads to.
@@ -74,6 +75,9 @@ export function layOut(graph, shown, isStacked) {
     for (const node of gateway.listeners) {
       const listener = add({ key: node.id, column: "listener", y, height: CARD, node });
       if (isStacked) y += ROW;
+      if (node.listener.rules.length === 0 && !isStacked) {
+        add({ key: `${node.id} note`, column: "rule", y, height: CARD, note: "No route is attached" });
+      }
       const placed = { bottom: y, boxes: new Map(), reach: (isStacked ? REACH.stacked : REACH.wide) * ROW };
       for (const rule of node.rules) {
         // Backends may lag behind their rules by one row.

@@ -71,10 +71,12 @@ function GatewayContent({ node, series }) {
 /** @param {{ node: ListenerNode }} props */
 function ListenerContent({ node }) {
   const { name, protocol, port, hostname, clientCertificate } = node.listener;
+  // The name can begin with that of a ListenerSet, and end with the host of an Ingress.
+  const short = name.replace(/^.*\/|:.*$/g, "");
   return html`
     <span class="lines">
       <span class="line">
-        <span class="title clip" title=${name}>${name.split("/").at(-1)}</span>
+        <span class="title clip" title=${name}>${short}</span>
         <span class="tag">${protocol} ${String(port).replace("/udp", "")}</span>
       </span>
       <span class="line">
@@ -91,7 +93,7 @@ function RuleContent({ node, path, series }) {
   const { path: match = "", conditions, filters, protection = "open", isLimited, label, object } = node.rule;
   const verdict = path?.matching.get(node.id);
   const name = object.startsWith("Ingress ") ? object : label;
-  const host = hostnameOf(node) === node.listener.hostname ? "" : hostnameOf(node);
+  const host = !match || hostnameOf(node) === node.listener.hostname ? "" : hostnameOf(node);
   return html`
     <span class="position">${integer(node.position)}</span>
     <span class="lines">
