@@ -1,7 +1,8 @@
-//! Loads manifests again after an edit, and parses only the texts that have changed.
+//! Loads manifests again after an edit, and parses only the documents that have changed.
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::sync::Arc;
 
 use super::{
     Foreign, Generated, Ignored, Loaded, Loading, MAX_LOADED_VALUES, Origin, Placement, Skip, Skipped,
@@ -12,19 +13,19 @@ use crate::kinds::{AnyObject, KindInfo};
 /// A valid object with its place.
 pub(super) type Found = (Origin, &'static KindInfo, AnyObject);
 
-/// All that the objects of a text depend on: its name, its content, the default namespace, and its placement.
+/// All that the objects of a document or a whole text depend on: its name, its content, the default namespace, and its placement.
 type Key = (String, String, String, Placement);
 
-/// The objects of the texts that were loaded before.
+/// The objects of the documents that were loaded before.
 #[derive(Default)]
 pub struct Cache {
-    /// The texts that were loaded since the last sweep. One with an error has `None`, and is always parsed.
-    current: BTreeMap<Key, Option<Contribution>>,
-    /// The texts that were loaded only before it.
-    previous: BTreeMap<Key, Option<Contribution>>,
+    /// What was loaded since the last sweep. What has an error has `None`, and its whole text is always parsed.
+    current: BTreeMap<Key, Option<Arc<Contribution>>>,
+    /// What was loaded only before it.
+    previous: BTreeMap<Key, Option<Arc<Contribution>>>,
 }
 
-/// What a text without errors adds to the result, whichever other texts there are.
+/// What a document or a text without errors adds to the result, whichever others there are. Its lines count from its own start.
 struct Contribution {
     objects: Vec<Found>,
     foreign: Vec<Foreign>,
@@ -38,11 +39,9 @@ impl Cache {
     /// Returns what [`load_into`](super::load_into) returns, whatever was loaded before.
     pub fn load_into(&mut self, sources: &[impl Text], namespace: &str) -> Loaded {
         super::load_with(sources, namespace, |loading, source, placement| {
-            let fits =
-                |it: &&Contribution| placement.is_unlimited || loading.size + it.size <= MAX_LOADED_VALUES;
-            match self.find(source, placement, namespace).filter(fits) {
-                Some(contribution) => {
-                    contribution.add_to(loading);
+            match self.contributions(source, placement, loading) {
+                Some(all) => {
+                    all.iter().for_each(|(lines_before, it)| it.add_to(loading, *lines_before));
                     Ok(())
                 }
                 None => loading.text(source, placement),
@@ -50,47 +49,104 @@ impl Cache {
         })
     }
 
-    /// Forgets the texts that were not loaded since the last sweep.
+    /// Forgets what was not loaded since the last sweep.
     pub fn sweep(&mut self) {
         self.previous = std::mem::take(&mut self.current);
     }
 
-    fn find(&mut self, source: &Source, placement: &Placement, namespace: &str) -> Option<&Contribution> {
-        let key = (source.name.clone(), source.text.clone(), namespace.to_owned(), placement.clone());
-        let found = match self.current.entry(key) {
-            Entry::Occupied(entry) => entry.into_mut(),
+    /// Returns what the parts of a text contribute, each with the number of lines before it. Returns `None` if the text has an
+    /// error, or exceeds the limit on all objects.
+    fn contributions(
+        &mut self,
+        Source { name, text }: &Source,
+        placement: &Placement,
+        loading: &Loading<'_>,
+    ) -> Option<Vec<(usize, Arc<Contribution>)>> {
+        let mut of_parts = |parts: Vec<&str>| {
+            let (mut all, mut lines, mut size) = (Vec::new(), 0, loading.size);
+            for part in parts {
+                let key = (name.clone(), part.to_owned(), loading.namespace.to_owned(), placement.clone());
+                let contribution = self.find(key)?;
+                size += contribution.size;
+                if size > MAX_LOADED_VALUES && !placement.is_unlimited {
+                    return None;
+                }
+                all.push((lines, contribution));
+                lines += part.matches('\n').count();
+            }
+            Some(all)
+        };
+        if placement.treatment.is_loaded() && has_independent_documents(text) {
+            let all = of_parts(documents(text))?;
+            // Whether a document without a kind is skipped or is an error depends on the other documents.
+            if !all.iter().any(|(_, it)| it.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest)) {
+                return Some(all);
+            }
+        }
+        of_parts(vec![text])
+    }
+
+    fn find(&mut self, key: Key) -> Option<Arc<Contribution>> {
+        match self.current.entry(key) {
+            Entry::Occupied(entry) => entry.get().clone(),
             Entry::Vacant(entry) => {
                 let known = self.previous.remove(entry.key());
-                entry.insert(known.unwrap_or_else(|| Contribution::of(source, placement, namespace)))
+                let found = known.unwrap_or_else(|| Contribution::of(entry.key()).map(Arc::new));
+                entry.insert(found).clone()
             }
-        };
-        found.as_ref()
+        }
     }
+}
+
+/// Returns whether each document of a text certainly parses alone as it does in the text.
+fn has_independent_documents(text: &str) -> bool {
+    // The aliases of a text share one budget.
+    let is_anchor = |at: usize| {
+        let begins_word =
+            text[..at].chars().next_back().is_none_or(|it| it.is_whitespace() || "[{,:".contains(it));
+        begins_word && text[at + 1..].starts_with(|it: char| !it.is_whitespace() && it != '&')
+    };
+    let is_json = text.trim_start().starts_with(['{', '[']);
+    let has_directive = text.contains("\n%");
+    let has_other_line_ends = text.matches('\r').count() != text.matches("\r\n").count();
+    !(is_json || has_directive || has_other_line_ends || text.match_indices('&').any(|(at, _)| is_anchor(at)))
+}
+
+/// Splits a text before each `---`, which YAML allows at the start of a line only between documents.
+fn documents(text: &str) -> Vec<&str> {
+    let is_marker = |start: &usize| text[start + 3..].starts_with([' ', '\t', '\r', '\n']);
+    let starts = text.match_indices("\n---").map(|(at, _)| at + 1).filter(is_marker);
+    let mut from = 0;
+    starts.chain([text.len()]).map(|end| &text[std::mem::replace(&mut from, end)..end]).collect()
 }
 
 impl Contribution {
     /// Loads a text by itself. Returns `None` if something in it is invalid: stand-ins depend on the order of all objects.
-    fn of(source: &Source, placement: &Placement, namespace: &str) -> Option<Self> {
+    fn of((name, text, namespace, placement): &Key) -> Option<Self> {
         let mut alone = Loading { namespace, held: Some(Vec::new()), ..Loading::default() };
-        alone.text(source, placement).ok()?;
+        alone.text(&Source { name: name.clone(), text: text.clone() }, placement).ok()?;
         let Loading { namespace: _, loaded, ignored, lost_policy, skipped, size, held } = alone;
         let Loaded { objects, errors, foreign, generated, .. } = loaded;
         let is_valid = errors.is_empty() && objects.invalid.is_empty() && lost_policy.is_none();
         is_valid.then_some(Self { objects: held?, foreign, generated, ignored, skipped, size })
     }
 
-    fn add_to(&self, loading: &mut Loading<'_>) {
+    fn add_to(&self, loading: &mut Loading<'_>, lines_before: usize) {
+        let moved = |origin: &Origin| Origin { line: origin.line + lines_before, ..origin.clone() };
         for (origin, info, object) in &self.objects {
-            loading.insert(origin.clone(), info, object.clone());
+            loading.insert(moved(origin), info, object.clone());
         }
-        loading.loaded.foreign.extend_from_slice(&self.foreign);
+        let foreign =
+            self.foreign.iter().map(|it| Foreign { origin: it.origin.as_ref().map(moved), ..it.clone() });
+        loading.loaded.foreign.extend(foreign);
         loading.loaded.generated.merge(&self.generated);
         for (name, ignored) in &self.ignored {
-            let none = || Ignored { count: 0, ..ignored.clone() };
+            let none = || Ignored { count: 0, first: moved(&ignored.first), ..ignored.clone() };
             loading.ignored.entry(name.clone()).or_insert_with(none).count += ignored.count;
         }
         for (name, skipped) in &self.skipped {
-            loading.skipped.entry(name.clone()).or_insert_with(|| skipped.clone());
+            let first = || Skipped { origin: moved(&skipped.origin), ..skipped.clone() };
+            loading.skipped.entry(name.clone()).or_insert_with(first);
         }
         loading.size += self.size;
     }

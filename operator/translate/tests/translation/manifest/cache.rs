@@ -60,3 +60,51 @@ fn only_an_edited_text_is_parsed_again() {
     assert!(!Arc::ptr_eq(&first, &edited));
     assert!(!Arc::ptr_eq(&first, &restored), "a sweep forgets what is no longer loaded");
 }
+
+#[test]
+fn only_an_edited_document_is_parsed_again_and_the_others_move() {
+    let mut cache = Cache::default();
+    let mut last = |comment: &str, port| {
+        cache.sweep();
+        let text = format!("{comment}---\n{}\n---\n{}\n", service(port).replace("app", "other"), service(80));
+        let loaded = cache.load_into(&[source("f", &text)], "default");
+        let line = loaded.origins.values().next().expect("the Service is valid").line;
+        (Arc::clone(loaded.objects.services.values().next().expect("the Service is valid")), line)
+    };
+    let (first, second) = (last("", 80), last("# more\n", 81));
+    assert!(Arc::ptr_eq(&first.0, &second.0));
+    assert_eq!((first.1, second.1), (4, 5));
+}
+
+#[test]
+fn any_sequence_of_documents_loads_alike() {
+    let pieces = [
+        "---\n",
+        "--- # comment\r\n",
+        "...\n",
+        "%YAML 1.2\n",
+        "# comment\r",
+        "\u{feff}",
+        "a: b\n",
+        "a: |\n  ---\n---b: \"open\n",
+        "{\"a\": 1}{\"b\": 2}\n",
+        "apiVersion: v1\nkind: Service\nmetadata: {name: app}\nspec: {ports: [{port: 80}]}\n",
+        "apiVersion: v1\nkind: Namespace\nmetadata: {name: &name app}\n",
+        "apiVersion: v1\nkind: Namespace\nmetadata: {name: *name}\n",
+        "apiVersion: cilium.io/v2\nkind: Other\nmetadata: {name: app}\n",
+        "apiVersion: v1\nkind: List\nitems:\n- {apiVersion: apps/v1, kind: Deployment, metadata: {name: app}}\n",
+    ];
+    let mut cache = Cache::default();
+    for (first, second, third) in
+        pieces.iter().flat_map(|a| pieces.iter().flat_map(move |b| pieces.map(|c| (a, b, c))))
+    {
+        for (between, treatment) in
+            [("", Treatment::Found), ("---\n", Treatment::Found), ("---\n", Treatment::Strict)]
+        {
+            let text = format!("{first}{between}{second}---\n{third}");
+            let placement = Placement { treatment, ..Placement::default() };
+            let texts = [Placed { source: Arc::new(source("f", &text)), placement }];
+            assert_eq!(shown(&cache.load_into(&texts, "default")), shown(&load(&texts)), "{text:?}");
+        }
+    }
+}
