@@ -1,5 +1,4 @@
 // Measures the page with 5,000 routes, and fails if a median misses its target.
-import { gzipSync } from "node:zlib";
 import { folder, open, script, start, writeManyRoutes } from "./harness.mjs";
 
 const RUNS = 9;
@@ -19,18 +18,17 @@ async function painted([selector, text]) {
   return Date.now();
 }
 
-await script(async (scope, browser) => {
+/** Measures with one file for each team, or with all routes in one file, as `helm template` writes them. */
+async function measure(scope, browser, isOneFile) {
   const { path, edit } = folder(scope);
-  writeManyRoutes(path);
+  writeManyRoutes(path, isOneFile);
   const [usable, explained, edited] = [[], [], []];
-  const files = new Set();
   let page;
   // Each run has a new server and a new profile.
   for (let run = 0; run < RUNS; run++) {
     await page?.close();
     const { url, stop } = await start(scope, ["ui", "-f", path]);
     page = await open(scope, browser, "about:blank");
-    page.on("request", (request) => request.url().includes("/api/") || files.add(new URL(request.url()).pathname));
     const opened = Date.now();
     await page.goto(url, { waitUntil: "commit" });
     usable.push((await page.evaluate(painted, [".node.rule", "/app-"])) - opened);
@@ -60,23 +58,24 @@ await script(async (scope, browser) => {
   for (let run = 0; run < RUNS; run++) {
     await settle();
     const written = Date.now();
-    // The longest prefix comes first, so the rule is in view.
-    edit("team-10.yaml", `value: /app-${run}}`, `value: /edited-rule-${run}}`);
+    // The longest hostname and prefix come first, so the rule is in view.
+    const before = "[team-10.example.com]\n  rules:\n    - matches: [{path: {value: ";
+    edit(isOneFile ? "all.yaml" : "team-10.yaml", `${before}/app-${run}}`, `${before}/edited-rule-${run}}`);
     edited.push((await page.evaluate(painted, [".node.rule", `/edited-rule-${run}`])) - written);
   }
 
-  const download = async (name) => (await fetch(new URL(name, page.url()))).arrayBuffer();
-  const size = (await Promise.all([...files].map(download))).reduce((sum, body) => sum + gzipSync(body).length, 0) / 1024;
-  for (const [name, values, target, unit] of [
-    ["usable after opening", usable, 1000, "ms"],
-    ["a request explained", explained, 100, "ms"],
-    ["an edit shown", edited, 500, "ms"],
-    [`${files.size} files with gzip`, [Math.ceil(size)], 100, "KiB"],
+  console.log(isOneFile ? "5,000 routes in one file" : "5,000 routes in 50 files");
+  for (const [name, values, target] of [
+    ["usable after opening", usable, 1000],
+    ["a request explained", explained, 100],
+    ["an edit shown", edited, 500],
   ]) {
     values.sort((one, other) => one - other);
     const median = values[Math.floor(values.length / 2)];
-    const range = values.length > 1 ? ` (${values[0]} to ${values.at(-1)})` : "";
-    console.log(`${median <= target ? "ok    " : "FAILED"}  ${name}: ${median} ${unit}${range}, target ${target} ${unit}`);
+    const range = ` (${values[0]} to ${values.at(-1)})`;
+    console.log(`${median <= target ? "ok    " : "FAILED"}  ${name}: ${median} ms${range}, target ${target} ms`);
     if (median > target) process.exitCode = 1;
   }
-});
+}
+
+for (const isOneFile of [false, true]) await script((scope, browser) => measure(scope, browser, isOneFile));

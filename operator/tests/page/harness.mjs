@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
@@ -157,18 +157,16 @@ export function send({ address = "127.0.0.1", port, host, path }) {
 }
 
 /**
- * Writes a Gateway and 5,000 routes, in one file for each of 50 teams.
+ * Writes a Gateway and 5,000 routes, in one file for each of 50 teams, or all in one.
  * @param {string} path
  */
-export function writeManyRoutes(path) {
+export function writeManyRoutes(path, isOneFile = false) {
+  const write = (name, text) => appendFileSync(join(path, isOneFile ? "all.yaml" : name), text);
   const listeners = "[{name: http, port: 80, protocol: HTTP, allowedRoutes: {namespaces: {from: All}}}]";
   const head = (kind, name, namespace) =>
     `---\napiVersion: ${kind === "Service" ? "v1" : "gateway.networking.k8s.io/v1"}\nkind: ${kind}\n` +
     `metadata: {name: ${name}, namespace: ${namespace}}\n`;
-  writeFileSync(
-    join(path, "gateway.yaml"),
-    `${head("Gateway", "web", "edge")}spec: {gatewayClassName: postern, listeners: ${listeners}}\n`,
-  );
+  write("gateway.yaml", `${head("Gateway", "web", "edge")}spec: {gatewayClassName: postern, listeners: ${listeners}}\n`);
   for (let team = 0; team < 50; team++) {
     const service = (_, index) => `${head("Service", `service-${index}`, `team-${team}`)}spec: {ports: [{port: 80}]}\n`;
     const route = (_, index) =>
@@ -178,9 +176,6 @@ export function writeManyRoutes(path) {
   rules:
     - matches: [{path: {value: /app-${index}}}]
       backendRefs: [{name: service-${Math.floor(index / 4)}, port: 80}]\n`;
-    writeFileSync(
-      join(path, `team-${team}.yaml`),
-      [...Array.from({ length: 25 }, service), ...Array.from({ length: 100 }, route)].join(""),
-    );
+    write(`team-${team}.yaml`, [...Array.from({ length: 25 }, service), ...Array.from({ length: 100 }, route)].join(""));
   }
 }

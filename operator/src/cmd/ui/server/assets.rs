@@ -1,5 +1,7 @@
 //! The files of the page, which are embedded in the program. No path of a request ever reaches the file system.
 
+use std::sync::LazyLock;
+
 use axum::response::{IntoResponse, Response};
 use http::{Method, StatusCode, Uri, header};
 
@@ -14,7 +16,6 @@ const FILES: &[(&str, &str)] = embed![
     "app.js",
     "header.js",
     "icon.svg",
-    "index.html",
     "lib/api.js",
     "lib/format.js",
     "lib/html.js",
@@ -49,10 +50,19 @@ const FILES: &[(&str, &str)] = embed![
     "vendor/preact/preact.mjs",
 ];
 
+/// The HTML with a link to each module. Otherwise a browser finds the modules one level of imports at a time.
+static INDEX: LazyLock<String> = LazyLock::new(|| {
+    let modules = FILES.iter().filter(|(name, _)| name.ends_with("js"));
+    let links = modules.map(|(name, _)| format!(r#"<link rel="modulepreload" href="{name}" />"#));
+    include_str!("../../../../page/index.html").replace("<!-- modules -->", &String::from_iter(links))
+});
+
 /// Returns the name and the content of the file at a path of a request.
 pub fn find(path: &str) -> Option<(&'static str, &'static str)> {
-    let name = if path == "/" { "index.html" } else { path.strip_prefix('/')? };
-    FILES.iter().copied().find(|(other, _)| *other == name)
+    match path.strip_prefix('/')? {
+        "" | "index.html" => Some(("index.html", &INDEX)),
+        name => FILES.iter().copied().find(|(other, _)| *other == name),
+    }
 }
 
 /// Returns the import map of the HTML, which has to be inline.
