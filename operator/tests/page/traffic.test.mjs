@@ -36,6 +36,21 @@ test("each rule has its own requests, errors and latency, also after an edit", a
   await shows(page, ".requests .mono", ["GET /nowhere"]);
 });
 
+test("a rule that takes over the index of another one does not get its traffic", async (t) => {
+  const { path, edit } = folder(t, { "cafe.yaml": QUICKSTART });
+  const { url, port } = await start(t, ["serve", "-f", path, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const page = await open(t, browser, url);
+  await rule(page, "/carte").click();
+  for (const path of ["/carte", "/api/orders"]) await send({ port: await port(), host: "cafe.localhost", path });
+  await shows(page, ".node.rule:has(.chart) .title", ["/carte", "/api/orders"]);
+  await shows(page, ".requests .mono", ["GET /carte"]);
+  edit("cafe.yaml", "value: /carte", "value: /list");
+  await shows(page, ".node.rule:has(.chart) .title", ["/api/orders"]);
+  await shows(page, ".details p.muted", /No requests so far.*Waiting for requests/s);
+  await page.click(".node.gateway");
+  await shows(page, "[data-tile=Rate] .small", ["2 requests"]);
+});
+
 test("without data planes, there is no traffic to show", async (t) => {
   const page = await open(t, browser, (await start(t, ["ui", "-f", QUICKSTART])).url);
   await rule(page, "/api/orders").click();

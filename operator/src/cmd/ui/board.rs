@@ -61,7 +61,12 @@ impl Board {
     pub fn publish(&self, read: Result<Model, Notice>) {
         let Posted { version, model, failure: last_failure } = self.current();
         let (model, failure) = match read {
-            Ok(model) => (Arc::new(model), None),
+            Ok(next) => {
+                if let Some(traffic) = &self.traffic {
+                    traffic.forget_replaced(&model.input.translation, &next.input.translation);
+                }
+                (Arc::new(next), None)
+            }
             Err(failure) if last_failure.as_ref() == Some(&failure) => return,
             Err(failure) => (model, Some(failure)),
         };

@@ -1,6 +1,6 @@
 //! The traffic of a Gateway in the last two minutes, from the differences between scrapes of its data planes.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use serde::Serialize;
@@ -34,12 +34,16 @@ pub struct History {
     /// The last counters of each data plane.
     sources: BTreeMap<String, BTreeMap<RuleKey, Counts>>,
     scraped: Option<Instant>,
+    /// The rules that were replaced since the last scrape, so that the next interval mixes two rules.
+    replaced: BTreeSet<RuleKey>,
 }
 
 struct Interval {
     seconds: f64,
     /// Only the rules that had requests.
     rules: BTreeMap<RuleKey, Counts>,
+    /// The requests of the whole Gateway, also those of rules that were replaced since.
+    total: Counts,
 }
 
 /// The charts of a rule or a Gateway, with one point for each interval.
@@ -68,6 +72,7 @@ impl History {
         let elapsed = self.scraped.replace(now).map(|last| now.duration_since(last));
         let sources = BTreeMap::from_iter(scrapes.into_iter().map(|it| (it.source, it.rules)));
         let earlier = std::mem::replace(&mut self.sources, sources);
+        let replaced = std::mem::take(&mut self.replaced);
         let Some(elapsed) = elapsed.filter(|elapsed| !elapsed.is_zero() && *elapsed <= GAP) else {
             return self.intervals.clear();
         };
@@ -84,7 +89,16 @@ impl History {
         if self.intervals.len() == MAX_INTERVALS {
             self.intervals.pop_front();
         }
-        self.intervals.push_back(Interval { seconds: elapsed.as_secs_f64(), rules });
+        let mut total = Counts::default();
+        rules.values().for_each(|counts| total.add(counts));
+        rules.retain(|rule, _| !replaced.contains(rule));
+        self.intervals.push_back(Interval { seconds: elapsed.as_secs_f64(), rules, total });
+    }
+
+    /// Drops what was counted for some rules, up to the next scrape.
+    pub fn forget(&mut self, rules: BTreeSet<RuleKey>) {
+        self.intervals.iter_mut().for_each(|it| it.rules.retain(|rule, _| !rules.contains(rule)));
+        self.replaced.extend(rules);
     }
 
     /// Returns whether it has not been continued for a while.
@@ -97,16 +111,13 @@ impl History {
         let (mut series, mut total) = (Series::default(), Counts::default());
         let mean =
             |counts: &Counts| (counts.requests > 0).then(|| counts.seconds * 1000.0 / counts.requests as f64);
-        for Interval { seconds, rules } in &self.intervals {
-            let mut counts = Counts::default();
-            match rule {
-                Some(rule) => rules.get(rule).into_iter().for_each(|it| counts.add(it)),
-                None => rules.values().for_each(|it| counts.add(it)),
-            }
+        let none = Counts::default();
+        for Interval { seconds, rules, total: all } in &self.intervals {
+            let counts = rule.map_or(all, |rule| rules.get(rule).unwrap_or(&none));
             series.rates.push(counts.requests as f64 / seconds);
             series.error_rates.push(counts.errors as f64 / seconds);
-            series.latencies.push(mean(&counts));
-            total.add(&counts);
+            series.latencies.push(mean(counts));
+            total.add(counts);
         }
         let latency = mean(&total)?;
         let recent = &series.rates[series.rates.len().saturating_sub(RECENT)..];
@@ -145,6 +156,21 @@ mod tests {
         assert_eq!((series.rates, series.requests), (vec![5.0, 20.0], 50));
         history.add(vec![scrape("a", 9000)], at(600));
         assert_eq!(history.series(None), None, "a pause starts it again");
+    }
+
+    #[test]
+    fn a_replaced_rule_starts_again_and_its_requests_stay_in_the_total() {
+        let (mut history, start, rule) = (History::default(), Instant::now(), (None, None));
+        for (step, requests) in [0, 10, 30, 70].into_iter().enumerate() {
+            if step == 2 {
+                history.forget(BTreeSet::from([rule.clone()]));
+            }
+            history.add(vec![scrape("a", requests)], start + Duration::from_secs(step as u64));
+        }
+        assert_eq!(
+            [Some(&rule), None].map(|it| history.series(it).map(|it| it.requests)),
+            [Some(40), Some(70)]
+        );
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! The latest requests of each rule, from access logs.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 use postern_config::ObjectKey;
@@ -57,6 +57,11 @@ impl Latest {
     /// Returns the requests of a rule.
     pub fn of(&self, gateway: &ObjectKey, rule: &RuleKey) -> Vec<Request> {
         self.rules.get(&(gateway.clone(), rule.clone())).into_iter().flatten().cloned().collect()
+    }
+
+    /// Drops the requests of some rules.
+    pub fn forget(&mut self, gateway: &ObjectKey, rules: &BTreeSet<RuleKey>) {
+        self.rules.retain(|(own, rule), _| own != gateway || !rules.contains(rule));
     }
 
     fn insert(&mut self, gateway: &ObjectKey, record: Record) {

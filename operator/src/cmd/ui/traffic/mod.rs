@@ -4,12 +4,14 @@ pub mod cluster;
 mod history;
 mod latest;
 mod metrics;
+mod replaced;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use postern_config::{ObjectKey, RouteName};
+use postern_translate::Translation;
 use serde::{Deserialize, Serialize};
 
 pub use self::history::Scrape;
@@ -92,6 +94,18 @@ impl Traffic {
     /// Adds whole lines of a Gateway's access log.
     pub fn add_log(&self, gateway: &ObjectKey, lines: &[u8]) {
         self.state().latest.add(gateway, lines, Instant::now());
+    }
+
+    /// Drops the traffic of the rules whose index stands for other requests after an edit.
+    pub fn forget_replaced(&self, old: &Translation, new: &Translation) {
+        for (gateway, plan) in &old.plans {
+            let rules = replaced::rules(&plan.config, new.plans.get(gateway).map(|it| &*it.config));
+            let mut state = self.state();
+            state.latest.forget(gateway, &rules);
+            if let Some((history, _)) = state.gateways.get_mut(gateway) {
+                history.forget(rules);
+            }
+        }
     }
 
     /// Returns the traffic of some places, and remembers that their Gateways are of interest.
