@@ -35,7 +35,7 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
     autocomplete: "off",
     autocapitalize: "off",
     onInput: (/** @type {{ currentTarget: HTMLInputElement }} */ event) =>
-      update({ [name]: event.currentTarget.value, tab: "request" }),
+      update({ [name]: event.currentTarget.value, partial: "", tab: "request" }),
   });
   /** The URL can have a value that is not among the usual ones. */
   const options = (/** @type {string[]} */ usual, /** @type {string} */ current) =>

@@ -1,8 +1,8 @@
-// Keeps the request, the filters and the selection in the URL's fragment, and the token out of it.
+// Keeps the request, the filters and the selection in the URL's fragment, and the token and credentials out of it.
 import { useCallback, useEffect, useState } from "preact/hooks";
 
-/** The fields of the request box, as the server names them. */
-export const NO_REQUEST = { method: "", url: "", headers: "", client: "", user: "", claims: "", gateway: "" };
+/** The fields of the request box, as the server names them. `partial` is set if a link has left out some of the request. */
+export const NO_REQUEST = { method: "", url: "", headers: "", client: "", user: "", claims: "", gateway: "", partial: "" };
 export const NO_FILTER = { namespace: "", search: "", problems: "", changed: "" };
 const EMPTY = { ...NO_REQUEST, ...NO_FILTER, select: "", tab: "" };
 
@@ -11,8 +11,8 @@ const EMPTY = { ...NO_REQUEST, ...NO_FILTER, select: "", tab: "" };
 
 /** Browsers limit how often the URL may change. */
 const WRITE_DELAY = 200;
-/** These headers would stay in the browser's history, and in links that are passed on. */
-const CREDENTIALS = /^\s*[\w-]*(authorization|cookie|key|secret|token)[\w-]*\s*:/i;
+/** A URL, with groups for its scheme and for its host, port and path. What lies between and after them can be a credential. */
+const URL_PARTS = /^([a-z]+:\/\/)?(?:[^/?#]*@)?((?:[^/?#:@\s]*|\[[^\]]*\])(?::\d+)?(?:\/[^?#\s]*)?)(?:[?#].*)?$/i;
 
 /** Used where the browser allows no storage. */
 let taken = "";
@@ -42,17 +42,39 @@ export function token() {
   }
 }
 
+/**
+ * Returns the view without what can contain credentials, which would stay in the browser's history and in links that are passed on.
+ * @param {View} view
+ * @returns {View}
+ */
+function publicPart(view) {
+  const [, scheme = "", rest = ""] = URL_PARTS.exec(view.url.trim()) ?? [];
+  const isCut = scheme + rest !== view.url.trim() || (view.headers + view.claims).trim();
+  return { ...view, url: scheme + rest, headers: "", claims: "", partial: isCut ? "1" : view.partial };
+}
+
+/** Returns the view of the address bar, with the rest of its request if this tab has written that address. */
 function read() {
   const fields = new URLSearchParams(location.hash.slice(1));
-  return /** @type {View} */ (Object.fromEntries(Object.keys(EMPTY).map((name) => [name, fields.get(name) ?? ""])));
+  const view = /** @type {View} */ (Object.fromEntries(Object.keys(EMPTY).map((name) => [name, fields.get(name) ?? ""])));
+  try {
+    const { hash, rest } = JSON.parse(sessionStorage.getItem("request") ?? "{}");
+    return hash === location.hash ? /** @type {View} */ ({ ...view, ...rest }) : view;
+  } catch {
+    return view;
+  }
 }
 
 /** @param {View} view */
 function write(view) {
-  const headers = view.headers.split("\n").filter((line) => !CREDENTIALS.test(line));
-  const kept = { ...view, url: view.url.replace(/\/\/[^/]*@/, "//"), headers: headers.join("\n") };
-  const fields = new URLSearchParams(Object.entries(kept).filter(([, value]) => value));
+  const fields = new URLSearchParams(Object.entries(publicPart(view)).filter(([, value]) => value));
   history.replaceState(null, "", `#${String(fields).replaceAll("%2F", "/").replaceAll("%3A", ":")}`);
+  const { url, headers, claims, partial } = view;
+  try {
+    sessionStorage.setItem("request", JSON.stringify({ hash: location.hash, rest: { url, headers, claims, partial } }));
+  } catch {
+    // Without storage, a reload says that a part of the request is missing.
+  }
 }
 
 /**
