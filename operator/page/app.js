@@ -6,7 +6,7 @@ import { NO_FILTER, useView } from "./lib/location.js";
 import { useQuery, useServer, useTicks } from "./lib/queries.js";
 import { objectOf } from "./lib/selection.js";
 import { Panel } from "./panel/panel.js";
-import { Empty, Loading, Message, Text } from "./parts/basics.js";
+import { Empty, Loading, Message, Unexamined } from "./parts/basics.js";
 import { RequestBox } from "./request-box.js";
 import { Canvas } from "./topology/canvas.js";
 import { applyFilters, buildGraph, isFiltered } from "./topology/graph.js";
@@ -16,7 +16,7 @@ import { Toolbar } from "./topology/toolbar.js";
 /** @import { Update, View } from "./lib/location.js" */
 /** @import { Result } from "./lib/queries.js" */
 /** @import { Node } from "./topology/graph.js" */
-/** @import { GatewayChanges, Lint, Notice, Outcomes, State, Topology, Traffic } from "./types.js" */
+/** @import { Diff, Lint, Notice, Outcomes, State, Topology, Traffic } from "./types.js" */
 
 /** Milliseconds between two questions about traffic, which is how often the server reads the metrics. */
 const TRAFFIC_INTERVAL = 2000;
@@ -53,7 +53,7 @@ export function App() {
     content = html`<${Empty} icon="error" title="The routing cannot be loaded" />`;
   }
   return html`
-    <${Header} state=${state} link=${link} />
+    <${Header} state=${state} link=${link} isOutdated=${Boolean(topology?.outdated.length)} />
     <main>
       ${failure && link !== "unauthorized" && html`<div class="banner" role="alert"><${Message} notice=${failure} /></div>`}
       ${content}
@@ -90,13 +90,13 @@ function Workspace({ state, topology, revision, view, update }) {
   const shownRevision = useMemo(() => revision, [topology]);
   /** @type {Result<Lint>} */
   const lint = useQuery("lint", shownRevision);
-  /** @type {Result<GatewayChanges[] | null>} */
+  /** @type {Result<Diff>} */
   const diff = useQuery("diff", isComparing ? shownRevision : "");
   const { method, url, headers, client, user, claims, gateway } = view;
   /** @type {Result<Outcomes>} */
   const outcomes = useQuery("route", url.trim() && revision, { method, url, headers, client, user, claims, gateway });
 
-  const graph = useMemo(() => buildGraph(topology, lint.data, diff.data), [topology, lint.data, diff.data]);
+  const graph = useMemo(() => buildGraph(topology, lint.data, diff.data?.gateways), [topology, lint.data, diff.data]);
   const path = useMemo(() => findPath(graph, outcomes.data?.now.explained), [graph, outcomes.data]);
   const pinned = isFiltered(view) ? path?.winner : undefined;
   const shown = useMemo(
@@ -113,7 +113,7 @@ function Workspace({ state, topology, revision, view, update }) {
   const gateways = topology.gateways.map((it) => it.name);
   const isEmpty = shown.gateways.length + shown.unattached.length === 0;
   const errors = topology.notices.filter((notice) => notice.severity === "error");
-  const banners = [...errors.slice(0, 1), ...(traffic.data?.notices.slice(0, 2) ?? [])];
+  const banners = [...errors.slice(0, 1), ...topology.outdated.slice(0, 1), ...(traffic.data?.notices.slice(0, 2) ?? [])];
   if (topology.isPartial) banners.push(PARTIAL);
   if (topology.empty && !isEmpty) banners.push({ ...topology.empty, severity: "warning" });
   return html`
@@ -159,9 +159,5 @@ function Nothing({ why, isFiltered, update }) {
       <//>
     `;
   }
-  return html`
-    <${Empty} icon="gateway" title="No Gateway to show">
-      ${why && html`<p><${Text} text=${why.fact} /></p>`} ${why?.hint && html`<p>Fix: <${Text} text=${why.hint} /></p>`}
-    <//>
-  `;
+  return html`<${Unexamined} icon="gateway" title="No Gateway to show" why=${why} />`;
 }

@@ -22,8 +22,8 @@ function toggleTheme() {
   }
 }
 
-/** @param {{ state?: State, link: Link }} props */
-export function Header({ state, link }) {
+/** @param {{ state?: State, link: Link, isOutdated: boolean }} props */
+export function Header({ state, link, isOutdated }) {
   const { name, against } = state?.subject ?? {};
   useLayoutEffect(() => {
     try {
@@ -38,7 +38,7 @@ export function Header({ state, link }) {
       ? ["error", "Disconnected"]
       : !state
         ? ["note", "Connecting"]
-        : state.failure
+        : state.failure || isOutdated
           ? ["warning", "Out of date"]
           : ["good", state.hasTraffic ? "Live traffic" : "Following edits"];
   return html`

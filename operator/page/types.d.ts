@@ -85,6 +85,7 @@ export interface Topology {
   unattached: Unattached[];
   problems: { severity: Severity; object: string; subject: string; fact: string }[];
   notices: Notice[];
+  outdated: Notice[];
   isPartial: boolean;
   empty?: Notice;
   examples: Sample[];
@@ -104,6 +105,7 @@ export interface Lint {
   findings: Finding[];
   warnings: Finding[];
   unchecked: string[];
+  unexamined?: Notice;
 }
 
 // `postern policy`
@@ -234,6 +236,7 @@ export interface Taken {
 export interface Reach {
   rules: string[];
   isForUnmatchedRequests: boolean;
+  listeners?: string[];
   example?: Example;
 }
 
@@ -241,10 +244,16 @@ export interface GatewayChanges {
   gateway: string;
   listeners?: { port: Port; hostname: string; old?: string[]; new?: string[] }[];
   changes: { hostname: string; old: Taken; new: Taken; because: string; examples: Example[] }[];
-  settings?: (Reach & { name: string; old?: Setting; new?: Setting })[];
+  settings?: (Reach & { name: string; old?: Setting; new?: Setting; backends?: string[] })[];
   access?: (Reach & { old?: Protection; new: Protection; removed: string[]; added: string[] })[];
   limits?: (Reach & { name: string; old?: Limit; new?: Limit })[];
   undecided?: { port: Port; hostname: string; because: string }[];
+}
+
+export interface Diff {
+  gateways: GatewayChanges[];
+  unexamined?: Notice;
+  isIncomplete: boolean;
 }
 
 // Live traffic

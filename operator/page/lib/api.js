@@ -17,11 +17,12 @@ export class Refusal extends Error {
  * Returns the JSON of an endpoint. A question with a body is a POST, which keeps what the user types out of URLs.
  * @param {string} name
  * @param {string} [body] JSON
+ * @param {AbortSignal} [signal]
  * @returns {Promise<unknown>}
  */
-export async function ask(name, body) {
+export async function ask(name, body, signal) {
   const headers = { authorization: `Bearer ${encodeURIComponent(token())}`, "content-type": "application/json" };
-  const response = await fetch(`api/${name}`, { method: body ? "POST" : "GET", headers, body });
+  const response = await fetch(`api/${name}`, { method: body ? "POST" : "GET", headers, body, signal });
   if (!response.ok) throw new Refusal(response.status, await response.text());
   return response.json();
 }

@@ -22,23 +22,31 @@ export function useServer() {
   const [attempt, setAttempt] = useState(0);
   useLayoutEffect(() => {
     (async () => {
-      for (let version = 0; ; await untilVisible()) {
+      for (let version = 0, isLost = false; ; await untilVisible()) {
+        const poll = new AbortController();
+        const abortIfHidden = () => document.hidden && poll.abort();
+        document.addEventListener("visibilitychange", abortIfHidden);
         try {
-          const next = /** @type {State} */ (await ask("state", JSON.stringify({ version })));
-          if (version === 0) setAttempt((count) => count + 1);
+          const next = /** @type {State} */ (await ask("state", JSON.stringify({ version }), poll.signal));
+          if (isLost) setAttempt((count) => count + 1);
+          isLost = false;
           if (next.version !== version) setState(next);
           version = next.version;
           setLink("connected");
         } catch (error) {
+          if (poll.signal.aborted) continue;
           if (error instanceof Refusal && error.status === 401) return setLink("unauthorized");
-          version = 0;
+          [version, isLost] = [0, true];
           setLink("lost");
           await new Promise((resolve) => setTimeout(resolve, RETRY));
+        } finally {
+          document.removeEventListener("visibilitychange", abortIfHidden);
         }
       }
     })();
   }, []);
-  return { state, link, revision: state ? `${attempt}.${state.version}` : "" };
+  // The first version is assumed, so that the first questions need not wait for the state.
+  return { state, link, revision: `${attempt}.${state?.version ?? 1}` };
 }
 
 /**

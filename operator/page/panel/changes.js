@@ -1,13 +1,14 @@
 // The tab with the differences of `postern diff`. Each one loads the request that shows it.
-import { PROTECTIONS, count } from "../lib/format.js";
+import { PROTECTIONS, classes, count } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { asRequest } from "../lib/location.js";
-import { Empty, List, Loading, Message, Text } from "../parts/basics.js";
+import { Badge, Empty, List, Loading, Message, Text, Unexamined } from "../parts/basics.js";
 import { Icon } from "../parts/icon.js";
 import { hostLabel } from "../topology/nodes.js";
 import { RequestLine } from "./explanation.js";
 
-/** @import { Example, GatewayChanges, Limit, Reach, Sample, Setting, Taken } from "../types.js" */
+/** @import { Result } from "../lib/queries.js" */
+/** @import { Diff, Example, GatewayChanges, Limit, Notice, Protection, Reach, Sample, Setting, Taken } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /**
@@ -18,8 +19,22 @@ import { RequestLine } from "./explanation.js";
  * @property {string[]} removed
  * @property {string[]} added
  * @property {string} [note]
+ * @property {boolean} [isWeaker] Whether more clients get in than before.
  * @property {Example[]} examples
  */
+
+/** @type {Notice} */
+const INCOMPLETE = {
+  severity: "warning",
+  fact: "some manifests are invalid or cannot be read, so differences can be missing or wrong",
+  hint: "correct the errors in the tab Problems",
+};
+
+/**
+ * Returns whether a change admits clients that were refused for certain, or had to log in.
+ * @param {{ old?: Protection, new: Protection }} change
+ */
+const isWeaker = ({ old = "open", new: now }) => old !== now && (now === "open" || (old === "login" && now !== "closed"));
 
 /** @param {Taken} taken */
 const describeTaken = ({ by, answer }) => [[by, answer.join("; ")].filter(Boolean).join(": ")];
@@ -39,9 +54,10 @@ function describeSetting(setting, other) {
 /** @param {Limit} [limit] */
 const describeLimit = (limit) => [limit ? `${limit.description.join("; ")}, from ${limit.policy}` : "no limit"];
 
-/** @param {Reach} reach */
-function describeReach({ rules, isForUnmatchedRequests, example }) {
-  const named = rules.length > 3 ? [count(rules.length, "rule")] : rules;
+/** @param {Reach & { backends?: string[] }} reach */
+function describeReach({ rules, backends = [], isForUnmatchedRequests, example }) {
+  const few = (/** @type {string[]} */ names, /** @type {string} */ noun) => (names.length > 3 ? [count(names.length, noun)] : names);
+  const named = [...few(backends, "backend"), ...few(rules, "rule")];
   const all = isForUnmatchedRequests ? [...named, "requests that match no rule"] : named;
   return { note: all.length > 0 ? `for ${all.join(", ")}` : undefined, examples: example ? [example] : [] };
 }
@@ -56,6 +72,7 @@ export function listDifferences(gateways) {
     [
       ...access.map((it) => ({
         title: "Protection",
+        isWeaker: isWeaker(it),
         removed: it.old ? [PROTECTIONS[it.old], ...it.removed] : it.removed,
         added: [PROTECTIONS[it.new], ...it.added],
         ...describeReach(it),
@@ -67,7 +84,7 @@ export function listDifferences(gateways) {
         examples: [],
       })),
       ...changes.map((it) => ({
-        title: `Routing of ${hostLabel(it.hostname)}`,
+        title: it.hostname === "*" ? "Routing" : `Routing of ${it.hostname}`,
         removed: describeTaken(it.old),
         added: describeTaken(it.new),
         note: it.because,
@@ -107,24 +124,28 @@ function sampleOf({ request, connection }) {
   return { method: "GET", url: name === undefined ? `${transport}://:${port}` : `tls://${name}:${port}` };
 }
 
-/** @param {{ context: Context, differences?: Difference[], error?: string }} props */
-export function Changes({ context, differences, error }) {
+/** @param {{ context: Context, differences: Difference[], diff: Result<Diff> }} props */
+export function Changes({ context, differences, diff: { data, error } }) {
   if (error) return html`<div class="section"><${Message} notice=${{ severity: "error", fact: error }} /></div>`;
-  if (!differences) return html`<${Loading} label="Comparing the versions" />`;
+  if (!data) return html`<${Loading} label="Comparing the versions" />`;
+  const warning = data.isIncomplete && html`<div class="section"><${Message} notice=${INCOMPLETE} /></div>`;
   if (differences.length === 0) {
+    if (data.unexamined) return html`<${Unexamined} title="Nothing was compared" why=${data.unexamined} />`;
+    if (warning) return warning;
     return html`<${Empty} icon="ok" title="No differences"><p>Both versions handle every request in the same way.</p><//>`;
   }
   const names = new Set([...context.graph.gateways.map((it) => it.gateway.name), ...differences.map((it) => it.gateway)]);
-  const item = (/** @type {Difference} */ { gateway, title, removed, added, note, examples }) => {
+  const item = (/** @type {Difference} */ { gateway, title, removed, added, note, isWeaker, examples }) => {
     const load = (/** @type {Sample} */ sample) => html`
       <button class="suggestion" onClick=${() => context.update(asRequest(sample, names.size > 1 ? gateway : ""))}>
         <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
       </button>
     `;
     return html`
-      <article class="difference">
+      <article class=${classes("difference", isWeaker && "weaker")}>
         <p class="row">
-          <strong>${title}</strong><span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}
+          <strong>${title}</strong>${isWeaker && html`<${Badge} tone="warning" icon="warning">less protected<//>`}
+          <span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}
         </p>
         ${removed.map((line) => html`<del>${line}</del>`)} ${added.map((line) => html`<ins>${line}</ins>`)}
         ${note && html`<p class="muted"><${Text} text=${note} /></p>`}
@@ -132,5 +153,5 @@ export function Changes({ context, differences, error }) {
       </article>
     `;
   };
-  return html`<${List} class="differences" items=${differences}>${item}<//>`;
+  return html`${warning}<${List} class="differences" items=${differences}>${item}<//>`;
 }

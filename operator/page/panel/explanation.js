@@ -11,7 +11,7 @@ import { Backends, Limits, Lines, ObjectLink, TrafficSettings, shortAnswer } fro
 
 /** @import { Result } from "../lib/queries.js" */
 /** @import { Tone } from "../parts/basics.js" */
-/** @import { Candidate, Explained, Outcome, Outcomes, Sample, Shortlist } from "../types.js" */
+/** @import { Candidate, Explained, Notice, Outcome, Outcomes, Sample, Shortlist } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /** How many candidates are listed at first. */
@@ -31,11 +31,31 @@ const VERDICTS = {
   refused: ["refused", "error"],
 };
 
+/** @type {Notice} */
+const PARTIAL = {
+  severity: "warning",
+  fact: "the link has left out the request's query, headers or claims, because they can contain credentials",
+  hint: "enter them again",
+};
+
 /** @type {Record<string, string>} */
 const ASSUMPTIONS = {
   dependsOnAddress: "if a guard admits the client's address",
   dependsOnService: "if the authorization service admits it",
 };
+
+/** @type {Record<string, string>} */
+const FIELDS = { "--client": "Client address", "--user": "Signed in as", "--claim": "Token claims" };
+
+/**
+ * Replaces the advice to set an option of `postern route` with the field of the request box that stands for it.
+ * @param {string} text
+ */
+const withFields = (text) =>
+  text.replace(/\bset (--\w+(?: or --\w+)?) to /g, (_, /** @type {string} */ options) => {
+    const fields = options.split(" or ").map((option) => `“${FIELDS[option] ?? option}”`);
+    return `fill in ${fields.join(" or ")} to `;
+  });
 
 /** @param {{ context: Context, examples: Sample[], outcomes: Result<Outcomes> }} props */
 export function Explanation({ context, examples, outcomes: { data, error, isPending } }) {
@@ -53,6 +73,7 @@ export function Explanation({ context, examples, outcomes: { data, error, isPend
   const shown = before && showsBefore ? before : now;
   return html`
     <div class="explanation" aria-busy=${isPending}>
+      ${context.view.partial && html`<div class="section"><${Message} notice=${PARTIAL} /></div>`}
       <div class="outcomes" role="status">
         ${before ? [side("Before", before, true), side("After", now, false)] : html`<${Summary} outcome=${now} />`}
       </div>
@@ -137,7 +158,7 @@ function Summary({ outcome }) {
       <${Icon} name=${tone === "good" ? "ok" : tone} />
       <span>
         <strong class="outcome-title">${title}</strong>
-        <span class="outcome-reason"><${Text} text=${reason} /></span>
+        <span class="outcome-reason"><${Text} text=${withFields(reason)} /></span>
         ${winner && html`<span class="muted">by <span class="winner">${winner}</span></span>`}
         ${assumption && html`<span class="assumption">${assumption}</span>`}
       </span>
@@ -156,7 +177,7 @@ function Steps({ context, explained, shortlist, backendRequest: sent }) {
         <${ObjectLink} context=${context} kind="AccessPolicy" name=${policy} /><span class="grow" />
         <${Badge} tone=${tone}>${label}${status && consequence}<//>
       </p>
-      ${because && html`<p class="muted"><${Text} text=${because} /></p>`}
+      ${because && html`<p class="muted"><${Text} text=${withFields(because)} /></p>`}
     `;
   };
   const lines = (/** @type {string} */ title, /** @type {string[]} */ lines) =>

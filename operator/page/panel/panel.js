@@ -8,7 +8,7 @@ import { Problems } from "./problems.js";
 
 /** @import { Result } from "../lib/queries.js" */
 /** @import { Node } from "../topology/graph.js" */
-/** @import { GatewayChanges, Lint, Outcomes, Sample, Traffic } from "../types.js" */
+/** @import { Diff, Lint, Outcomes, Sample, Traffic } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /**
@@ -17,14 +17,14 @@ import { Problems } from "./problems.js";
  * @param {Sample[]} props.examples
  * @param {Result<Outcomes>} props.outcomes
  * @param {Result<Lint>} props.lint
- * @param {Result<GatewayChanges[] | null>} [props.diff]
+ * @param {Result<Diff>} [props.diff]
  * @param {Node} [props.node]
  * @param {Result<Traffic>} [props.traffic]
  */
 export function Panel({ context, examples, outcomes, lint, diff, node, traffic }) {
   const { view, update, graph } = context;
   const problems = graph.issues.filter((issue) => issue.severity !== "note");
-  const differences = diff?.data ? listDifferences(diff.data) : undefined;
+  const differences = diff?.data ? listDifferences(diff.data.gateways) : [];
   const tabs = [
     {
       id: "request",
@@ -45,8 +45,8 @@ export function Panel({ context, examples, outcomes, lint, diff, node, traffic }
     },
   ];
   if (diff) {
-    const content = html`<${Changes} context=${context} differences=${differences} error=${diff.error} />`;
-    tabs.push({ id: "changes", label: "Changes", count: differences?.length ?? 0, tone: "note", content });
+    const content = html`<${Changes} context=${context} differences=${differences} diff=${diff} />`;
+    tabs.push({ id: "changes", label: "Changes", count: differences.length, tone: "note", content });
   }
   const current = tabs.find((tab) => tab.id === (view.tab || (diff && !view.url ? "changes" : "request"))) ?? tabs[0];
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {

@@ -1,6 +1,6 @@
 // The tab with all problems: errors in files, unhealthy conditions, and the findings of `postern lint`.
 import { html } from "../lib/html.js";
-import { Empty, List, Loading, Message } from "../parts/basics.js";
+import { Empty, List, Loading, Message, Unexamined } from "../parts/basics.js";
 import { locate } from "../topology/graph.js";
 
 /** @import { Result } from "../lib/queries.js" */
@@ -23,6 +23,7 @@ export function Problems({ context: { graph, select }, lint }) {
     `;
   };
   if (issues.length === 0 && !lint.isPending) {
+    if (lint.data?.unexamined) return html`<${Unexamined} title="Nothing was checked" why=${lint.data.unexamined} />`;
     return html`
       <${Empty} icon="ok" title="No problems"><p>All conditions are healthy, and <code>postern lint</code> finds nothing.</p><//>
     `;

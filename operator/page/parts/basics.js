@@ -64,6 +64,18 @@ export function Empty({ icon, title, children }) {
   `;
 }
 
+/**
+ * Says why there is nothing to show, where an empty list would look like a good result.
+ * @param {{ title: string, why?: Notice, icon?: IconName }} props
+ */
+export function Unexamined({ title, why, icon = "note" }) {
+  return html`
+    <${Empty} icon=${icon} title=${title}>
+      ${why && html`<p><${Text} text=${why.fact} /></p>`} ${why?.hint && html`<p>Fix: <${Text} text=${why.hint} /></p>`}
+    <//>
+  `;
+}
+
 /** @param {{ label: string }} props */
 export function Loading({ label }) {
   return html`<div class="empty loading" role="status"><span class="spinner" />${label}</div>`;

@@ -16,12 +16,13 @@ export function Chart({ values, top = Math.max(...values.map(Number)), tone = "a
     return value === null ? [] : [[x.toFixed(1), y.toFixed(1)]];
   });
   if (points.length === 0) return null;
-  // The segment without length shows a single point as a dot.
-  const line = `M${points.join("L")}h0`;
+  const line = `M${points.join("L")}`;
+  // A segment without length is drawn as a dot. It marks the latest value, which may be the only one.
   return html`
     <svg class="chart ${tone}" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" aria-hidden="true">
       <path class="area" d="${line}V${HEIGHT}H${points[0][0]}z" />
       <path class="line" d=${line} />
+      <path class="line dot" d="M${points.at(-1)}h0" />
     </svg>
   `;
 }

@@ -3,7 +3,7 @@ import { covers, splitOnce } from "../lib/format.js";
 import { backendId, backendObject, gatewayId, listenerId, objectId, ruleId } from "../lib/selection.js";
 
 /** @import { View } from "../lib/location.js" */
-/** @import { Backend, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
+/** @import { Backend, Example, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
 /** @import { Severity, Topology, Unattached } from "../types.js" */
 
 /**
@@ -88,20 +88,41 @@ const isAboutListener = ({ subject }, { name }) => subject?.endsWith(` listener 
 /** @param {Rule} rule */
 const isFailing = (rule) => rule.protection === "closed" || Boolean(faultOf(rule));
 
+/** @param {GatewayChanges} changes */
+const reachesOf = ({ settings = [], access = [], limits = [] }) => [...settings, ...access, ...limits];
+
 /**
  * Returns the labels of the rules whose requests are handled differently.
  * @param {GatewayChanges} [changes]
  */
 function changedRules(changes) {
   if (!changes) return new Set();
-  const reached = [...(changes.settings ?? []), ...(changes.access ?? []), ...(changes.limits ?? [])];
-  return new Set([...changes.changes.map((change) => change.new.by), ...reached.flatMap((change) => change.rules)]);
+  return new Set([...changes.changes.map((change) => change.new.by), ...reachesOf(changes).flatMap((change) => change.rules)]);
+}
+
+/**
+ * Returns whether something changes at a listener that no rule shows: its own settings, or requests that no rule takes any more.
+ * @param {Listener} listener
+ * @param {GatewayChanges} [changes]
+ */
+function hasOwnChanges({ name, port, hostname }, changes) {
+  if (!changes) return false;
+  const reaches = (/** @type {Example} */ { request, connection }) => {
+    const url = request && URL.parse(request.url);
+    const target = url ? Number(url.port || (url.protocol === "https:" ? 443 : 80)) : connection?.port;
+    return target === port && covers(hostname, url ? url.hostname : (connection?.serverName ?? ""));
+  };
+  return (
+    changes.listeners?.some((it) => it.port === port && it.hostname === hostname) ||
+    changes.changes.some((it) => !it.new.by && it.examples.some(reaches)) ||
+    reachesOf(changes).some((it) => it.isForUnmatchedRequests && it.listeners?.includes(name))
+  );
 }
 
 /**
  * @param {Topology} topology
  * @param {Lint} [lint]
- * @param {GatewayChanges[] | null} [diff]
+ * @param {GatewayChanges[]} [diff]
  */
 export function buildGraph(topology, lint, diff) {
   const issues = collectIssues(topology, lint);
@@ -124,7 +145,8 @@ export function buildGraph(topology, lint, diff) {
     const changed = changedRules(changes);
     for (const [name, backend] of Object.entries(gateway.backends)) {
       const object = backendObject(name);
-      add({ kind: "backend", id: backendId(gateway.name, name), object, gateway, name, backend });
+      const isChanged = changes?.settings?.some((it) => it.backends?.includes(name));
+      add({ kind: "backend", id: backendId(gateway.name, name), object, gateway, name, backend, isChanged });
     }
     const listeners = gateway.listeners.map((listener) => {
       // A route's condition is most likely about its failing rules, so it does not mark the others.
@@ -135,12 +157,13 @@ export function buildGraph(topology, lint, diff) {
         const severity = isFailing(rule) ? "error" : issue && "warning";
         namespaces.add(namespaceOf(rule));
         const id = ruleId(gateway.name, listener.name, rule);
-        const isChanged = changed.has(rule.label);
+        const hasChangedBackend = rule.backends.some(({ backend = "" }) => nodes.get(backendId(gateway.name, backend))?.isChanged);
+        const isChanged = changed.has(rule.label) || hasChangedBackend;
         return add({ kind: "rule", id, object, gateway, listener, rule, position: index + 1, severity, isChanged });
       });
-      const { object, port, hostname } = listener;
+      const { object } = listener;
       const severity = issuesOf(object).find((it) => isAboutListener(it, listener))?.severity;
-      const isChanged = changes?.listeners?.some((it) => it.port === port && it.hostname === hostname);
+      const isChanged = hasOwnChanges(listener, changes);
       const id = listenerId(gateway.name, listener.name);
       return add({ kind: "listener", id, object, gateway, listener, rules, severity, isChanged });
     });
@@ -152,6 +175,7 @@ export function buildGraph(topology, lint, diff) {
       gateway,
       listeners,
       severity: issuesOf(object)[0]?.severity,
+      isChanged: Boolean(changes),
     });
   });
   const unattached = topology.unattached.map((unattached) => {

@@ -37,6 +37,7 @@ use crate::output::{self, progress};
 use crate::status::conditions::{self, Finding};
 
 /// Objects and their translation.
+#[derive(Clone)]
 pub struct Input {
     /// The objects.
     pub snapshot: Snapshot,

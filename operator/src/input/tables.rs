@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 use postern_config::routing::RouteTable;
 use postern_config::{Config, ObjectKey};
 
-/// The tables by Gateway. Building one takes longer than explaining a request with it.
-#[derive(Default)]
-pub struct Tables(Mutex<BTreeMap<ObjectKey, Arc<RouteTable<()>>>>);
+/// The tables by Gateway. Building one takes longer than explaining a request with it, so clones share them.
+#[derive(Clone, Default)]
+pub struct Tables(Arc<Mutex<BTreeMap<ObjectKey, Arc<RouteTable<()>>>>>);
 
 impl Tables {
     /// Returns the table of a Gateway. `config` is its configuration in the same input.

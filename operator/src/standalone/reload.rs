@@ -81,6 +81,8 @@ pub struct Served {
     pub input: Input,
     /// The messages that are not conditions of objects.
     pub lines: Vec<String>,
+    /// As in [`LoadedFiles`].
+    pub outdated: Vec<String>,
 }
 
 impl Reloader {
@@ -112,7 +114,7 @@ impl Reloader {
     ///
     /// Fails if a thread cannot be started.
     pub async fn reload(&mut self, files: LoadedFiles) -> io::Result<Reloaded> {
-        let LoadedFiles { mut loaded, mut lines } = files;
+        let LoadedFiles { mut loaded, mut lines, outdated } = files;
         let (origins, errors, foreign) =
             (take(&mut loaded.origins), take(&mut loaded.errors), take(&mut loaded.foreign));
         let mut snapshot = input::snapshot(loaded, Observed::Assumed);
@@ -152,7 +154,7 @@ impl Reloader {
         };
         let count = |ports: fn(&Applied) -> usize| served.applied.values().map(ports).sum();
         Ok(Reloaded {
-            served: Served { input, lines },
+            served: Served { input, lines, outdated },
             open: count(|applied| applied.open.len()),
             failed: count(|applied| applied.failed.len()),
         })

@@ -22,6 +22,8 @@ pub struct LoadedFiles {
     pub loaded: Loaded,
     /// The lines for standard error: about files that are not served as they are now, and about their objects.
     pub lines: Vec<String>,
+    /// The warnings among them about files that are missing, unreadable or broken, without their prefix.
+    pub outdated: Vec<String>,
 }
 
 /// Loads the files, and loads them again whenever they change. Sends a failure and ends if the first read fails.
@@ -107,7 +109,7 @@ impl Follower {
             let mut lines = Vec::from_iter(warnings.iter().chain(&reading.warnings).map(output::as_warning));
             lines.extend(input::load_messages(&reading.loaded, self.options.show_ignored));
             lines.extend(self.watcher.problem().map(output::as_warning));
-            LoadedFiles { loaded: reading.loaded, lines }
+            LoadedFiles { loaded: reading.loaded, lines, outdated: warnings }
         };
         Ok(readings.into_iter().zip(warnings).zip(syntax_errors).map(finish).collect())
     }

@@ -117,7 +117,9 @@ async function compare(page, fixture, fields) {
   const status = answer?.status ? `Responds ${[answer.status, answer.reason].filter(Boolean).join(" ")}` : "Dropped";
   assert.equal(outcome[0], refused ? "No response" : answer ? status : "Forwarded", about);
   const reason = refused ?? (expected.replaced ? answer.because : (location ?? answer?.because ?? ""));
-  assert.ok(outcome[1].includes(plain(reason)), `${about}: ${outcome[1]}`);
+  // Where the command line advises an option, the page names a field.
+  assert.doesNotMatch(outcome[1], /set --/, about);
+  assert.ok(outcome[1].includes(plain(reason).split("set --")[0]), `${about}: ${outcome[1]}`);
   assert.equal(Boolean(wire), Boolean(expected.request && !answer && !refused), about);
   if (wire && forwarded?.path) assert.equal(wire.split("\n")[0], `${expected.request.method} ${forwarded.path}`, about);
   if (wire && forwarded?.host) assert.equal(wire.split("\n")[1], `host: ${forwarded.host}`, about);
@@ -173,6 +175,7 @@ test("the backend's request has the changes of filters, and the path lights up",
   await page.getByLabel("URL", { exact: true }).pressSequentially("https://shop.example.com/api/orders/7?page=2");
   await shows(page, ".outcome-title", ["Responds 401 unauthenticated"]);
   await shows(page, ".node.lit .title", ["https", "/api/orders"]);
+  await shows(page, "[data-section=Guards] p.muted", /fill in “Signed in as”/);
   await page.getByRole("button", { name: "Headers and identity" }).click();
   await page.getByLabel("Signed in as").fill("ann");
   await shows(page, ".wire", ["GET /orders/7?page=2\nhost: shop.example.com\nx-team: orders"]);
@@ -210,6 +213,14 @@ test("every finding of lint is listed", async (t) => {
   for (const { origin, fact, hint } of findings) {
     for (const part of [origin, fact, hint]) assert.ok(text.includes(plain(part)), part);
   }
+});
+
+test("with -n, the findings of lint include those on the Gateway of another namespace", async (t) => {
+  const words = ["-f", "shared.yaml", "-n", "team"];
+  const page = await open(t, browser, (await start(t, ["ui", ...words], OWN_FIXTURES)).url);
+  await tab(page, "Problems");
+  const [text, [finding]] = [await page.textContent(".problems[aria-busy=false]"), cli(["lint", ...words], OWN_FIXTURES).json];
+  assert.ok(text.includes(plain(finding.fact)), text);
 });
 
 test("filters select by namespace, host and problem", async (t) => {

@@ -1,21 +1,9 @@
-// The page follows files, compares versions, and keeps its state in the URL.
+// The page follows files, and its server.
 import assert from "node:assert/strict";
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import {
-  OWN_FIXTURES,
-  QUICKSTART,
-  eventually,
-  folder,
-  launch,
-  open,
-  rule,
-  shows,
-  start,
-  tab,
-  writeManyRoutes,
-} from "./harness.mjs";
+import { QUICKSTART, folder, launch, open, rule, shows, start, writeManyRoutes } from "./harness.mjs";
 
 const browser = await launch();
 after(() => browser.close());
@@ -32,11 +20,21 @@ test("an edited file appears without a reload, and a broken one keeps its last v
   await shows(page, TITLES, ["/list", "/api/orders", "/menu", "/menu"]);
   await shows(page, ".outcome-title", ["Responds 301"]);
   edit("cafe.yaml", "kind: Gateway", "kind: [Gateway");
-  await shows(page, ".banner", /cafe\.yaml:\d+:\d+/);
+  await shows(page, ".banner", /cafe\.yaml:\d+:\d+.*still using its last good version/s);
   await shows(page, TITLES, ["/list", "/api/orders", "/menu", "/menu"]);
   edit("cafe.yaml", "kind: [Gateway", "kind: Gateway");
   await shows(page, ".banner", []);
   assert.equal(await page.evaluate(() => window.isSameDocument), true);
+});
+
+test("a deleted file stays on the page, which says that it is out of date", async (t) => {
+  const { path } = folder(t, { "cafe.yaml": QUICKSTART });
+  const page = await open(t, browser, (await start(t, ["ui", "-f", "cafe.yaml"], path)).url);
+  await shows(page, ".link-state", ["Following edits"]);
+  rmSync(join(path, "cafe.yaml"));
+  await shows(page, ".banner", /cafe\.yaml.*still using its last good version/);
+  await shows(page, ".link-state", ["Out of date"]);
+  await shows(page, TITLES, ["/carte", "/api/orders", "/menu", "/menu"]);
 });
 
 test("an empty page says why, and fills when a Gateway appears", async (t) => {
@@ -46,64 +44,6 @@ test("an empty page says why, and fills when a Gateway appears", async (t) => {
   await shows(page, ".topology .empty", /No Gateway to show.*has no Gateway or route/s);
   cpSync(QUICKSTART, join(path, "cafe.yaml"));
   await shows(page, TITLES, ["/carte", "/api/orders", "/menu", "/menu"]);
-});
-
-test("changed rules are marked, and a difference loads its request", async (t) => {
-  const shop = join(OWN_FIXTURES, "shop");
-  const { path, edit } = folder(t, { old: shop, new: shop });
-  const page = await open(t, browser, (await start(t, ["ui", "-f", "new", "--against", "old"], path)).url);
-  await shows(page, ".panel h2", ["No differences"]);
-  edit("new/routes.yaml", "value: /admin", "value: /staff");
-  await shows(page, ".node.changed .title", ["/staff", "/"]);
-  await page.getByRole("button", { name: "Changed", exact: true }).click();
-  await shows(page, TITLES, ["/staff", "/"]);
-  await page.locator(".difference .suggestion", { hasText: "/admin" }).first().click();
-  assert.equal(await page.getByLabel("URL", { exact: true }).inputValue(), "https://shop.example.com/admin");
-  await shows(page, "[data-side=Before] .winner", ["shop/storefront rule 0 match 0"]);
-  await shows(page, "[data-side=After] .winner", ["shop/storefront rule 1 match 0"]);
-  await shows(page, "[data-side=Before] .assumption", ["if a guard admits the client's address"]);
-  await shows(page, "[data-verdict] .link", []);
-  await page.click("[data-side=Before]");
-  await shows(page, "[data-verdict] .link", ["shop/office"]);
-});
-
-test("differences of headers, connections and settings load their requests, too", async (t) => {
-  const shop = join(OWN_FIXTURES, "shop");
-  const { path, edit } = folder(t, { old: shop, new: shop });
-  edit("new/routes.yaml", "[{ name: orders-v2, port: 8080 }]", "[{ name: orders-v1, port: 8080 }]");
-  edit("new/routes.yaml", "name: postgres, port: 5432", "name: storefront, port: 8080");
-  edit("new/policies.yaml", "request: 30s", "request: 45s");
-  const page = await open(t, browser, (await start(t, ["ui", "-f", "new", "--against", "old"], path)).url);
-  const load = async (text) => {
-    await tab(page, "Changes");
-    await page.locator(".difference", { hasText: text }).locator(".suggestion").first().click();
-  };
-  await load("x-beta");
-  await shows(page, ".winner", ["shop/orders rule 1 match 0", "shop/orders rule 1 match 0"]);
-  assert.equal(await page.inputValue("[name=headers]"), "x-beta: yes");
-  await load("tcp://:5432");
-  await shows(page, ".outcome-reason", ["to shop/postgres:5432", "to shop/storefront:8080"]);
-  await load("Setting timeouts");
-  await shows(page, "[data-section=Settings]", /request 45s/);
-  await page.click("[data-side=Before]");
-  await shows(page, "[data-section=Settings]", /request 30s/);
-});
-
-test("the URL has the request, the filters and the selection, but no token and no credentials", async (t) => {
-  const page = await open(t, browser, (await start(t, ["ui", "-f", QUICKSTART])).url);
-  await page.getByLabel("URL", { exact: true }).fill("http://ann:canary@cafe.localhost/menu");
-  await page.getByRole("button", { name: "Headers and identity" }).click();
-  await page.fill("[name=headers]", "Authorization: canary\nx-beta: please\nx-api-key: canary");
-  await page.getByLabel("Filter by host").fill("menu");
-  await rule(page, "/carte").click();
-  await eventually(() => assert.match(page.url(), /select=/));
-  assert.doesNotMatch(page.url(), /token|canary/);
-  const other = await page.context().newPage();
-  await other.goto(page.url());
-  await shows(other, ".details h2", ["cafe/menu rule 2"]);
-  await shows(other, TITLES, ["/carte", "/menu", "/menu"]);
-  await tab(other, "Request");
-  await shows(other, ".winner", ["cafe/menu rule 1 match 0"]);
 });
 
 test("the page says when its server is gone, and takes the token of the next one", async (t) => {
@@ -117,6 +57,29 @@ test("the page says when its server is gone, and takes the token of the next one
   await shows(page, "main h2", ["This page needs its token"]);
   await page.goto(second.url);
   await rule(page, "/carte").waitFor();
+});
+
+test("hidden tabs leave the browser's few connections to the visible one, and catch up", async (t) => {
+  const { path, edit } = folder(t, { "cafe.yaml": QUICKSTART });
+  const { url } = await start(t, ["ui", "-f", path]);
+  const first = await open(t, browser, url);
+  const setHidden = (page, value) =>
+    page.evaluate((value) => {
+      Object.defineProperty(document, "hidden", { value, configurable: true });
+      document.dispatchEvent(new Event("visibilitychange"));
+    }, value);
+  // A stalled tab would wait for the 20 seconds of another one's poll.
+  first.context().setDefaultTimeout(8000);
+  for (let page = first, count = 0; count < 7; count++) {
+    await rule(page, "/carte").waitFor();
+    await setHidden(page, true);
+    page = await first.context().newPage();
+    await page.goto(url);
+  }
+  edit("cafe.yaml", "value: /carte", "value: /list");
+  await setHidden(first, false);
+  await rule(first, "/list").waitFor();
+  await shows(first, "[role=alert]", []);
 });
 
 test("of 5,000 rules only those in view are drawn, and a request scrolls to its own", async (t) => {

@@ -21,7 +21,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     }
     let mut changes = sources::follow(args.origin.files().clone(), Purpose::Analysis);
     while let Some(files) = changes.blocking_recv() {
-        let LoadedFiles { loaded, lines } = files?;
+        let LoadedFiles { loaded, lines, .. } = files?;
         lines.iter().for_each(|line| output::stderr(line));
         printer.show(input::translate(loaded, &args.origin.files().options), None)?;
     }

@@ -6,13 +6,13 @@ use postern_translate::{Translator, manifest};
 
 use super::board::Board;
 use super::model::Model;
+use super::notice::{Notice, Reports};
 use crate::foreign;
 use crate::input::live::access::Connection;
 use crate::input::options::Options;
 use crate::input::repository::Purpose;
 use crate::input::source::Files;
 use crate::input::{self, live};
-use crate::output;
 use crate::output::failure::Failure;
 use crate::standalone::sources::{Follower, LoadedFiles};
 
@@ -114,21 +114,16 @@ impl Manifests {
         let mut versions = self.follower.load()?;
         let mut options = self.options.clone();
         options.ingresses = options.ingresses.among(versions.iter().map(|it| &it.loaded.objects));
-        let translate = |LoadedFiles { loaded, mut lines }, translator: &mut Translator| {
+        let translate = |LoadedFiles { loaded, mut lines, outdated }, translator: &mut Translator| {
             let (input, more) = input::translate_with(translator, loaded, &options);
             lines.extend(more);
-            (input, lines)
+            (input, Reports::new(&lines, &outdated))
         };
         let [of_newer, of_older] = &mut self.translators;
-        let (input, mut lines) = translate(versions.pop().expect("each version is loaded"), of_newer);
-        let (before, older_lines) = versions.pop().map(|older| translate(older, of_older)).unzip();
-        // An object that is missing from the older version would look like a change, so its errors matter. Its warnings do not.
-        let error = output::as_error("");
-        let older_errors = older_lines.iter().flatten().filter_map(|line| line.strip_prefix(&error));
-        lines.extend(
-            older_errors.map(|fact| format!("{}{fact}", output::as_warning("in the older version: "))),
-        );
-        Ok(Model::new(input, before, &lines, namespace))
+        let (input, mut reports) = translate(versions.pop().expect("each version is loaded"), of_newer);
+        let (before, older_reports) = versions.pop().map(|older| translate(older, of_older)).unzip();
+        reports.add_older(older_reports.unwrap_or_default());
+        Ok(Model::new(input, before, reports, namespace))
     }
 }
 
@@ -136,21 +131,24 @@ impl Cluster {
     fn read(&mut self, namespace: Option<String>) -> Result<Model, Failure> {
         let connection = &self.connection;
         let own = namespace.as_ref().unwrap_or(&connection.namespace);
-        let (input, before, mut lines) = match &mut self.applied {
-            None => live::load_silently(connection, own).map(|(input, lines)| (input, None, lines))?,
+        let (input, before, mut reports) = match &mut self.applied {
+            None => {
+                let (input, lines) = live::load_silently(connection, own)?;
+                (input, None, Reports::new(&lines, &[]))
+            }
             Some(follower) => {
                 follower.reread();
-                let LoadedFiles { loaded, mut lines } = follower.load()?.remove(0);
+                let LoadedFiles { loaded, mut lines, outdated } = follower.load()?.remove(0);
                 let ([before, mut after], more) = live::load_applied(connection, own, &loaded.objects)?;
                 lines.extend(more);
                 // The statuses in the cluster cannot follow manifests that are not applied.
                 after.differences.clear();
                 (after.origins, after.errors) = (loaded.origins, loaded.errors);
-                (after, Some(before), lines)
+                (after, Some(before), Reports::new(&lines, &outdated))
             }
         };
         let report = foreign::load(Some(connection), &input, namespace.as_deref());
-        lines.extend(report.unread.iter().map(output::as_warning));
-        Ok(Model { foreign: Some(report.findings), ..Model::new(input, before, &lines, namespace) })
+        reports.notices.extend(report.unread.iter().map(Notice::warning));
+        Ok(Model { foreign: Some(report.findings), ..Model::new(input, before, reports, namespace) })
     }
 }

@@ -4,18 +4,23 @@ use std::sync::{Arc, OnceLock};
 
 use axum::body::Bytes;
 
-use super::notice::Notice;
+use super::notice::{Notice, Reports};
 use crate::foreign;
 use crate::input::Input;
+use crate::input::examined::Needs;
 
 /// The objects at one instant. A model never changes, so its large views are computed once, when the page first asks for them.
 pub struct Model {
-    /// The objects and their translation.
+    /// The objects and their translation, with only the Gateways that are shown.
     pub input: Arc<Input>,
+    /// The same with all Gateways, because `lint` also has findings about the routes on a Gateway of another namespace.
+    pub whole: Arc<Input>,
     /// The older version that they are compared with.
     pub before: Option<Input>,
     /// What reading and translating have reported.
     pub notices: Vec<Notice>,
+    /// The files that are not shown as they are now.
+    pub outdated: Vec<Notice>,
     /// The value of `--namespace`.
     pub namespace: Option<String>,
     /// The settings of other implementations in a cluster. Those in files are found on demand.
@@ -29,24 +34,23 @@ pub struct Model {
 }
 
 impl Model {
-    /// Creates a model with the Gateways of a namespace, or with all. `lines` are what a command would print on standard error.
-    pub fn new(
-        mut input: Input,
-        mut before: Option<Input>,
-        lines: &[String],
-        namespace: Option<String>,
-    ) -> Self {
+    /// Creates a model with the Gateways of a namespace, or with all.
+    pub fn new(whole: Input, mut before: Option<Input>, reports: Reports, namespace: Option<String>) -> Self {
+        let whole = Arc::new(whole);
+        let mut input = Arc::clone(&whole);
         if let Some(only) = &namespace {
-            for version in std::iter::once(&mut input).chain(&mut before) {
+            for version in std::iter::once(Arc::make_mut(&mut input)).chain(&mut before) {
                 version.translation.plans.retain(|gateway, _| gateway.namespace == *only);
             }
         }
-        let notices = lines.iter().map(|line| Notice::of_line(line)).collect();
+        let Reports { notices, outdated } = reports;
         let (topology, findings, changes) = Default::default();
         Self {
-            input: Arc::new(input),
+            input,
+            whole,
             before,
             notices,
+            outdated,
             namespace,
             foreign: None,
             topology,
@@ -60,10 +64,15 @@ impl Model {
         self.namespace.as_deref().is_none_or(|only| namespace == only)
     }
 
+    /// Returns why a version has nothing to examine among what is shown.
+    pub fn unexamined(&self, version: &Input, needs: Needs) -> Option<Notice> {
+        version.unexamined(needs, self.namespace.as_deref()).map(|it| it.into_failure().into())
+    }
+
     /// Returns whether another model has the same routing, statuses and messages.
     pub fn is_like(&self, other: &Self) -> bool {
         let [before, other_before] = [self, other].map(|it| it.before.as_ref().map(|it| &it.translation));
-        self.input.translation == other.input.translation
+        self.whole.translation == other.whole.translation
             && before == other_before
             && self.input.differences == other.input.differences
             && self.notices == other.notices

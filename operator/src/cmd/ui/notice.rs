@@ -47,6 +47,34 @@ impl Notice {
     }
 }
 
+/// What reading and translating one version have reported.
+#[derive(Default)]
+pub struct Reports {
+    /// All messages.
+    pub notices: Vec<Notice>,
+    /// Those about files that are not shown as they are now.
+    pub outdated: Vec<Notice>,
+}
+
+impl Reports {
+    /// Converts the lines that a command would print on standard error, and the `outdated` of loaded files.
+    pub fn new(lines: &[String], outdated: &[String]) -> Self {
+        Self {
+            notices: lines.iter().map(|line| Notice::of_line(line)).collect(),
+            outdated: outdated.iter().map(Notice::warning).collect(),
+        }
+    }
+
+    /// Adds what makes the older version incomplete, because a missing object looks like a change. Its warnings do not matter.
+    pub fn add_older(&mut self, older: Self) {
+        let mark =
+            |notice: Notice| Notice { fact: format!("in the older version: {}", notice.fact), ..notice };
+        let matters = |notice: &Notice| notice.severity == Severity::Error || older.outdated.contains(notice);
+        self.notices.extend(older.notices.into_iter().filter(matters).map(mark));
+        self.outdated.extend(older.outdated.into_iter().map(mark));
+    }
+}
+
 impl From<Failure> for Notice {
     fn from(failure: Failure) -> Self {
         let (fact, hint) = failure.into_parts();

@@ -8,6 +8,7 @@ use tokio::time::sleep;
 
 use super::board::{Board, Subject};
 use super::model::Model;
+use super::notice::Reports;
 use super::server;
 use super::traffic::{INTERVAL, Scrape, Traffic};
 use crate::input::ingresses;
@@ -66,12 +67,12 @@ impl Page {
     }
 }
 
-fn model(Served { mut input, lines }: Served) -> Model {
+fn model(Served { mut input, lines, outdated }: Served) -> Model {
     if input.snapshot.settings.annotations.is_some() {
         // This adds the policies that annotations are converted into, which explanations refer to.
         ingresses::translate(&mut input.snapshot);
     }
-    Model::new(input, None, &lines, None)
+    Model::new(input, None, Reports::new(&lines, &outdated), None)
 }
 
 fn sample(traffic: &Traffic, gateways: &Mutex<DataPlanes>) {

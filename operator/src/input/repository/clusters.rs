@@ -6,7 +6,7 @@ use std::path::Path;
 use postern_translate::manifest::Duplicate;
 
 /// The files with the versions of each Gateway that is defined more than once. Each version is that of one cluster.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Clusters(BTreeSet<String>);
 
 impl Clusters {

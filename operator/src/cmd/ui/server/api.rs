@@ -12,13 +12,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::task::spawn_blocking;
 
-use crate::cmd::diff;
 use crate::cmd::ui::board::{Board, Posted};
 use crate::cmd::ui::model::Model;
 use crate::cmd::ui::traffic::Wanted;
 use crate::cmd::ui::views::details::{self, Selection};
 use crate::cmd::ui::views::question::Question;
-use crate::cmd::ui::views::{problems, topology};
+use crate::cmd::ui::views::{changes, problems, topology};
 
 /// The largest body of a question.
 const MAX_BODY_BYTES: usize = 256 << 10;
@@ -71,11 +70,7 @@ async fn lint(State(board): Shared) -> Response {
 }
 
 async fn changes(State(board): Shared) -> Response {
-    analyze(board, |model| {
-        let compare = |before| diff::compare([before, &*model.input], model.namespace.as_deref());
-        model.changes.get_or_init(|| encode(&model.before.as_ref().map(compare))).clone()
-    })
-    .await
+    analyze(board, |model| model.changes.get_or_init(|| encode(&changes::view(model))).clone()).await
 }
 
 async fn route(State(board): Shared, Json(question): Json<Question>) -> Response {

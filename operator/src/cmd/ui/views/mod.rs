@@ -1,5 +1,6 @@
 //! What the page shows of a model. Every decision is made by the code of another command.
 
+pub mod changes;
 pub mod details;
 mod example;
 pub mod problems;

@@ -13,9 +13,10 @@ use super::{object_name, route_object};
 use crate::cmd::check::certificates::Certificates;
 use crate::cmd::lint::{Examined, Linted};
 use crate::cmd::ui::model::Model;
-use crate::cmd::ui::notice::Severity;
+use crate::cmd::ui::notice::{Notice, Severity};
 use crate::foreign;
 use crate::input::Input;
+use crate::input::examined::Needs;
 use crate::status::conditions::{self, Finding, is_unhealthy, parent_name};
 
 /// A condition that reports a problem.
@@ -38,6 +39,16 @@ pub struct Unattached {
     /// The reason of its condition, or one in the same style.
     reason: String,
     message: String,
+}
+
+/// The results of `postern lint`.
+#[derive(Serialize)]
+pub struct Lint {
+    #[serde(flatten)]
+    examined: Examined,
+    /// Why the checks had nothing to look at.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unexamined: Option<Notice>,
 }
 
 /// Returns the problems in the shown namespaces, and those of the `attached` routes of other ones.
@@ -122,10 +133,13 @@ fn reason(input: &Input, route: &AnyRoute<'_>) -> Option<(Severity, String, Stri
 }
 
 /// Runs the checks of `postern lint`. Those of a cluster's certificates are left out, so that no Secret is requested.
-pub fn lint(model: &Model) -> Examined {
-    let input = &model.input;
+pub fn lint(model: &Model) -> Lint {
+    let input = &model.whole;
     let certificates = if input.is_live() { Certificates::default() } else { Certificates::of(input) };
     let of_files = || foreign::load(None, input, model.namespace.as_deref()).findings;
     let linted = Linted::new(Arc::clone(input), certificates, model.foreign.clone().unwrap_or_else(of_files));
-    linted.examine(|namespace| model.shows(namespace))
+    Lint {
+        examined: linted.examine(|namespace| model.shows(namespace)),
+        unexamined: model.unexamined(input, Needs::Attachments),
+    }
 }

@@ -29,6 +29,8 @@ pub struct Topology<'a> {
     unattached: Vec<Unattached>,
     problems: Vec<Problem>,
     notices: &'a [Notice],
+    /// Those of the notices that are about files which are not shown as they are now.
+    outdated: &'a [Notice],
     /// Whether there may be more objects, which could not be read. The notices say which.
     is_partial: bool,
     /// Why there is no Gateway.
@@ -144,13 +146,13 @@ pub fn view(model: &Model) -> Topology<'_> {
         let routes = routes.chain(config.layer4_routes.iter().map(|(name, it)| (name, &it.attachments)));
         attached.extend(routes.filter(|(_, attachments)| !attachments.is_empty()).map(|(name, _)| name));
     }
-    let unexamined = || input.unexamined(Needs::Gateways, model.namespace.as_deref());
     Topology {
-        empty: gateways.is_empty().then(unexamined).flatten().map(|it| it.into_failure().into()),
+        empty: gateways.is_empty().then(|| model.unexamined(input, Needs::Gateways)).flatten(),
         gateways,
         unattached: problems::unattached(model, &attached),
         problems: problems::of_conditions(model, &attached),
         notices: &model.notices,
+        outdated: &model.outdated,
         is_partial: input.is_partial,
         examples,
     }
