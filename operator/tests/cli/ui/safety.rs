@@ -68,7 +68,10 @@ fn exactly_the_files_of_the_page_are_served_each_with_the_policy() {
         let response = get(page.address, "localhost", &path, &[&page.authorization]);
         if [".html", ".css", ".js", ".mjs", ".svg"].iter().any(|end| path.ends_with(end)) {
             assert_eq!(response.status, 200, "add {path} to src/cmd/ui/server/assets.rs");
-            assert_eq!(response.body, std::fs::read_to_string(&file).expect("readable"), "{path}");
+            // The server adds links to the modules at this comment.
+            for part in std::fs::read_to_string(&file).expect("readable").split("<!-- modules -->") {
+                assert!(response.body.contains(part), "{path}");
+            }
         } else {
             assert_eq!(response.status, 404, "{path}");
         }
