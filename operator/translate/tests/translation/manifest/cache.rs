@@ -1,4 +1,5 @@
 //! Loading through a cache gives what loading without one gives.
+#![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
 use std::sync::Arc;
 
