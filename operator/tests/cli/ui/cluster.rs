@@ -105,6 +105,10 @@ fn manifests_are_compared_with_the_cluster_as_by_diff() {
         let line = format!("diff --cluster --kubeconfig {} {files} -o json", cluster.kubeconfig.display());
         let expected: Value = serde_json::from_slice(&run(&line, "").stdout).expect("JSON");
         assert!(expected.to_string().contains(path), "{expected}");
-        eventually("the page has the difference", || page.get("diff"), |found| *found == expected);
+        eventually(
+            "the page has the difference",
+            || page.get("diff")["gateways"].take(),
+            |found| *found == expected,
+        );
     }
 }
