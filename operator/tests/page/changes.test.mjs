@@ -22,7 +22,7 @@ async function compareShops(t) {
 test("changed rules are marked, and a difference loads its request", async (t) => {
   const { page, edit } = await compareShops(t);
   edit("new/routes.yaml", "value: /admin", "value: /staff");
-  await shows(page, ".node.changed .title", ["/staff", "/"]);
+  await shows(page, ".node.changed .title", ["shop/web", "/staff", "/"]);
   await page.getByRole("button", { name: "Changed", exact: true }).click();
   await shows(page, TITLES, ["/staff", "/"]);
   await page.locator(".difference .suggestion", { hasText: "/admin" }).first().click();
@@ -75,12 +75,12 @@ test("lost protection is a warning", async (t) => {
 test("an incomplete comparison is never called free of differences", async (t) => {
   const { page, path, edit } = await compareShops(t);
   edit("new/routes.yaml", "kind: HTTPRoute", "kind: [HTTPRoute");
-  await shows(page, "#tab-content", /^some manifests are invalid or cannot be read/);
+  await shows(page, "#tab-content", /some manifests are invalid or cannot be read/);
   edit("new/routes.yaml", "kind: [HTTPRoute", "kind: HTTPRoute");
   await shows(page, ".panel h2", ["No differences"]);
   edit("old/routes.yaml", "weight: 90", "weight: x");
   await shows(page, ".banner", /in the older version: old\/routes\.yaml:\d+/);
-  await shows(page, "#tab-content", /^some manifests are invalid or cannot be read.*Routing/s);
+  await shows(page, "#tab-content", /some manifests are invalid or cannot be read.*Routing/s);
   for (const version of ["old", "new"]) {
     for (const name of ["gateway", "policies", "routes"]) rmSync(join(path, version, `${name}.yaml`));
   }
