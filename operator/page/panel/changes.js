@@ -19,7 +19,7 @@ import { RequestLine } from "./explanation.js";
  * @property {string[]} removed
  * @property {string[]} added
  * @property {string} [note]
- * @property {boolean} [isWeaker] Whether more clients get in than before.
+ * @property {string} [warning]
  * @property {Example[]} examples
  */
 
@@ -31,10 +31,13 @@ const INCOMPLETE = {
 };
 
 /**
- * Returns whether a change admits clients that were refused for certain, or had to log in.
+ * Returns the warning about a change that leaves requests unguarded, or no longer makes clients log in.
  * @param {{ old?: Protection, new: Protection }} change
  */
-const isWeaker = ({ old = "open", new: now }) => old !== now && (now === "open" || (old === "login" && now !== "closed"));
+function warningOf({ old, new: now }) {
+  if (now === "open" && old !== now) return old ? "less protected" : "new and unguarded";
+  return old === "login" && (now === "restricted" || now === "external") ? "no login any more" : undefined;
+}
 
 /** @param {Taken} taken */
 const describeTaken = ({ by, answer }) => [[by, answer.join("; ")].filter(Boolean).join(": ")];
@@ -72,7 +75,7 @@ export function listDifferences(gateways) {
     [
       ...access.map((it) => ({
         title: "Protection",
-        isWeaker: isWeaker(it),
+        warning: warningOf(it),
         removed: it.old ? [PROTECTIONS[it.old], ...it.removed] : it.removed,
         added: [PROTECTIONS[it.new], ...it.added],
         ...describeReach(it),
@@ -128,23 +131,23 @@ function sampleOf({ request, connection }) {
 export function Changes({ context, differences, diff: { data, error } }) {
   if (error) return html`<div class="section"><${Message} notice=${{ severity: "error", fact: error }} /></div>`;
   if (!data) return html`<${Loading} label="Comparing the versions" />`;
-  const warning = data.isIncomplete && html`<div class="section"><${Message} notice=${INCOMPLETE} /></div>`;
+  const caveat = data.isIncomplete && html`<div class="section"><${Message} notice=${INCOMPLETE} /></div>`;
   if (differences.length === 0) {
     if (data.unexamined) return html`<${Unexamined} title="Nothing was compared" why=${data.unexamined} />`;
-    if (warning) return warning;
+    if (caveat) return caveat;
     return html`<${Empty} icon="ok" title="No differences"><p>Both versions handle every request in the same way.</p><//>`;
   }
   const names = new Set([...context.graph.gateways.map((it) => it.gateway.name), ...differences.map((it) => it.gateway)]);
-  const item = (/** @type {Difference} */ { gateway, title, removed, added, note, isWeaker, examples }) => {
+  const item = (/** @type {Difference} */ { gateway, title, removed, added, note, warning, examples }) => {
     const load = (/** @type {Sample} */ sample) => html`
       <button class="suggestion" onClick=${() => context.update(asRequest(sample, names.size > 1 ? gateway : ""))}>
         <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
       </button>
     `;
     return html`
-      <article class=${classes("difference", isWeaker && "weaker")}>
+      <article class=${classes("difference", warning && "weaker")}>
         <p class="row">
-          <strong>${title}</strong>${isWeaker && html`<${Badge} tone="warning" icon="warning">less protected<//>`}
+          <strong>${title}</strong>${warning && html`<${Badge} tone="warning" icon="warning">${warning}<//>`}
           <span class="grow" />${names.size > 1 && html`<span class="muted">${gateway}</span>`}
         </p>
         ${removed.map((line) => html`<del>${line}</del>`)} ${added.map((line) => html`<ins>${line}</ins>`)}
@@ -153,5 +156,5 @@ export function Changes({ context, differences, diff: { data, error } }) {
       </article>
     `;
   };
-  return html`${warning}<${List} class="differences" items=${differences}>${item}<//>`;
+  return html`${caveat}<${List} class="differences" items=${differences}>${item}<//>`;
 }
