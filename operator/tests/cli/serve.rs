@@ -205,6 +205,38 @@ fn reload_follows_a_mounted_config_map() {
 }
 
 #[test]
+fn reload_follows_a_path_whose_link_or_parent_is_replaced() {
+    let folder = Folder::with_shop("relinked");
+    let text = fs::read_to_string(folder.file()).expect("readable");
+    let version = |name: &str| {
+        folder.write(
+            &format!("{name}/all/shop.yaml"),
+            text.replace("value: /canary", &format!("value: /{name}")),
+        );
+    };
+    let link = |name: &str| {
+        std::os::unix::fs::symlink(name, folder.0.join("next")).expect("a link can be made");
+        fs::rename(folder.0.join("next"), folder.0.join("current")).expect("renamed");
+    };
+    version("first");
+    link("first");
+    let mut server = Server::start_in(&folder.0, ["-f", "current/all", "--dev"].iter().chain(&ANY_PORT));
+    let web = server.listener("shop/web http");
+    let serves = |path: &str| eventually(path, || get(web, APP, path, &[]).status, |status| *status == 200);
+    version("second");
+    link("second");
+    serves("/second");
+    // As in a checkout of a branch without these files, and then of one with them.
+    fs::remove_dir_all(folder.0.join("second")).expect("removable");
+    server.says("cannot read `current/all`");
+    version("third");
+    link("third");
+    serves("/third");
+    folder.write("third/all/shop.yaml", text.replace("value: /canary", "value: /edited"));
+    serves("/edited");
+}
+
+#[test]
 fn reload_is_not_held_up_by_unreadable_files() {
     let folder = Folder::with_shop("unreadable");
     let (mut server, web) = serve_folder(&folder);
