@@ -53,12 +53,13 @@ function Tiles({ series, noun }) {
 }
 
 /** @param {Traffic["requests"][number]} logged */
-function request({ time, method, host, path, status, reason, client, backend, milliseconds }) {
-  const tone = status === 0 || status >= 500 ? "error" : status >= 400 ? "warning" : "good";
+function request({ time, method, host, path, status, grpcStatus, isError, reason, client, backend, milliseconds }) {
+  const isSuccess = grpcStatus ? grpcStatus === "OK" : status > 0 && status < 400;
+  const tone = isError ? "error" : isSuccess ? "good" : "warning";
   const clock = new Date(time).toLocaleTimeString(undefined, { hourCycle: "h23" });
   return html`
     <p class="row">
-      <${Badge} tone=${tone}>${status || "no response"}<//>
+      <${Badge} tone=${tone}>${grpcStatus ?? (status || "no response")}<//>
       <span class="mono clip grow" title="${host}${path}">${method} ${path}</span>
       <span class="muted">${duration(milliseconds)}</span>
     </p>

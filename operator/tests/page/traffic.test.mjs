@@ -1,7 +1,10 @@
 // The live view of `postern serve --ui`.
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { connect } from "node:http2";
+import { join } from "node:path";
 import { after, test } from "node:test";
-import { QUICKSTART, eventually, folder, launch, open, rule, send, shows, start } from "./harness.mjs";
+import { FIXTURES, QUICKSTART, eventually, folder, launch, open, rule, send, shows, start } from "./harness.mjs";
 
 const browser = await launch();
 after(() => browser.close());
@@ -49,6 +52,23 @@ test("a rule that takes over the index of another one does not get its traffic",
   await shows(page, ".details p.muted", /No requests so far.*Waiting for requests/s);
   await page.click(".node.gateway");
   await shows(page, "[data-tile=Rate] .small", ["2 requests"]);
+});
+
+test("a gRPC call that fails is an error, although its HTTP status is 200", async (t) => {
+  const { path, edit } = folder(t, { "echo.yaml": join(FIXTURES, "echo.yaml") });
+  edit("echo.yaml", "[{name: calls, port: 80}]", "[{name: missing, port: 80}]");
+  const { url, port } = await start(t, ["serve", "-f", path, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const page = await open(t, browser, url);
+  await page.click(".node.rule[data-id*=GRPCRoute]");
+  const session = connect(`http://127.0.0.1:${await port()}`);
+  t.after(() => session.destroy());
+  const head = { ":method": "POST", ":authority": "calls.test", ":path": "/echo.Echo/Say", "content-type": "application/grpc" };
+  const [response] = await once(session.request(head).end().resume(), "response");
+  session.close();
+  assert.deepEqual([response[":status"], response["grpc-status"]], [200, "14"]);
+  await shows(page, "[data-tile=Errors] :is(strong, .small)", ["100%", "1 error"]);
+  await shows(page, "[data-tile=Rate] .small", ["1 request"]);
+  await shows(page, ".requests .badge.error", ["UNAVAILABLE"]);
 });
 
 test("without data planes, there is no traffic to show", async (t) => {

@@ -56,6 +56,11 @@ impl Record {
         serde_json::from_str(line).ok()
     }
 
+    /// Returns the status of a gRPC call, such as `UNAVAILABLE`.
+    pub fn grpc_status(&self) -> Option<&str> {
+        self.others.get("rpc.response.status_code")?.as_str()
+    }
+
     fn header(&self, name: &str) -> Option<&str> {
         self.others.get(&format!("http.request.header.{name}"))?.as_str()
     }

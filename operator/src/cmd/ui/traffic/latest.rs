@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use postern_config::ObjectKey;
 use serde::Serialize;
 
-use super::metrics::RuleKey;
+use super::metrics::{GRPC_ERRORS, RuleKey};
 use crate::cmd::watch_request::record::Record;
 
 /// The most requests that are kept of one rule.
@@ -20,6 +20,7 @@ const MAX_TEXT: usize = 256;
 
 /// A request as the page shows it. The access log has no query, and headers are left out.
 #[derive(Clone, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Request {
     time: String,
     method: String,
@@ -27,6 +28,9 @@ pub struct Request {
     path: String,
     /// 0 if the client disconnected first.
     status: u16,
+    grpc_status: Option<String>,
+    /// Whether the charts count it as an error.
+    is_error: bool,
     reason: Option<String>,
     client: String,
     backend: Option<String>,
@@ -65,6 +69,9 @@ impl Latest {
     }
 
     fn insert(&mut self, gateway: &ObjectKey, record: Record) {
+        let grpc_status = record.grpc_status().map(String::from);
+        let is_error =
+            record.status >= 500 || record.grpc_status().is_some_and(|it| GRPC_ERRORS.contains(&it));
         let Record {
             time, method, host, path, status, reason, client, route, rule, backend, duration, ..
         } = record;
@@ -84,7 +91,19 @@ impl Latest {
         let place = requests.partition_point(|it| it.time > time);
         requests.insert(
             place,
-            Request { time, method, host, path, status, reason, client, backend, milliseconds },
+            Request {
+                time,
+                method,
+                host,
+                path,
+                status,
+                grpc_status,
+                is_error,
+                reason,
+                client,
+                backend,
+                milliseconds,
+            },
         );
         requests.truncate(MAX_REQUESTS);
     }

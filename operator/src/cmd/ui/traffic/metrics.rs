@@ -4,9 +4,15 @@ use std::collections::BTreeMap;
 
 use postern_config::RouteName;
 
-/// The histograms of requests, and of forwarded connections.
-const FAMILIES: [&str; 2] =
-    ["http_server_request_duration_seconds_", "postern_layer4_connection_duration_seconds_"];
+/// The histograms of requests, of forwarded connections, and of gRPC calls, which also count as requests.
+const FAMILIES: [&str; 3] = [
+    "http_server_request_duration_seconds_",
+    "postern_layer4_connection_duration_seconds_",
+    "rpc_server_call_duration_seconds_",
+];
+/// The gRPC statuses that OpenTelemetry's conventions count as errors of a server. Their HTTP status is 200.
+pub const GRPC_ERRORS: [&str; 6] =
+    ["UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS"];
 
 /// A rule, a route that forwards connections, or neither for the requests that match no rule.
 pub type RuleKey = (Option<RouteName>, Option<usize>);
@@ -16,7 +22,7 @@ pub type RuleKey = (Option<RouteName>, Option<usize>);
 pub struct Counts {
     /// All that have ended.
     pub requests: u64,
-    /// Responses with a 5xx status, and connections that failed.
+    /// Responses with a 5xx status or one of [`GRPC_ERRORS`], and connections that failed.
     pub errors: u64,
     /// Their total duration.
     pub seconds: f64,
@@ -65,6 +71,8 @@ pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
     for line in text.lines() {
         add_sample(&mut rules, line);
     }
+    // A backend can send both a 5xx status and a gRPC status.
+    rules.values_mut().for_each(|it| it.errors = it.errors.min(it.requests));
     rules
 }
 
@@ -79,6 +87,12 @@ fn add_sample(rules: &mut BTreeMap<RuleKey, Counts>, line: &str) -> Option<()> {
     };
     let key = (label("route").and_then(|it| it.parse().ok()), label("rule").and_then(|it| it.parse().ok()));
     let counts = rules.entry(key).or_default();
+    if let Some(status) = label("rpc_response_status_code") {
+        if part == "count" && GRPC_ERRORS.contains(&status) {
+            counts.add(&Counts { errors: value as u64, ..Counts::default() });
+        }
+        return Some(());
+    }
     match part {
         "sum" => counts.seconds += value,
         "count" => {
