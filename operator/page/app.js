@@ -96,7 +96,7 @@ function Workspace({ state, topology, revision, view, update }) {
   /** @type {Result<Outcomes>} */
   const outcomes = useQuery("route", url.trim() && revision, { method, url, headers, client, user, claims, gateway });
 
-  const graph = useMemo(() => buildGraph(topology, lint.data, diff.data?.gateways), [topology, lint.data, diff.data]);
+  const graph = useMemo(() => buildGraph(topology, lint.data, diff.data), [topology, lint.data, diff.data]);
   const path = useMemo(() => findPath(graph, outcomes.data?.now.explained), [graph, outcomes.data]);
   const pinned = isFiltered(view) ? path?.winner : undefined;
   const shown = useMemo(

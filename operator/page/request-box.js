@@ -8,6 +8,12 @@ import { Icon } from "./parts/icon.js";
 
 const METHODS = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "TRACE", "CONNECT"];
 
+/**
+ * Returns the height of a text area in lines, for browsers that lack `field-sizing`.
+ * @param {string} text
+ */
+const rows = (text) => Math.min(text.split("\n").length, 5);
+
 /** @param {{ view: View, update: Update, gateways: string[], example?: string }} props */
 export function RequestBox({ view, update, gateways, example = "https://shop.example.com/cart" }) {
   const url = useRef(/** @type {HTMLInputElement | null} */ (null));
@@ -75,10 +81,10 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
         </button>
       </div>
       <div id="extras" class="extras" hidden=${!isOpen}>
-        <label>Headers<textarea rows="1" placeholder="name: value, one per line" ...${bind("headers")} /></label>
+        <label>Headers<textarea rows=${rows(view.headers)} placeholder="name: value, one per line" ...${bind("headers")} /></label>
         <label>Client address<input placeholder="unknown" ...${bind("client")} /></label>
         <label>Signed in as<input placeholder="nobody" ...${bind("user")} /></label>
-        <label>Token claims<textarea rows="1" placeholder="name=value, one per line" ...${bind("claims")} /></label>
+        <label>Token claims<textarea rows=${rows(view.claims)} placeholder="name=value, one per line" ...${bind("claims")} /></label>
       </div>
     </form>
   `;

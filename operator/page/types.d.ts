@@ -14,7 +14,7 @@ export interface Notice {
 export interface State {
   version: number;
   failure: Notice | null;
-  subject: { name: string; against: string | null };
+  subject: { name: string; against: string | null; isReadOnce: boolean };
   hasTraffic: boolean;
 }
 
@@ -252,6 +252,8 @@ export interface GatewayChanges {
 
 export interface Diff {
   gateways: GatewayChanges[];
+  /** The Gateways and listeners with requests that no rule takes any more. */
+  abandoned: [string, string][];
   unexamined?: Notice;
   isIncomplete: boolean;
 }
@@ -278,6 +280,8 @@ export interface Traffic {
     host: string;
     path: string;
     status: number;
+    grpcStatus: string | null;
+    isError: boolean;
     reason: string | null;
     client: string;
     backend: string | null;

@@ -3,7 +3,7 @@ import { covers, splitOnce } from "../lib/format.js";
 import { backendId, backendObject, gatewayId, listenerId, objectId, ruleId } from "../lib/selection.js";
 
 /** @import { View } from "../lib/location.js" */
-/** @import { Backend, Example, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
+/** @import { Backend, Diff, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
 /** @import { Severity, Topology, Unattached } from "../types.js" */
 
 /**
@@ -101,20 +101,14 @@ function changedRules(changes) {
 }
 
 /**
- * Returns whether something changes at a listener that no rule shows: its own settings, or requests that no rule takes any more.
+ * Returns whether the settings of a listener change, or those for its requests that match no rule.
  * @param {Listener} listener
  * @param {GatewayChanges} [changes]
  */
 function hasOwnChanges({ name, port, hostname }, changes) {
   if (!changes) return false;
-  const reaches = (/** @type {Example} */ { request, connection }) => {
-    const url = request && URL.parse(request.url);
-    const target = url ? Number(url.port || (url.protocol === "https:" ? 443 : 80)) : connection?.port;
-    return target === port && covers(hostname, url ? url.hostname : (connection?.serverName ?? ""));
-  };
   return (
     changes.listeners?.some((it) => it.port === port && it.hostname === hostname) ||
-    changes.changes.some((it) => !it.new.by && it.examples.some(reaches)) ||
     reachesOf(changes).some((it) => it.isForUnmatchedRequests && it.listeners?.includes(name))
   );
 }
@@ -122,7 +116,7 @@ function hasOwnChanges({ name, port, hostname }, changes) {
 /**
  * @param {Topology} topology
  * @param {Lint} [lint]
- * @param {GatewayChanges[]} [diff]
+ * @param {Diff} [diff]
  */
 export function buildGraph(topology, lint, diff) {
   const issues = collectIssues(topology, lint);
@@ -139,9 +133,10 @@ export function buildGraph(topology, lint, diff) {
   const add = (node) => (nodes.set(node.id, node), node);
   /** @type {Set<string>} */
   const namespaces = new Set(topology.unattached.map((it) => it.namespace));
+  const abandoned = new Set(diff?.abandoned.map((names) => listenerId(...names)));
 
   const gateways = topology.gateways.map((gateway) => {
-    const changes = diff?.find((it) => it.gateway === gateway.name);
+    const changes = diff?.gateways.find((it) => it.gateway === gateway.name);
     const changed = changedRules(changes);
     for (const [name, backend] of Object.entries(gateway.backends)) {
       const object = backendObject(name);
@@ -163,8 +158,8 @@ export function buildGraph(topology, lint, diff) {
       });
       const { object } = listener;
       const severity = issuesOf(object).find((it) => isAboutListener(it, listener))?.severity;
-      const isChanged = hasOwnChanges(listener, changes);
       const id = listenerId(gateway.name, listener.name);
+      const isChanged = abandoned.has(id) || hasOwnChanges(listener, changes);
       return add({ kind: "listener", id, object, gateway, listener, rules, severity, isChanged });
     });
     const object = `Gateway ${gateway.name}`;

@@ -71,6 +71,11 @@ impl Follower {
         Ok(Self { versions, options, purpose, namespace: namespace.into(), watcher, cache: Rc::default() })
     }
 
+    /// Returns whether a part of the newest version is never read again, such as the output of Kustomize.
+    pub fn has_streams(&self) -> bool {
+        self.versions.last().is_some_and(|version| version.arguments.iter().any(|it| it.is_stream))
+    }
+
     /// Blocks until a file has changed.
     pub fn wait(&mut self) {
         loop {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { OWN_FIXTURES, folder, launch, open, shows, start, tab } from "./harness.mjs";
+import { OWN_FIXTURES, QUICKSTART, folder, launch, open, shows, start, tab } from "./harness.mjs";
 
 const browser = await launch();
 after(() => browser.close());
@@ -64,6 +64,17 @@ test("a removed route marks its listener, and a backend's setting marks its rule
   writeFileSync(join(path, "new/backend.json"), JSON.stringify(policy));
   await shows(page, ".node.changed .title", ["shop/web", "http", "/api/orders", "orders-v1"]);
   await shows(page, ".difference", /Setting protocol.*for shop\/orders-v1:8080/s);
+});
+
+test("of the listeners that cover a host, only the one that gets its requests is marked", async (t) => {
+  const { path, edit } = folder(t, { "old.yaml": QUICKSTART, "new.yaml": QUICKSTART });
+  for (const name of ["old.yaml", "new.yaml"]) {
+    edit(name, "  listeners:\n", "  listeners:\n    - { name: any, port: 80, protocol: HTTP }\n");
+    edit(name, "    - name: web\n", "    - { name: web, sectionName: http }\n");
+  }
+  edit("new.yaml", "value: /carte", "value: /list");
+  const page = await open(t, browser, (await start(t, ["ui", "-f", "new.yaml", "--against", "old.yaml"], path)).url);
+  await shows(page, ".node.listener.changed .title", ["http"]);
 });
 
 test("lost protection is a warning", async (t) => {

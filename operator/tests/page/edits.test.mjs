@@ -1,5 +1,6 @@
 // The page follows files, and its server.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -35,6 +36,16 @@ test("a deleted file stays on the page, which says that it is out of date", asyn
   await shows(page, ".banner", /cafe\.yaml.*still using its last good version/);
   await shows(page, ".link-state", ["Out of date"]);
   await shows(page, TITLES, ["/carte", "/api/orders", "/menu", "/menu"]);
+});
+
+test("the page does not claim to follow a Git revision", async (t) => {
+  const { path } = folder(t, { "cafe.yaml": QUICKSTART });
+  const git = (...words) => execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...words], { cwd: path });
+  for (const line of ["init --quiet", "add cafe.yaml", "commit --quiet -m Add"]) git(...line.split(" "));
+  const page = await open(t, browser, (await start(t, ["ui", "-f", "HEAD:cafe.yaml"], path)).url);
+  await shows(page, ".link-state", ["Read once"]);
+  await page.goto((await start(t, ["ui", "-f", "cafe.yaml", "--against", "HEAD:cafe.yaml"], path)).url);
+  await shows(page, ".link-state", ["Following edits"]);
 });
 
 test("an empty page says why, and fills when a Gateway appears", async (t) => {

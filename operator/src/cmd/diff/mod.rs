@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use postern_config::{Config, ObjectKey};
 
-pub use self::view::GatewayView;
+pub use self::view::{Example, GatewayView};
 use crate::describe::policy::Policies;
 use crate::input::examined::Needs;
 use crate::input::live::access::Access;

@@ -17,11 +17,14 @@ const IDLE: Duration = Duration::from_secs(60);
 
 /// What the command line has asked to show, for the page's title.
 #[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Subject {
     /// The paths, or `cluster`.
     pub name: String,
     /// The same of the older version.
     pub against: Option<String>,
+    /// Whether edits of some of the manifests are not followed.
+    pub is_read_once: bool,
 }
 
 /// A model, and what has happened since.

@@ -71,6 +71,14 @@ impl Reader {
         matches!(&self.source, Source::Cluster(cluster) if cluster.applied.is_none())
     }
 
+    /// Returns whether some of the manifests that are shown are read only once.
+    pub fn has_streams(&self) -> bool {
+        match &self.source {
+            Source::Files(manifests) => manifests.follower.has_streams(),
+            Source::Cluster(cluster) => cluster.applied.as_ref().is_some_and(Follower::has_streams),
+        }
+    }
+
     /// Returns the current model. Fails if the files make no sense together, or if the API server does not respond.
     pub fn read(&mut self) -> Result<Model, Failure> {
         match &mut self.source {

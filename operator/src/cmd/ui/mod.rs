@@ -70,7 +70,9 @@ pub struct Args {
 
 /// Serves the page until the process is stopped. Fails if the objects cannot be read the first time, or if the port is in use.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
-    let (mut reader, subject) = args.reader()?;
+    let (mut reader, against) = args.reader()?;
+    let name = if args.files.is_empty() { "cluster".into() } else { args.files.name() };
+    let subject = Subject { name, against, is_read_once: reader.has_streams() };
     let traffic = match reader.is_plain_cluster() {
         // A log has pauses of any length, so it needs a connection without a timeout.
         true => Some(traffic::cluster::start(args.access.connect(None)?)),
@@ -86,8 +88,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 }
 
 impl Args {
-    /// Prepares to read what the command line names. Fails if its options do not go together.
-    fn reader(&self) -> Result<(Reader, Subject), Failure> {
+    /// Prepares to read what the command line names, and names the older version. Fails if the options do not go together.
+    fn reader(&self) -> Result<(Reader, Option<String>), Failure> {
         let Self { files, against, access, .. } = self;
         let usage = |fact, hint| Err(Failure::Usage(Message::new(fact).hint(hint)));
         if files.is_empty() && !against.is_empty() {
@@ -97,11 +99,8 @@ impl Args {
         if self.cluster || files.is_empty() {
             files.options.refuse_for_cluster(!files.is_empty())?;
             let connection = access.connect_for(&files.options.ingresses)?;
-            let subject = match files.is_empty() {
-                true => Subject { name: "cluster".into(), against: None },
-                false => Subject { name: files.name(), against: Some("cluster".into()) },
-            };
-            return Ok((Reader::of_cluster(connection, files, self.namespace.clone())?, subject));
+            let against = (!files.is_empty()).then(|| "cluster".into());
+            return Ok((Reader::of_cluster(connection, files, self.namespace.clone())?, against));
         }
         if access.is_set() {
             return usage(
@@ -117,7 +116,7 @@ impl Args {
             true => Files { filename: Vec::new(), kustomize: given, options },
             false => Files { filename: given, kustomize: Vec::new(), options },
         });
-        let subject = Subject { name: files.name(), against: older.as_ref().map(Files::name) };
-        Ok((Reader::of_files(older, files, self.namespace.clone())?, subject))
+        let against = older.as_ref().map(Files::name);
+        Ok((Reader::of_files(older, files, self.namespace.clone())?, against))
     }
 }

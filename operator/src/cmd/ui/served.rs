@@ -45,7 +45,8 @@ impl Prepared {
         gateways: Arc<Mutex<DataPlanes>>,
     ) -> Result<(Page, String), Failure> {
         let Self { name, traffic } = self;
-        let subject = Subject { name, against: None };
+        // Whatever the files are now, the page shows what is served.
+        let subject = Subject { name, against: None, is_read_once: false };
         let board = Arc::new(Board::new(subject, model(first), Some(Arc::clone(&traffic))));
         let url = server::start(port, "--ui-port", Arc::clone(&board)).await?;
         tokio::spawn(async move {

@@ -53,7 +53,7 @@ fn changes_are_those_of_diff_after_edits_of_either_version() {
     let folder = Folder::with("ui-diff", &[("old.yaml", &original), ("new.yaml", &original)]);
     let [old, new] = ["old.yaml", "new.yaml"].map(|name| folder.0.join(name).display().to_string());
     let page = Page::start(&format!("-f {new} --against {old}"));
-    assert_eq!(page.get("diff"), json!({ "gateways": [], "isIncomplete": false }));
+    assert_eq!(page.get("diff"), json!({ "gateways": [], "abandoned": [], "isIncomplete": false }));
     for (file, replaced) in [("new.yaml", ("/canary", "/trial")), ("old.yaml", ("/broken", "/mended"))] {
         folder.write(file, changed("shop.yaml", &[replaced]));
         let expected = printed(&format!("diff {old} {new}"));

@@ -1,8 +1,13 @@
 //! The differences between the two versions of a model.
 
+use std::collections::BTreeSet;
+
+use http::Method;
+use postern_config::ObjectKey;
 use serde::Serialize;
 
-use crate::cmd::diff::{self, GatewayView};
+use crate::cmd::diff::{self, Example, GatewayView};
+use crate::cmd::route::request::ExplainRequest;
 use crate::cmd::ui::model::Model;
 use crate::cmd::ui::notice::Notice;
 use crate::input::Input;
@@ -14,6 +19,8 @@ use crate::input::examined::Needs;
 pub struct Changes {
     /// What `-o json` prints.
     gateways: Vec<GatewayView>,
+    /// The Gateways and listeners with requests that no rule takes any more, so that no rule can be marked for them.
+    abandoned: BTreeSet<(String, String)>,
     /// Why nothing was compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     unexamined: Option<Notice>,
@@ -26,9 +33,30 @@ pub fn view(model: &Model) -> Option<Changes> {
     let versions = [model.before.as_ref()?, &*model.input];
     let [of_older, of_newer] = versions.map(|version| model.unexamined(version, Needs::Gateways));
     let lacks_objects = |version: &&Input| !version.errors.is_empty() || version.is_incomplete;
+    let gateways = diff::compare(versions, model.namespace.as_deref());
+    let mut abandoned = BTreeSet::new();
+    for GatewayView { gateway, changes, .. } in &gateways {
+        let examples = changes.iter().filter(|it| it.new.by.is_none()).flat_map(|it| &it.examples);
+        let listeners = examples.filter_map(|example| listener(&model.input, gateway, example));
+        abandoned.extend(listeners.map(|listener| (gateway.clone(), listener)));
+    }
     Some(Changes {
-        gateways: diff::compare(versions, model.namespace.as_deref()),
+        gateways,
+        abandoned,
         unexamined: of_older.and(of_newer),
         is_incomplete: !model.outdated.is_empty() || versions.iter().any(lacks_objects),
     })
+}
+
+/// Returns the listener of a Gateway that an example reaches.
+fn listener(input: &Input, gateway: &str, example: &Example) -> Option<String> {
+    let (port, host) = match example {
+        Example::Request(sample) => {
+            let request = ExplainRequest::new(Method::GET, &sample.url, &[]).ok()?;
+            (request.port.into(), request.host)
+        }
+        Example::Connection { port, server_name } => (*port, server_name.clone().unwrap_or_default()),
+    };
+    let (gateway, plan) = input.translation.plans.get_key_value(&gateway.parse::<ObjectKey>().ok()?)?;
+    Some(input.tables.of(gateway, &plan.config).port(port)?.listener(&host)?.name().to_string())
 }
