@@ -40,7 +40,8 @@ test("a deleted file stays on the page, which says that it is out of date", asyn
 
 test("the page does not claim to follow a Git revision", async (t) => {
   const { path } = folder(t, { "cafe.yaml": QUICKSTART });
-  const git = (...words) => execFileSync("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...words], { cwd: path });
+  const author = ["-c", "user.name=test", "-c", "user.email=test@example.com"];
+  const git = (...words) => execFileSync("git", [...author, ...words], { cwd: path });
   for (const line of ["init --quiet", "add cafe.yaml", "commit --quiet -m Add"]) git(...line.split(" "));
   const page = await open(t, browser, (await start(t, ["ui", "-f", "HEAD:cafe.yaml"], path)).url);
   await shows(page, ".link-state", ["Read once"]);
