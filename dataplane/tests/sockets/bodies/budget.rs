@@ -4,7 +4,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::time::Duration;
 
+use futures::StreamExt;
 use futures::future::join_all;
+use futures::stream::FuturesUnordered;
 use http::Request;
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{Backend, Client, Gateway, TIMEOUT, config, filtered, h2c, rule};
@@ -57,7 +59,8 @@ fn unfinished_uploads_of_one_connection_keep_no_more_than_its_budget() {
         settings.limits.buffered_per_connection = 4 * MIB;
         settings.limits.buffer_wait = Duration::from_millis(500);
     });
-    let (mut responses, sent) = (Vec::new(), Arc::new(AtomicUsize::new(0)));
+    let (mut responses, mut bodies) = (FuturesUnordered::new(), Vec::new());
+    let sent = Arc::new(AtomicUsize::new(0));
     gateway.runtime().block_on(async {
         let sender = h2c::connect(gateway.address(80)).await;
         for _ in 0..10 {
@@ -65,10 +68,13 @@ fn unfinished_uploads_of_one_connection_keep_no_more_than_its_budget() {
             let mut sender = sender.clone().ready().await.expect("a connection");
             let (response, mut body) = sender.send_request(request, false).expect("a stream");
             body.send_data(vec![b'x'; 900 * KIB].into(), false).expect("a stream");
-            responses.push((response, body));
+            responses.push(response);
+            bodies.push(body);
         }
-        for (response, _body) in responses.drain(2..) {
-            assert_eq!(within("a refusal", response).await.expect("a response").status(), 503);
+        // The tasks of streams that arrive together can start in any order, so any two get the budget.
+        for _ in 0..8 {
+            let refusal = within("a refusal", responses.next()).await.expect("ten were sent");
+            assert_eq!(refusal.expect("a response").status(), 503);
         }
         assert_eq!(gateway.counter(&buffered("filter")), 2 * MIB as u64);
         // Another connection is not affected.
