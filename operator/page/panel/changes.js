@@ -1,11 +1,9 @@
 // The tab with the differences of `postern diff`. Each one loads the request that shows it.
 import { PROTECTIONS, classes, count } from "../lib/format.js";
 import { html } from "../lib/html.js";
-import { asRequest } from "../lib/location.js";
 import { Badge, Empty, List, Loading, Message, Text, Unexamined } from "../parts/basics.js";
-import { Icon } from "../parts/icon.js";
 import { hostLabel } from "../topology/nodes.js";
-import { RequestLine } from "./explanation.js";
+import { RequestButton } from "./explanation.js";
 
 /** @import { Result } from "../lib/queries.js" */
 /** @import { Diff, Example, GatewayChanges, Limit, Notice, Protection, Reach, Sample, Setting, Taken } from "../types.js" */
@@ -139,11 +137,8 @@ export function Changes({ context, differences, diff: { data, error } }) {
   }
   const names = new Set([...context.graph.gateways.map((it) => it.gateway.name), ...differences.map((it) => it.gateway)]);
   const item = (/** @type {Difference} */ { gateway, title, removed, added, note, warning, examples }) => {
-    const load = (/** @type {Sample} */ sample) => html`
-      <button class="suggestion" onClick=${() => context.update(asRequest(sample, names.size > 1 ? gateway : ""))}>
-        <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
-      </button>
-    `;
+    const load = (/** @type {Sample} */ sample) =>
+      html`<${RequestButton} context=${context} sample=${sample} gateway=${names.size > 1 ? gateway : ""} />`;
     return html`
       <article class=${classes("difference", warning && "weaker")}>
         <p class="row">

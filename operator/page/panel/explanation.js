@@ -100,11 +100,7 @@ function Hint({ context, hint }) {
 
 /** @param {{ context: Context, examples: Sample[] }} props */
 function Suggestions({ context, examples }) {
-  const suggestion = (/** @type {Sample} */ sample) => html`
-    <button class="suggestion" onClick=${() => context.update(asRequest(sample))}>
-      <${RequestLine} sample=${sample} /><${Icon} name="arrow" />
-    </button>
-  `;
+  const suggestion = (/** @type {Sample} */ sample) => html`<${RequestButton} context=${context} sample=${sample} />`;
   return html`
     <${Empty} icon="search" title="Explain a request">
       <p>Type a URL to see which rule takes it and why, what each guard decides, and what the backend receives.</p>
@@ -117,13 +113,20 @@ function Suggestions({ context, examples }) {
   `;
 }
 
-/** @param {{ sample: Sample }} props */
-export function RequestLine({ sample: { method, url, headers = {} } }) {
+/**
+ * Shows a request, and puts it into the request box when it is clicked.
+ * @param {{ context: Context, sample: Sample, gateway?: string }} props
+ */
+export function RequestButton({ context, sample, gateway }) {
+  const { method, url, headers = {} } = sample;
   return html`
-    <span class="request-text">
-      <span>${url.startsWith("http") && html`<b>${method}</b>${" "}`}${url}</span>
-      ${Object.entries(headers).map(([name, value]) => html`<span class="muted">${name}: ${value}</span>`)}
-    </span>
+    <button class="suggestion" onClick=${() => context.update(asRequest(sample, gateway))}>
+      <span class="request-text">
+        <span>${url.startsWith("http") && html`<b>${method}</b>${" "}`}${url}</span>
+        ${Object.entries(headers).map(([name, value]) => html`<span class="muted">${name}: ${value}</span>`)}
+      </span>
+      <${Icon} name="arrow" />
+    </button>
   `;
 }
 
