@@ -18,7 +18,10 @@ test("each rule has its own requests, errors and latency, also after an edit", a
   await shows(page, "[data-section=Traffic] p", ["No requests so far."]);
   await shows(page, ".link-state", ["Live traffic"]);
 
-  for (let index = 0; index < 30; index++) assert.equal(await get(`/api/orders/${index}`), 200);
+  for (let index = 0; index < 29; index++) assert.equal(await get(`/api/orders/${index}`), 200);
+  // The log cannot order requests that different workers end in the same millisecond, so the newest one comes clearly later.
+  await shows(page, "[data-tile=Rate] .small", ["29 requests"]);
+  assert.equal(await get("/api/orders/29"), 200);
   for (let index = 0; index < 5; index++) assert.equal(await get("/carte"), 301);
   assert.equal(await get("/nowhere"), 404);
   await shows(page, "[data-tile=Rate] .small", ["30 requests"]);

@@ -125,6 +125,19 @@ mod tests {
     }
 
     #[test]
+    fn requests_are_ordered_by_their_time_whichever_batch_arrives_first() {
+        let (mut latest, gateway) = (Latest::default(), ObjectKey::new("shop", "web"));
+        for batch in [[2, 4], [1, 3]] {
+            latest.add(&gateway, batch.map(|it| line(0, it)).concat().as_bytes(), Instant::now());
+        }
+        let kept = latest.of(&gateway, &("HTTPRoute/shop/app".parse().ok(), Some(0)));
+        assert_eq!(
+            Vec::from_iter(kept.iter().map(|it| it.time.trim_start_matches('0'))),
+            ["4", "3", "2", "1"]
+        );
+    }
+
+    #[test]
     fn requests_rules_texts_and_lines_are_bounded_and_the_newest_stay() {
         let (mut latest, gateway, start) = (Latest::default(), ObjectKey::new("shop", "web"), Instant::now());
         let key = |rule| ("HTTPRoute/shop/app".parse().ok(), Some(rule));
