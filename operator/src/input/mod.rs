@@ -73,6 +73,11 @@ impl Input {
         self.snapshot.settings.infrastructure.is_some()
     }
 
+    /// Leaves out the Gateways of all other namespaces.
+    pub fn keep_gateways_of(&mut self, namespace: &str) {
+        self.translation.plans.retain(|gateway, _| gateway.namespace == namespace);
+    }
+
     /// Returns the verdict of a command on this input.
     pub fn verdict(&self, has_findings: bool) -> Verdict {
         if self.is_incomplete { Verdict::Incomplete } else { Verdict::findings(has_findings) }

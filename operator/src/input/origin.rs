@@ -97,7 +97,9 @@ impl Origin {
 
     /// Leaves out the Gateways that are not asked for.
     pub fn narrow(&self, mut input: Input) -> Input {
-        input.translation.plans.retain(|gateway, _| self.shows(&gateway.namespace));
+        if let Some(only) = self.namespace() {
+            input.keep_gateways_of(only);
+        }
         input
     }
 

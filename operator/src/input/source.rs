@@ -66,6 +66,15 @@ pub struct InputFile {
 }
 
 impl Files {
+    /// Takes `paths` as the values of `-k` if they are kustomizations, and otherwise as those of `-f`.
+    pub fn of(paths: &[PathBuf], are_kustomizations: bool, options: &Options) -> Self {
+        let (given, options) = (paths.to_vec(), options.clone());
+        match are_kustomizations {
+            true => Self { filename: Vec::new(), kustomize: given, options },
+            false => Self { filename: given, kustomize: Vec::new(), options },
+        }
+    }
+
     /// Returns whether no manifests are asked for.
     pub fn is_empty(&self) -> bool {
         self.filename.is_empty() && self.kustomize.is_empty()

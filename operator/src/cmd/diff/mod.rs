@@ -113,13 +113,7 @@ pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayVie
 
 /// Loads the objects as they were and as they are now: two versions of manifests, or a cluster before and after it gets some.
 fn versions(args: &Args) -> Result<[Input; 2], Failure> {
-    let files = |paths: &[PathBuf]| {
-        let (given, options) = (paths.to_vec(), args.options.clone());
-        match args.kustomize.is_empty() {
-            true => Files { filename: given, kustomize: Vec::new(), options },
-            false => Files { filename: Vec::new(), kustomize: given, options },
-        }
-    };
+    let files = |paths: &[PathBuf]| Files::of(paths, !args.kustomize.is_empty(), &args.options);
     let paths = Vec::from_iter(
         args.old.iter().chain(&args.new).chain(&args.filename).chain(&args.kustomize).cloned(),
     );

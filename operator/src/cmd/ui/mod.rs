@@ -111,11 +111,8 @@ impl Args {
         if files.filename.iter().chain(against).filter(|path| path.as_os_str() == "-").count() > 1 {
             return usage("`-` can be given only once", "save the other version in a file");
         }
-        let (given, options) = (against.clone(), files.options.clone());
-        let older = (!against.is_empty()).then(|| match files.filename.is_empty() {
-            true => Files { filename: Vec::new(), kustomize: given, options },
-            false => Files { filename: given, kustomize: Vec::new(), options },
-        });
+        let older =
+            (!against.is_empty()).then(|| Files::of(against, files.filename.is_empty(), &files.options));
         let against = older.as_ref().map(Files::name);
         Ok((Reader::of_files(older, files, self.namespace.clone())?, against))
     }

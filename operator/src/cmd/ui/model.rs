@@ -40,7 +40,7 @@ impl Model {
         let mut input = Arc::clone(&whole);
         if let Some(only) = &namespace {
             for version in std::iter::once(Arc::make_mut(&mut input)).chain(&mut before) {
-                version.translation.plans.retain(|gateway, _| gateway.namespace == *only);
+                version.keep_gateways_of(only);
             }
         }
         let Reports { notices, outdated } = reports;
