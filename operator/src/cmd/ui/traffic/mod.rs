@@ -7,7 +7,7 @@ mod metrics;
 mod replaced;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use postern_config::{ObjectKey, RouteName};
@@ -99,7 +99,12 @@ impl Traffic {
     /// Drops the traffic of the rules whose index stands for other requests after an edit.
     pub fn forget_replaced(&self, old: &Translation, new: &Translation) {
         for (gateway, plan) in &old.plans {
-            let rules = replaced::rules(&plan.config, new.plans.get(gateway).map(|it| &*it.config));
+            let next = new.plans.get(gateway).map(|it| &it.config);
+            // Translations share the configuration of a Gateway that has not changed.
+            if next.is_some_and(|next| Arc::ptr_eq(&plan.config, next)) {
+                continue;
+            }
+            let rules = replaced::rules(&plan.config, next.map(Arc::as_ref));
             let mut state = self.state();
             state.latest.forget(gateway, &rules);
             if let Some((history, _)) = state.gateways.get_mut(gateway) {

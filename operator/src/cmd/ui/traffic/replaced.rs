@@ -9,10 +9,6 @@ use super::metrics::RuleKey;
 /// Returns the rules of `old` that are gone, or whose index now has other matches. A rule that only got other backends stays.
 pub fn rules(old: &Config, new: Option<&Config>) -> BTreeSet<RuleKey> {
     let mut replaced = BTreeSet::new();
-    // Translations share the configuration of a Gateway that has not changed.
-    if new.is_some_and(|new| std::ptr::eq(old, new)) {
-        return replaced;
-    }
     for (name, route) in old.routes.iter() {
         let successors = new.and_then(|config| config.routes.get(name)).map_or(&[][..], |it| &it.rules);
         for rule in &route.rules {
