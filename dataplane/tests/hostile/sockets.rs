@@ -1,5 +1,6 @@
 //! The memory that the kernel holds for the sockets of the data plane, which counts against the limit of a container.
 
+use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 
 /// Recognizes the sockets of the data plane by their addresses, which also finds those that it has closed with data left in them.
@@ -18,18 +19,21 @@ impl Sockets {
     /// Returns the bytes in their send and receive queues, without the kernel's overhead for each packet.
     pub fn queued(&self) -> u64 {
         let table = std::fs::read_to_string("/proc/net/tcp").expect("the kernel's table of sockets");
-        table.lines().skip(1).filter_map(|line| self.queued_in(line)).sum()
+        // The table is no snapshot: while other sockets come and go, a line may be repeated.
+        let sockets: HashMap<_, _> = table.lines().skip(1).filter_map(|line| self.queued_in(line)).collect();
+        sockets.into_values().sum()
     }
 
-    /// Reads a line of `/proc/net/tcp`: a number, the two addresses, the state, and `SEND:RECEIVE`.
-    fn queued_in(&self, line: &str) -> Option<u64> {
+    /// Reads a line of `/proc/net/tcp`: a number, the two addresses, the state, and `SEND:RECEIVE`. Returns the addresses and the
+    /// bytes.
+    fn queued_in<'a>(&self, line: &'a str) -> Option<([&'a str; 2], u64)> {
         let mut fields = line.split_ascii_whitespace().skip(1);
         let (local, remote) = (fields.next()?, fields.next()?);
         if !self.listeners.iter().any(|it| it == local) && !self.backends.iter().any(|it| it == remote) {
             return None;
         }
         let queues = fields.nth(1)?.split(':');
-        Some(queues.map(|bytes| u64::from_str_radix(bytes, 16).expect("a number")).sum())
+        Some(([local, remote], queues.map(|bytes| u64::from_str_radix(bytes, 16).expect("a number")).sum()))
     }
 }
 
@@ -47,7 +51,7 @@ fn unread_bytes_of_an_accepted_connection_are_counted() {
     let (accepted, _) = listener.accept().expect("a connection");
     client.write_all(&[0; 1000]).expect("room");
     accepted.peek(&mut [0]).expect("the bytes");
-    // The table is no snapshot: while other sockets come and go, a line may be missed or repeated.
+    // While other sockets come and go, a line may be missed.
     assert!((0..10).any(|_| Sockets::new(&[address], &[]).queued() == 1000));
     assert_eq!(Sockets::new(&[], &[]).queued(), 0);
 }
