@@ -2,6 +2,7 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use postern_config::{AppProtocol, Scheme};
@@ -19,7 +20,7 @@ use super::pool::{self, OwnConnections, PoolKey, SharedConnection};
 use super::proxy_protocol::ProxyHeader;
 use crate::codec::fault::Fault;
 use crate::codec::http2::client::{Http2Connection, StreamSlot, handshake};
-use crate::net::{Conn, Inbound, Socket};
+use crate::net::{Conn, Inbound, ReceiveBudget, Socket};
 use crate::settings::{Limits, Settings};
 use crate::telemetry::metrics::Metrics;
 
@@ -28,6 +29,7 @@ pub(crate) struct Dialer {
     pub(crate) limits: Limits,
     pub(crate) connections: ConnectionLimit,
     pub(crate) metrics: Metrics,
+    pub(super) receive_budget: Arc<ReceiveBudget>,
     /// The most HTTP/2 connections of one worker to one endpoint: its share of the limit per endpoint.
     max_shared: usize,
 }
@@ -96,9 +98,14 @@ pub(crate) enum DialError {
 }
 
 impl Dialer {
-    pub(crate) fn new(settings: &Settings, connections: ConnectionLimit, metrics: Metrics) -> Self {
+    pub(crate) fn new(
+        settings: &Settings,
+        connections: ConnectionLimit,
+        receive_budget: Arc<ReceiveBudget>,
+        metrics: Metrics,
+    ) -> Self {
         let max_shared = settings.limits.upstream_connections_per_endpoint.div_ceil(settings.workers.max(1));
-        Self { limits: settings.limits.clone(), connections, metrics, max_shared }
+        Self { limits: settings.limits.clone(), connections, metrics, receive_budget, max_shared }
     }
 
     /// Returns the longest time for one step of connecting to a backend.
@@ -276,7 +283,7 @@ pub(super) async fn dial(
         }
     };
     conn.watch_endpoint();
-    Ok(conn)
+    Ok(conn.within(&dialer.receive_budget))
 }
 
 /// Opens a TCP connection. `defers_ack` lets the last packet of the handshake wait for the first bytes, which saves a packet.

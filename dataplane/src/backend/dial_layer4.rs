@@ -61,6 +61,7 @@ pub(crate) async fn connect_layer4(
         Ok(Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit))
     };
     let conn = dialed.await.inspect_err(|error| record_failure(backend, endpoint, error, dialer))?;
+    let conn = conn.within(&dialer.receive_budget);
     Ok(match registration {
         Some(registration) => conn.with_attachment(registration),
         None => conn,

@@ -121,6 +121,7 @@ pub(super) fn check_in(key: PoolKey, conn: Conn, keep_alive: KeepAlive, limits: 
     if !keep_alive.is_reusable() {
         return;
     }
+    conn.end_message();
     if conn.attachment().is_some() {
         return capacity::check_in(key, conn, keep_alive);
     }

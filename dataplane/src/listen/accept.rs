@@ -181,11 +181,13 @@ async fn handshake(
             state.tcp.get(&port).cloned(),
         )
     };
-    let http = |conn, tls| {
+    let http = |conn: Conn, tls| {
+        let conn = conn.within(&shared.bodies.from_clients);
         let inbound = Inbound { port, client, local, is_trusted_proxy, tls };
         Some(Opened::Http(conn, Arc::new(ConnectionContext::new(Arc::clone(shared), inbound, drain))))
     };
-    let layer4 = |conn, listener, tls, opening| {
+    let layer4 = |conn: Conn, listener, tls, opening| {
+        let conn = conn.within(&shared.bodies.from_clients);
         Some(Opened::Layer4(Box::new(tcp::Connection { conn, client, local, port, listener, tls, opening })))
     };
     if let Some(listener) = tcp_listener {

@@ -10,6 +10,7 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep};
 use tokio_rustls::TlsStream;
 
+use super::budget::ReceiveMeter;
 use super::socket::Socket;
 use super::spare;
 use super::write_buffer::WriteBuffer;
@@ -25,6 +26,8 @@ pub(crate) struct Buffered {
     pub(crate) bytes_read: u64,
     /// The timer of [`Buffered::poll_broken`]. Boxed, since few connections need it.
     next_probe: Option<Pin<Box<Sleep>>>,
+    /// Watches the kernel's receive buffer, if the container has a memory limit.
+    pub(super) meter: Option<ReceiveMeter>,
 }
 
 /// The least room for a read. Most request heads fit.
@@ -46,11 +49,21 @@ macro_rules! each {
     };
 }
 
+impl Transport {
+    fn socket(&self) -> &Socket {
+        match self {
+            Self::Tcp(socket) => socket,
+            Self::Tls(stream) => stream.get_ref().0,
+        }
+    }
+}
+
 impl Buffered {
     pub(crate) fn new(transport: Transport) -> Self {
         Self {
             transport,
             next_probe: None,
+            meter: None,
             unread: BytesMut::new(),
             out: WriteBuffer::default(),
             bytes_read: 0,
@@ -58,10 +71,7 @@ impl Buffered {
     }
 
     pub(crate) fn socket(&self) -> &Socket {
-        match &self.transport {
-            Transport::Tcp(socket) => socket,
-            Transport::Tls(stream) => stream.get_ref().0,
-        }
+        self.transport.socket()
     }
 
     /// Returns whether there may be something to read that has left the socket already.
@@ -88,6 +98,28 @@ impl Buffered {
         room: usize,
         cx: &mut Context<'_>,
     ) -> Poll<io::Result<bool>> {
+        if let Some(meter) = &mut self.meter {
+            meter.prepare_read(room, &self.transport.socket().tcp().into());
+        }
+        let read = self.poll_append(into, room, cx);
+        if let Some(meter) = &mut self.meter {
+            match read {
+                Poll::Ready(Ok(count)) => meter.record_read(count, &self.transport.socket().tcp().into()),
+                Poll::Ready(Err(_)) => {}
+                Poll::Pending => meter.record_waiting(cx),
+            }
+        }
+        read.map_ok(|count| count > 0)
+    }
+
+    /// Reads like [`Self::poll_read_into`], and returns the number of bytes.
+    #[inline]
+    fn poll_append(
+        &mut self,
+        into: &mut BytesMut,
+        room: usize,
+        cx: &mut Context<'_>,
+    ) -> Poll<io::Result<usize>> {
         if !self.has_plaintext() {
             // Allocates nothing while nothing has arrived. Readiness is only a hint, though: it survives a
             // read that fills its buffer, and only a read that finds nothing takes it back.
@@ -108,10 +140,11 @@ impl Buffered {
             Err(error) => self.end_or(error).map(|()| 0)?,
         };
         self.bytes_read += read as u64;
-        Poll::Ready(Ok(read > 0))
+        Poll::Ready(Ok(read))
     }
 
-    /// Reads into a buffer of fixed size, first what was read ahead.
+    /// Reads into a buffer of fixed size, first what was read ahead. It needs no meter, because HTTP/2 reads like this and never
+    /// leaves data in the socket: its streams have flow control of their own.
     pub(crate) fn poll_read(
         &mut self,
         cx: &mut Context<'_>,

@@ -16,7 +16,9 @@ mod stream;
 mod write_buffer;
 
 pub(crate) use self::abuse_limit::AbuseLimit;
-pub(crate) use self::budget::{BodyBudget, Claim, EncoderBudget, EncoderClaim, Owner, STALL, UNCOUNTED};
+pub(crate) use self::budget::{
+    BodyBudget, Claim, EncoderBudget, EncoderClaim, Owner, ReceiveBudget, STALL, UNCOUNTED,
+};
 pub(crate) use self::copy::{Cause, Relay};
 pub(crate) use self::drain::{Drain, Drainer};
 pub(crate) use self::inbound::{

@@ -16,6 +16,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::{client, server};
 
+use super::budget::ReceiveBudget;
 use super::buffered::{Buffered, READ_SIZE, Transport};
 use super::limits::Permit;
 use super::socket::Socket;
@@ -89,6 +90,23 @@ impl Conn {
             inner.attachment = Some(attachment);
         }
         self
+    }
+
+    /// Keeps the kernel's receive buffer of a new connection within a budget.
+    #[inline]
+    pub(crate) fn within(self, budget: &Arc<ReceiveBudget>) -> Self {
+        if let Some(meter) = budget.meter() {
+            self.io().meter = Some(meter);
+        }
+        self
+    }
+
+    /// Returns the claim for the receive buffer, because all of a message was read and the connection waits for the next one.
+    #[inline]
+    pub(crate) fn end_message(&self) {
+        if let Some(meter) = &mut self.io().meter {
+            meter.record_end();
+        }
     }
 
     #[inline]

@@ -54,7 +54,8 @@ impl Shared {
         let spans = SpanQueue::new(move |count| counts.spans_lost(count));
         let state = ArcSwap::from_pointee(State::empty());
         let is_leaving = AtomicBool::new(false);
-        let dialer = Dialer::new(&settings, endpoint_connections, metrics.clone());
+        let dialer =
+            Dialer::new(&settings, endpoint_connections, Arc::clone(&bodies.from_endpoints), metrics.clone());
         Ok(Arc::new(Self {
             settings,
             state,

@@ -9,12 +9,13 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use postern_dataplane_support::any_certificate;
 use postern_dataplane_support::client::{self, Io};
+use socket2::SockRef;
 use tokio::io::AsyncWriteExt;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-use crate::server::{Addresses, GUARDED, MIRRORED, UNREAD};
+use crate::server::{Addresses, GUARDED, MAX_BODY, MIRRORED, UNREAD};
 use crate::{http1, http2, tls, uploads};
 
 pub struct Attack {
@@ -31,6 +32,8 @@ type Speak = dyn Fn(Box<dyn Io>) -> BoxFuture<'static, io::Result<()>> + Send + 
 #[derive(Clone, Copy)]
 enum Port {
     Cleartext,
+    /// The same, with a send buffer from which the kernel sends as soon as the data plane has room.
+    Eager,
     /// With a finished handshake.
     Tls,
     /// Without one.
@@ -45,7 +48,7 @@ const PAUSE: Duration = Duration::from_millis(20);
 /// Returns all attacks. The uploads stand apart from each other, because the allocator keeps freed memory for a second or two,
 /// which would count for the next attack.
 pub fn all() -> Vec<Attack> {
-    use Port::{BelowTls, Cleartext, Http2, Tls};
+    use Port::{BelowTls, Cleartext, Eager, Http2, Tls};
     vec![
         attack("idle connections", 3000, Cleartext, http1::silence),
         attack("idle connections over TLS", 500, Tls, http1::silence),
@@ -79,6 +82,7 @@ pub fn all() -> Vec<Attack> {
         attack("PRIORITY", 4, Http2, http2::priority),
         attack("WINDOW_UPDATE", 4, Http2, http2::window_update),
         attack("windows that open and close", 4, Http2, http2::changing_windows),
+        attack("unread uploads of eager senders", 50, Eager, |io| uploads::over_http1(io, UNREAD)),
         attack("frames of unknown types", 4, Http2, http2::unknown),
         attack("uploads that a mirror does not read", 20, Cleartext, |io| uploads::over_http1(io, MIRRORED)),
     ]
@@ -125,6 +129,11 @@ async fn connect(addresses: Addresses, port: Port, number: usize) -> io::Result<
     Ok(match port {
         Port::Http2 if number.is_multiple_of(2) => Box::new(over_tls("h2").await?),
         Port::Cleartext | Port::Http2 => Box::new(connect_tcp(addresses.cleartext).await?),
+        Port::Eager => {
+            let tcp = connect_tcp(addresses.cleartext).await?;
+            SockRef::from(&tcp).set_send_buffer_size(MAX_BODY)?;
+            Box::new(tcp)
+        }
         Port::BelowTls => Box::new(connect_tcp(addresses.tls).await?),
         Port::Tls => Box::new(over_tls("http/1.1").await?),
     })

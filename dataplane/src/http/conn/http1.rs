@@ -100,6 +100,7 @@ async fn await_request(conn: &Conn, next: &mut BytesMut) -> bool {
         if !next.is_empty() {
             return true;
         }
+        conn.end_message();
         if !matches!(conn.read(next).await, Ok(true)) {
             return false;
         }

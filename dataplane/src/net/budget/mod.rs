@@ -4,6 +4,7 @@
 //! request wait (decision 53).
 
 mod encoders;
+mod receive_buffers;
 mod share;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use std::time::Duration;
 use tokio::time::{Instant, timeout};
 
 pub(crate) use self::encoders::{EncoderBudget, EncoderClaim};
+pub(crate) use self::receive_buffers::{ReceiveBudget, ReceiveMeter};
 pub(crate) use self::share::{Owner, STALL};
 use self::share::{PATIENCE, Share, Signal, Status};
 use crate::settings::Limits;
@@ -30,6 +32,10 @@ pub(crate) struct BodyBudget {
     pub(crate) for_filters: usize,
     /// The memory for compressing responses, which is counted apart from that for request bodies.
     pub(crate) encoders: Arc<EncoderBudget>,
+    /// The memory in which the kernel keeps what clients have sent.
+    pub(crate) from_clients: Arc<ReceiveBudget>,
+    /// The same for endpoints. It is separate so that slow downloads do not slow down uploads.
+    pub(crate) from_endpoints: Arc<ReceiveBudget>,
 }
 
 /// Bytes of the budget, which are returned when this is dropped.
@@ -70,6 +76,8 @@ impl BodyBudget {
             wait: limits.buffer_wait,
             for_filters: total / 2,
             encoders: EncoderBudget::new(memory_limit),
+            from_clients: ReceiveBudget::new(memory_limit),
+            from_endpoints: ReceiveBudget::new(memory_limit),
         })
     }
 

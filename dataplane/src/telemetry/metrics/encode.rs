@@ -100,6 +100,7 @@ impl Metrics {
         self.encode_plain(&mut out);
         self.encode_key_fetches(&mut out);
         self.encode_bodies(&mut out);
+        self.encode_receive_buffers(&mut out);
         self.encode_sharing(&mut out);
         self.encode_process(&mut out);
         out.finish()
@@ -120,6 +121,19 @@ impl Metrics {
         out.number(Kind::Gauge, "postern_compression_memory_bytes", help, encoders.used() as f64);
         let help = "Responses that were sent uncompressed, because the memory for compression was full";
         out.number(Kind::Counter, "postern_compression_skipped", help, encoders.refused() as f64);
+    }
+
+    fn encode_receive_buffers(&self, out: &mut Exposition) {
+        let all = [("backend", &self.0.bodies.from_endpoints), ("client", &self.0.bodies.from_clients)];
+        let all = || all.iter().map(|(peer, budget)| (vec![("peer", (*peer).to_owned())], budget));
+        let bytes = all().map(|(labels, it)| (labels, it.used() as f64));
+        let help =
+            "Memory that is reserved for the receive buffers of sockets, if the pod has a memory limit";
+        out.numbers(Kind::Gauge, "postern_receive_buffer_bytes", help, bytes);
+        let limited = all().map(|(labels, it)| (labels, it.limited() as f64));
+        let help =
+            "Receive buffers of sockets that were given a fixed size, because the memory for them was full";
+        out.numbers(Kind::Counter, "postern_receive_buffers_limited", help, limited);
     }
 
     fn encode_process(&self, out: &mut Exposition) {

@@ -3,6 +3,7 @@
 mod budget;
 mod filter_order;
 mod mirror_bodies;
+mod receive_buffers;
 
 use std::time::{Duration, Instant};
 

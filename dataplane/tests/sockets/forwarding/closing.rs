@@ -8,7 +8,9 @@ use std::time::Duration;
 
 use postern_config::{BackendTls, ObjectKey, Protocol};
 use postern_dataplane::{Plane, Settings};
-use postern_dataplane_support::client::{tls, tls_over};
+use postern_dataplane_support::client::{skip_head, tls, tls_over};
+#[cfg(target_os = "linux")]
+use postern_dataplane_support::queues::Queues;
 use postern_dataplane_support::tls_origin::server;
 use postern_dataplane_support::{
     CertificateAuthority, ConfigBuilder, await_metric, rule, serve, settings, stops, within,
@@ -101,13 +103,6 @@ impl Setup {
         backend.write_all(SWITCHED).await.expect("open");
         skip_head(&mut client).await;
         (client, backend)
-    }
-}
-
-async fn skip_head(stream: &mut (impl AsyncRead + Unpin)) {
-    let mut head = Vec::new();
-    while !head.ends_with(b"\r\n\r\n") {
-        head.push(within("a head", stream.read_u8()).await.expect("a head"));
     }
 }
 
@@ -230,16 +225,6 @@ async fn peer_that_takes_nothing_and_keeps_writing_is_given_up() {
     within("a write that fails", writes).await;
 }
 
-/// Returns the bytes that wait in the socket of this machine that sends from one address to another.
-#[cfg(target_os = "linux")]
-fn queued(from: SocketAddr, to: SocketAddr) -> usize {
-    let (from, to) = (format!(":{:04X}", from.port()), format!(":{:04X}", to.port()));
-    let table = std::fs::read_to_string("/proc/net/tcp").expect("the table of sockets");
-    let mut sockets = table.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-    let socket = sockets.find(|it| it[1].ends_with(&from) && it[2].ends_with(&to)).expect("the socket");
-    usize::from_str_radix(&socket[4][..8], 16).expect("a number")
-}
-
 #[cfg(target_os = "linux")]
 #[tokio::test]
 async fn little_waits_in_the_sockets_of_peers_that_do_not_read() {
@@ -257,7 +242,8 @@ async fn little_waits_in_the_sockets_of_peers_that_do_not_read() {
             () = writes => panic!("the connection has ended"),
             () = within("full buffers", stops(&sent)) => {}
         }
-        let queued = queued(receiver.peer_addr().expect("open"), receiver.local_addr().expect("open"));
+        let queued =
+            Queues::of(receiver.peer_addr().expect("open"), receiver.local_addr().expect("open")).sending;
         assert!(queued < 256 * 1024, "{queued} bytes, from the client: {is_from_client}");
     }
 }

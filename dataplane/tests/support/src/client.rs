@@ -75,6 +75,14 @@ pub fn small_buffers(socket: &TcpSocket) -> io::Result<()> {
     socket2::SockRef::from(socket).set_tcp_mss(1000)
 }
 
+/// Reads the head of a message, and nothing behind it.
+pub async fn skip_head(stream: &mut (impl AsyncRead + Unpin)) {
+    let mut head = Vec::new();
+    while !head.ends_with(b"\r\n\r\n") {
+        head.push(within("a head", stream.read_u8()).await.expect("a head"));
+    }
+}
+
 /// Returns the leaf certificate that the server presented.
 pub fn leaf(stream: &tokio_rustls::client::TlsStream<TcpStream>) -> CertificateDer<'static> {
     let chain = stream.get_ref().1.peer_certificates().expect("a server shows a certificate");

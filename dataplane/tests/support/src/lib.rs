@@ -11,6 +11,7 @@ pub mod control_group;
 pub mod frames;
 pub mod origin;
 pub mod ports;
+pub mod queues;
 pub mod tls;
 pub mod tls_origin;
 pub mod without_ipv6;

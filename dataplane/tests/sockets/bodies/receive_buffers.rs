@@ -1,0 +1,163 @@
+//! What the kernel keeps of transfers whose receivers stop reading, in a container with a memory limit.
+#![cfg(target_os = "linux")]
+
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+
+use futures::future::join_all;
+use postern_config::Protocol;
+use postern_dataplane::{Plane, Settings};
+use postern_dataplane_support::client::skip_head;
+use postern_dataplane_support::queues::Queues;
+use postern_dataplane_support::{
+    ConfigBuilder, ControlGroup, await_metric, rule, serve, settings, stops, within,
+};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
+
+use super::{KIB, MIB};
+
+/// The budget for each kind of peer.
+const BUDGET: usize = MIB;
+const TRANSFERS: usize = 6;
+/// What a receiver reads at full speed, so that the kernel enlarges the buffers.
+const BEGINNING: usize = 4 * MIB;
+/// The size of a transfer. The rest is more than the buffers hold.
+const SIZE: usize = 12 * MIB;
+/// The bytes of a transfer repeat after so many. It is a prime, so that a lost packet shows.
+const PERIOD: usize = 65_521;
+
+#[derive(Clone, Copy)]
+enum Kind {
+    Upload,
+    Download,
+    TcpFromClient,
+    TcpFromBackend,
+}
+
+struct Setup {
+    plane: Plane,
+    tcp: SocketAddr,
+    http: SocketAddr,
+    backend: TcpListener,
+    _container: ControlGroup,
+}
+
+/// Both ends of a transfer through the gateway.
+struct Transfer {
+    sender: TcpStream,
+    receiver: TcpStream,
+}
+
+/// Returns a socket whose own buffer does not grow, so that it does not take what should wait in the gateway.
+fn socket() -> TcpSocket {
+    let socket = TcpSocket::new_v4().expect("a socket");
+    socket.set_recv_buffer_size(128 * 1024).expect("a socket");
+    socket
+}
+
+impl Setup {
+    async fn start() -> Self {
+        let container = ControlGroup::new(8 * BUDGET as u64);
+        container.set_memory(0, 0);
+        let socket = socket();
+        socket.bind(([127, 0, 0, 1], 0).into()).expect("a free port");
+        let backend = socket.listen(16).expect("a socket");
+        let config = ConfigBuilder::new()
+            .layer4("tcp", 1, "", Protocol::Tcp)
+            .http("http", 2)
+            .layer4_route("r", &["tcp"], "", &[("b", 1)])
+            .route("h", &["http"], [rule("/", "b")])
+            .backend("b", [backend.local_addr().expect("bound")]);
+        let settings = Settings { cgroups: vec![container.path().into()], ..settings([1, 2]) };
+        let (plane, applied) = serve(settings, config.build()).await;
+        let [tcp, http] = [1, 2].map(|port| applied.open[&port.into()]);
+        Self { plane, tcp, http, backend, _container: container }
+    }
+
+    /// Opens both connections, and exchanges what comes before the bytes of the transfer.
+    async fn open(&self, kind: Kind) -> Transfer {
+        let (address, request) = match kind {
+            Kind::Upload => (self.http, super::head(SIZE)),
+            Kind::Download => (self.http, "GET / HTTP/1.1\r\nhost: a\r\n\r\n".to_owned()),
+            Kind::TcpFromClient | Kind::TcpFromBackend => (self.tcp, "hello\r\n\r\n".to_owned()),
+        };
+        let mut client = socket().connect(address).await.expect("open");
+        client.write_all(request.as_bytes()).await.expect("open");
+        let (mut backend, _) = within("the gateway", self.backend.accept()).await.expect("a connection");
+        skip_head(&mut backend).await;
+        if let Kind::Download = kind {
+            let head = format!("HTTP/1.1 200 OK\r\ncontent-length: {SIZE}\r\n\r\n");
+            backend.write_all(head.as_bytes()).await.expect("open");
+            skip_head(&mut client).await;
+        }
+        match kind {
+            Kind::Upload | Kind::TcpFromClient => Transfer { sender: client, receiver: backend },
+            Kind::Download | Kind::TcpFromBackend => Transfer { sender: backend, receiver: client },
+        }
+    }
+}
+
+async fn send(sender: &mut TcpStream, bytes: &[u8], sent: &AtomicUsize) {
+    for piece in bytes.chunks(64 * KIB) {
+        sender.write_all(piece).await.expect("open");
+        sent.fetch_add(piece.len(), SeqCst);
+    }
+}
+
+async fn receive(receivers: &mut [&mut TcpStream], expected: &[u8]) {
+    let all = receivers.iter_mut().map(async |receiver| {
+        let mut received = vec![0; expected.len()];
+        receiver.read_exact(&mut received).await.expect("open");
+        assert!(received == expected, "the bytes have changed");
+    });
+    within("the bytes", join_all(all)).await;
+}
+
+/// Lets receivers pause in the middle of their transfers. `peer` is the label of the senders in metrics.
+async fn pause_and_resume(kind: Kind, peer: &str) {
+    let setup = Setup::start().await;
+    let mut transfers = Vec::new();
+    for _ in 0..TRANSFERS {
+        transfers.push(setup.open(kind).await);
+    }
+    let ends = |it: &Transfer| (it.sender.peer_addr().expect("open"), it.sender.local_addr().expect("open"));
+    let in_gateway = Vec::from_iter(transfers.iter().map(ends));
+    let (senders, mut receivers): (Vec<_>, Vec<_>) =
+        transfers.iter_mut().map(|it| (&mut it.sender, &mut it.receiver)).unzip();
+    let period = Vec::from_iter((0..PERIOD).map(|index| (index ^ index >> 8) as u8));
+    let (bytes, sent) = (&period.repeat(SIZE.div_ceil(PERIOD))[..SIZE], AtomicUsize::new(0));
+
+    let sending = join_all(senders.into_iter().map(|sender| send(sender, bytes, &sent)));
+    let receiving = async {
+        receive(&mut receivers, &bytes[..BEGINNING]).await;
+        within("full buffers", stops(&sent)).await;
+        let unread: usize = in_gateway.iter().map(|(local, peer)| Queues::of(*local, *peer).unread).sum();
+        // Each buffer has 256 KiB without a claim, and the kernel takes one packet more than fits.
+        assert!(unread <= BUDGET + TRANSFERS * (256 + 64) * KIB, "{} KiB wait in the gateway", unread / KIB);
+        receive(&mut receivers, &bytes[BEGINNING..]).await;
+    };
+    tokio::join!(sending, receiving);
+
+    let limited = format!("postern_receive_buffers_limited_total{{peer=\"{peer}\"}} ");
+    let metrics = setup.plane.metrics();
+    assert!(metrics.lines().any(|line| line.strip_prefix(&limited).is_some_and(|count| count != "0")));
+    // All connections are still open.
+    await_metric(&setup.plane, &format!("postern_receive_buffer_bytes{{peer=\"{peer}\"}} 0\n")).await;
+}
+
+#[tokio::test]
+async fn uploads_to_a_backend_that_pauses_stay_within_the_budget() {
+    pause_and_resume(Kind::Upload, "client").await;
+}
+
+#[tokio::test]
+async fn downloads_of_clients_that_pause_stay_within_the_budget() {
+    pause_and_resume(Kind::Download, "backend").await;
+}
+
+#[tokio::test]
+async fn forwarded_connections_stay_within_the_budget_in_both_directions() {
+    pause_and_resume(Kind::TcpFromClient, "client").await;
+    pause_and_resume(Kind::TcpFromBackend, "backend").await;
+}
