@@ -143,8 +143,8 @@ impl Buffered {
         Poll::Ready(Ok(read))
     }
 
-    /// Reads into a buffer of fixed size, first what was read ahead. It needs no meter, because HTTP/2 reads like this and never
-    /// leaves data in the socket: its streams have flow control of their own.
+    /// Reads into a buffer of fixed size, first what was read ahead. HTTP/2 reads like this. It has no meter, because it
+    /// leaves data in the socket only while its peer does not read.
     pub(crate) fn poll_read(
         &mut self,
         cx: &mut Context<'_>,

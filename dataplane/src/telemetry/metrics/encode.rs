@@ -132,7 +132,7 @@ impl Metrics {
         out.numbers(Kind::Gauge, "postern_receive_buffer_bytes", help, bytes);
         let limited = all().map(|(labels, it)| (labels, it.limited() as f64));
         let help =
-            "Receive buffers of sockets that were given a fixed size, because the memory for them was full";
+            "Receive buffers of sockets that were kept from growing, because the memory for them was full";
         out.numbers(Kind::Counter, "postern_receive_buffers_limited", help, limited);
     }
 

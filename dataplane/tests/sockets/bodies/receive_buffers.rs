@@ -17,7 +17,7 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream};
 
 use super::{KIB, MIB};
 
-/// The budget for each kind of peer.
+/// What the buffers of each kind of peer may hold beyond their uncounted part: a quarter of the memory limit.
 const BUDGET: usize = MIB;
 const TRANSFERS: usize = 6;
 /// What a receiver reads at full speed, so that the kernel enlarges the buffers.
@@ -58,7 +58,7 @@ fn socket() -> TcpSocket {
 
 impl Setup {
     async fn start() -> Self {
-        let container = ControlGroup::new(8 * BUDGET as u64);
+        let container = ControlGroup::new(4 * BUDGET as u64);
         container.set_memory(0, 0);
         let socket = socket();
         socket.bind(([127, 0, 0, 1], 0).into()).expect("a free port");
