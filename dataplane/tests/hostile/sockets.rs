@@ -1,7 +1,8 @@
 //! The memory that the kernel holds for the sockets of the data plane, which counts against the limit of a container.
 
-use std::collections::HashMap;
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
+
+use postern_dataplane_support::queues::{Queues, as_in_table};
 
 /// Recognizes the sockets of the data plane by their addresses, which also finds those that it has closed with data left in them.
 pub struct Sockets {
@@ -18,28 +19,11 @@ impl Sockets {
 
     /// Returns the bytes in their send and receive queues, without the kernel's overhead for each packet.
     pub fn queued(&self) -> u64 {
-        let table = std::fs::read_to_string("/proc/net/tcp").expect("the kernel's table of sockets");
-        // The table is no snapshot: while other sockets come and go, a line may be repeated.
-        let sockets: HashMap<_, _> = table.lines().skip(1).filter_map(|line| self.queued_in(line)).collect();
-        sockets.into_values().sum()
+        let all = Queues::all(|local, remote| {
+            self.listeners.iter().any(|it| it == local) || self.backends.iter().any(|it| it == remote)
+        });
+        all.iter().map(|queues| (queues.sending + queues.unread) as u64).sum()
     }
-
-    /// Reads a line of `/proc/net/tcp`: a number, the two addresses, the state, and `SEND:RECEIVE`. Returns the addresses and the
-    /// bytes.
-    fn queued_in<'a>(&self, line: &'a str) -> Option<([&'a str; 2], u64)> {
-        let mut fields = line.split_ascii_whitespace().skip(1);
-        let (local, remote) = (fields.next()?, fields.next()?);
-        if !self.listeners.iter().any(|it| it == local) && !self.backends.iter().any(|it| it == remote) {
-            return None;
-        }
-        let queues = fields.nth(1)?.split(':');
-        Some(([local, remote], queues.map(|bytes| u64::from_str_radix(bytes, 16).expect("a number")).sum()))
-    }
-}
-
-fn as_in_table(address: &SocketAddr) -> String {
-    let IpAddr::V4(ip) = address.ip() else { panic!("{address} is in another table") };
-    format!("{:08X}:{:04X}", u32::from_ne_bytes(ip.octets()), address.port())
 }
 
 #[test]

@@ -1,7 +1,8 @@
-//! What the kernel holds for a TCP socket of this machine.
+//! What the kernel holds for the TCP sockets of this machine.
 #![cfg(target_os = "linux")]
 
-use std::net::SocketAddr;
+use std::collections::HashMap;
+use std::net::{IpAddr, SocketAddr};
 
 /// The bytes in the queues of a socket, without the kernel's overhead for each packet.
 pub struct Queues {
@@ -14,16 +15,33 @@ pub struct Queues {
 impl Queues {
     /// Returns those of the IPv4 socket with these addresses. Panics if there is none.
     pub fn of(local: SocketAddr, peer: SocketAddr) -> Self {
-        let (local, peer) = (format!(":{:04X}", local.port()), format!(":{:04X}", peer.port()));
-        let find = || {
-            let table = std::fs::read_to_string("/proc/net/tcp").expect("the table of sockets");
-            let mut sockets = table.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-            let socket = sockets.find(|it| it[1].ends_with(&local) && it[2].ends_with(&peer))?;
-            let (sending, unread) = socket[4].split_once(':')?;
-            let bytes = |text| usize::from_str_radix(text, 16).expect("a number");
-            Some(Self { sending: bytes(sending), unread: bytes(unread) })
-        };
-        // The table is no snapshot: while other sockets come and go, a line may be missed.
+        let wanted = [&local, &peer].map(as_in_table);
+        let find = || Self::all(|local, peer| wanted == [local, peer]).pop();
         (0..10).find_map(|_| find()).expect("the socket")
     }
+
+    /// Returns those of the IPv4 sockets whose local and remote addresses, written by [`as_in_table`], are wanted.
+    ///
+    /// The kernel's table is no snapshot. While other sockets come and go, one may be missed, but none is returned twice.
+    pub fn all(is_wanted: impl Fn(&str, &str) -> bool) -> Vec<Self> {
+        let table = std::fs::read_to_string("/proc/net/tcp").expect("the kernel's table of sockets");
+        let bytes = |text| usize::from_str_radix(text, 16).expect("a number");
+        // A line has a number, the two addresses, the state, and `SEND:RECEIVE`.
+        let sockets = table.lines().skip(1).filter_map(|line| {
+            let mut fields = line.split_ascii_whitespace().skip(1);
+            let (local, peer) = (fields.next()?, fields.next()?);
+            if !is_wanted(local, peer) {
+                return None;
+            }
+            let (sending, unread) = fields.nth(1)?.split_once(':')?;
+            Some(([local, peer], Self { sending: bytes(sending), unread: bytes(unread) }))
+        });
+        sockets.collect::<HashMap<_, _>>().into_values().collect()
+    }
+}
+
+/// Writes an address as `/proc/net/tcp` does. Panics unless it is an IPv4 address.
+pub fn as_in_table(address: &SocketAddr) -> String {
+    let IpAddr::V4(ip) = address.ip() else { panic!("{address} is in another table") };
+    format!("{:08X}:{:04X}", u32::from_ne_bytes(ip.octets()), address.port())
 }
