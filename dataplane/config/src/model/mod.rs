@@ -53,7 +53,8 @@ pub use telemetry::{
     ACCESS_LOG_FIELDS, AccessLogSettings, CREDENTIAL_HEADERS, LogExport, MetricsSettings, Otlp, SamplingRate,
 };
 pub use tls::{
-    Authority, AuthorityKey, BackendTls, ClientValidation, LeafCheck, SubjectAltName, TicketKey, TicketKeys,
+    Authority, AuthorityKey, BackendTls, ClientValidation, Http3, Http3Offers, LeafCheck, NoHttp3,
+    SubjectAltName, TicketKey, TicketKeys,
 };
 pub use tls_parameters::{CipherSuite, KeyExchangeGroup, TlsParameters, TlsVersion};
 
@@ -76,6 +77,9 @@ pub struct Config {
     /// that it serves under that hostname. A listener of its own would take the hosts below the wildcard from all routes.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub wildcard_certificates: SharedMap<ListenerName, Arc<Vec<CertificateKey>>>,
+    /// The settings of HTTP/3, if it is on. There is one entry at most. [`Self::http3_offers`] says which listeners offer it.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub http3: SharedMap<String, Arc<Http3>>,
     /// The routes that are attached to at least one of the listeners.
     pub routes: SharedMap<RouteName, Arc<Route>>,
     /// The routes that forward connections as they are.

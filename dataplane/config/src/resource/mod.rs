@@ -16,7 +16,7 @@ pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version
 use crate::model::monitoring::{IngressMetrics, RouteOrigin};
 use crate::{
     AccessLogSettings, AccessPolicy, AttachedLimits, Authority, AuthorityKey, Backend, BackendKey,
-    BackendSettings, Balancing, Certificate, CertificateKey, Config, DomainLogin, KeyExchangeGroup,
+    BackendSettings, Balancing, Certificate, CertificateKey, Config, DomainLogin, Http3, KeyExchangeGroup,
     Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName,
     RateLimitPolicy, Route, RouteLimits, RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap,
     TicketKeys, Tracing, TracingName, TrafficPolicy, with_secrets_exposed,
@@ -170,6 +170,7 @@ resources! {
     "route-limits" => RouteLimits(RouteName, RouteLimits) in route_limits,
     "ingress-metrics" => IngressMetrics(String, IngressMetrics) in ingress_metrics,
     "route-origin" => RouteOrigin(RouteName, RouteOrigin) in route_origins,
+    "http3" => Http3(String, Http3) in http3,
 }
 
 impl Delta {

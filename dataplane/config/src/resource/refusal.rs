@@ -98,6 +98,7 @@ impl Refusal {
                 (message.unwrap_or_else(|| "the settings cannot be parsed".into()), None)
             }
             ResourceKey::Metrics(_)
+            | ResourceKey::Http3(_)
             | ResourceKey::IngressMetrics(_)
             | ResourceKey::RouteOrigin(_)
             | ResourceKey::LogLevel(_)
@@ -159,6 +160,7 @@ impl Resource {
             }
             // They claim nothing, and are never large.
             Self::SessionKey(..)
+            | Self::Http3(..)
             | Self::IngressMetrics(..)
             | Self::DomainLogin(..)
             | Self::TicketKeys(..)

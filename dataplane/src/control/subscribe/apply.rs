@@ -118,6 +118,7 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::Tracing(..)
         | Resource::AccessLog(..)
         | Resource::Metrics(..)
+        | Resource::Http3(..)
         | Resource::IngressMetrics(..)
         | Resource::RouteOrigin(..)
         | Resource::LogLevel(..) => Ok(()),

@@ -82,6 +82,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::Authority(_)
         | ResourceKey::AccessLog(_)
         | ResourceKey::Metrics(_)
+        | ResourceKey::Http3(_)
         | ResourceKey::IngressMetrics(_)
         | ResourceKey::RouteOrigin(_)
         | ResourceKey::SessionKey(_)

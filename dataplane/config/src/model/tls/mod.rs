@@ -1,11 +1,13 @@
 //! TLS settings beside the certificates of listeners: whom to trust, and how to speak TLS with backends.
 
+mod http3;
 mod tickets;
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::http3::{Http3, Http3Offers, NoHttp3};
 pub use self::tickets::{TicketKey, TicketKeys};
 use crate::{CertificateKey, Hostname, KeyExchangeGroup};
 
