@@ -14,7 +14,7 @@ pub const LOOKUPS: RangeInclusive<i64> = 1..=4096;
 pub const MIRRORS: RangeInclusive<i64> = 1..=65_536;
 /// Active health checks that are under way at the same time.
 pub const HEALTH_CHECKS: RangeInclusive<i64> = 1..=65_536;
-/// The memory for request bodies or for compression, in bytes. Less would be a unit that was forgotten or mistyped, such as 32m for 32Mi.
+/// The memory for request bodies, compression or the cache, in bytes. Less would be a mistyped unit, such as 32m for 32Mi.
 pub const BUFFERED_BYTES: RangeInclusive<i64> = 1024..=1 << 40;
 
 /// Headers that decide what a message is, where it goes or who has sent it.

@@ -209,6 +209,9 @@ pub struct Limits {
     /// Bytes of memory for all encoders that compress responses. `None` stands for 128 MiB, or an eighth of the memory limit of
     /// `Settings::cgroups` if that is less.
     pub compression_memory: Option<usize>,
+    /// Bytes of memory for cached responses. `None` stands for 64 MiB, or an eighth of the memory limit of `Settings::cgroups` if
+    /// that is less.
+    pub cache_memory: Option<usize>,
     /// Time to connect to an endpoint, and after that for the TLS handshake if there is one.
     pub connect: Duration,
     /// How long a service may take to decide on a request for a filter. Without a decision, the request fails.
@@ -356,6 +359,7 @@ impl Default for Limits {
             // One backend can have 128 of them.
             mirrors: 170,
             compression_memory: None,
+            cache_memory: None,
             connect: Duration::from_secs(5),
             callout: Duration::from_secs(10),
             upstream_connections: connections,

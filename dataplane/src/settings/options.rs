@@ -87,6 +87,9 @@ pub struct Options {
     /// Maximum bytes of memory for compressing responses (default: 128 MiB, or an eighth of the memory limit if that is less)
     #[arg(long, env = "POSTERN_COMPRESSION_MEMORY", value_name = "BYTES")]
     compression_memory: Option<usize>,
+    /// Maximum bytes of memory for cached responses (default: 64 MiB, or an eighth of the memory limit if that is less)
+    #[arg(long, env = "POSTERN_CACHE_MEMORY", value_name = "BYTES")]
+    cache_memory: Option<usize>,
     /// Maximum number of active health checks that run at the same time (default: 512)
     #[arg(long, env = "POSTERN_CONCURRENT_HEALTH_CHECKS", value_name = "N",
         value_parser = value_parser!(u32).range(parameters::HEALTH_CHECKS))]
@@ -176,6 +179,7 @@ impl Options {
         set(&mut limits.buffered_per_connection, self.buffered_bodies_per_connection);
         set(&mut limits.buffered_total, self.buffered_bodies_total.map(Some));
         set(&mut limits.compression_memory, self.compression_memory.map(Some));
+        set(&mut limits.cache_memory, self.cache_memory.map(Some));
         set(&mut limits.health_checks, count(self.concurrent_health_checks));
         set(&mut limits.mirrors, count(self.mirrors_per_worker));
         if let Some(connections) = count(self.backend_connections) {

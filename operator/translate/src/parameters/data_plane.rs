@@ -35,6 +35,7 @@ pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
         ("bufferedBodies.perConnection", buffered.per_connection),
         ("bufferedBodies.total", buffered.total),
         ("compressionMemory", parameters.compression_memory.clone()),
+        ("cache", parameters.cache.clone()),
     ] {
         if let Some(amount) =
             amount.filter(|it| it.rounded_up().is_none_or(|bytes| !BUFFERED_BYTES.contains(&bytes)))

@@ -59,6 +59,7 @@ pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
         ("POSTERN_CALLOUT_TIMEOUT", timeouts.callout),
         ("POSTERN_UDP_SESSION_TIMEOUT", timeouts.udp_session),
         ("POSTERN_COMPRESSION_MEMORY", bytes(parameters.compression_memory.clone())),
+        ("POSTERN_CACHE_MEMORY", bytes(parameters.cache.clone())),
         ("POSTERN_BACKEND_CONNECTIONS", number(parameters.backend_connections)),
         ("POSTERN_CONCURRENT_LOOKUPS", number(parameters.concurrent_lookups)),
         ("POSTERN_MIRRORS_PER_WORKER", number(parameters.mirrors_per_worker)),

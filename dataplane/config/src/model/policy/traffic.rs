@@ -59,6 +59,9 @@ pub struct TrafficPolicy {
     /// Whether backends get a request in its client's version of HTTP.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub use_client_protocol: Option<bool>,
+    /// The cache of responses.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cache: Option<ResponseCache>,
 }
 
 /// A setting of a [`TrafficPolicy`], which is inherited as a whole.
@@ -83,6 +86,8 @@ pub enum TrafficField {
     Balancing,
     /// `useClientProtocol`
     UseClientProtocol,
+    /// `cache`
+    Cache,
 }
 
 /// The timeouts of a policy. [`Timeouts::UNLIMITED`] is one that it disables.
@@ -119,6 +124,22 @@ pub struct Compression {
     /// The clients that get no gzip.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_gzip: Option<UserAgents>,
+}
+
+/// Which responses are cached.
+#[derive(Clone, Copy, Debug, Eq, Hash, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct ResponseCache {
+    /// The largest body that is stored, in bytes; 0 turns the cache off.
+    pub max_object: u64,
+    /// The lifetime of responses that state none, for requests without credentials and cookies. Never zero.
+    #[serde(
+        rename = "defaultTTL",
+        default,
+        skip_serializing_if = "Option::is_none",
+        with = "milliseconds::optional"
+    )]
+    pub default_ttl: Option<Duration>,
 }
 
 /// Some clients, by regular expressions for their whole `User-Agent`.
@@ -163,7 +184,7 @@ pub struct RoutePolicies {
 
 impl TrafficField {
     /// All settings, in the order of the API.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Timeouts,
         Self::Retry,
         Self::RequestBody,
@@ -173,6 +194,7 @@ impl TrafficField {
         Self::ErrorResponses,
         Self::Balancing,
         Self::UseClientProtocol,
+        Self::Cache,
     ];
 
     /// Returns the name of its field in the API.
@@ -187,6 +209,7 @@ impl TrafficField {
             Self::ErrorResponses => "errorResponses",
             Self::Balancing => "balancing",
             Self::UseClientProtocol => "useClientProtocol",
+            Self::Cache => "cache",
         }
     }
 }
@@ -204,6 +227,7 @@ impl TrafficPolicy {
             TrafficField::ErrorResponses => self.error_responses.is_some(),
             TrafficField::Balancing => self.balancing.is_some(),
             TrafficField::UseClientProtocol => self.use_client_protocol.is_some(),
+            TrafficField::Cache => self.cache.is_some(),
         }
     }
 
@@ -235,6 +259,18 @@ impl Compression {
         "font/otf",
         "font/ttf",
     ];
+}
+
+impl ResponseCache {
+    /// The largest body that is stored, unless the policy says.
+    pub const DEFAULT_MAX_OBJECT: u64 = 1024 * 1024;
+    /// The most that a policy can say.
+    pub const LARGEST_MAX_OBJECT: u64 = 1024 * 1024 * 1024;
+
+    /// Returns whether anything is cached.
+    pub fn is_on(&self) -> bool {
+        self.max_object > 0
+    }
 }
 
 impl Encoding {

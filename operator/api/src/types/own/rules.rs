@@ -36,7 +36,7 @@ rules! {
         (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || \
         (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || \
         (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || \
-        (f == 'useClientProtocol' && has(self.useClientProtocol)))",
+        (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))",
         "enforce can only name settings that this policy sets";
     BACKEND_ENFORCE = "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || \
         (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || \

@@ -23,7 +23,7 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, Quantity
     namespaced,
     status = "PolicyStatus",
     label("gateway.networking.k8s.io/policy", "Inherited"),
-    doc = "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, response headers and error responses.",
+    doc = "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers and error responses.",
     crates(kube_core = "kube_core"),
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
@@ -75,6 +75,10 @@ pub struct TrafficPolicySpec {
     /// gRPC-Web calls, mirrors and standbys keep their protocol. Default: inherited, or else `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub use_client_protocol: Option<bool>,
+    /// Caches responses in the memory of each pod, as far as their `Cache-Control` allows. `{}` turns it on with the defaults.
+    /// Default: inherited, or else off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cache: Option<CacheSettings>,
     /// Fields of a newer API.
     #[serde(flatten)]
     #[schemars(skip)]
@@ -103,6 +107,8 @@ pub enum TrafficSetting {
     Balancing,
     /// `useClientProtocol`
     UseClientProtocol,
+    /// `cache`
+    Cache,
 }
 
 /// Timeouts. `0s` disables one.
@@ -207,6 +213,20 @@ pub struct CompressionSettings {
     /// The clients that get no gzip although they accept it, like nginx's `gzip_disable`. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_gzip: Option<UserAgentSettings>,
+}
+
+/// The cache of responses.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CacheSettings {
+    /// The largest body that is stored, up to `1Gi`. `0` turns the cache off. Default: `1Mi`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::size")]
+    pub max_object: Option<Quantity>,
+    /// The lifetime of responses that state none. It never applies to requests with credentials or cookies. Default: none.
+    #[serde(rename = "defaultTTL", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "values::duration")]
+    pub default_ttl: Option<String>,
 }
 
 /// Some clients, by their `User-Agent`.

@@ -136,6 +136,11 @@ pub struct DataPlaneParameters {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "schema::quantity")]
     pub compression_memory: Option<Quantity>,
+    /// The memory of a pod for the responses that TrafficPolicies cache, from `1Ki` to `1Ti`. Default: `64Mi`, or an eighth of
+    /// the pod's memory limit if that is less.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(schema_with = "schema::quantity")]
+    pub cache: Option<Quantity>,
     /// The number of active health checks that a pod runs at the same time. Further checks wait. Default: `512`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 65_536))]

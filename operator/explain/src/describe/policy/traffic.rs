@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use postern_config::{
     BackendChoice, Body, Compression, ComputedHeader, DefaultRetry, DefaultTimeouts, ErrorAction,
-    ErrorResponse, ErrorSource, HeaderModifier, Timeouts, TrafficField, TrafficPolicy,
+    ErrorResponse, ErrorSource, HeaderModifier, ResponseCache, Timeouts, TrafficField, TrafficPolicy,
 };
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -31,6 +31,7 @@ pub(super) fn describe(policy: &TrafficPolicy, field: TrafficField) -> Option<De
             Described::new(is_on.into(), is_on.then(|| "the client's version of HTTP".to_owned()), "off")
         }),
         TrafficField::Compression => policy.compression.as_ref().map(compression),
+        TrafficField::Cache => policy.cache.as_ref().map(cache),
         TrafficField::ResponseHeaders => {
             policy.response_headers.as_ref().map(|it| response_headers(it, &policy.computed_headers))
         }
@@ -109,6 +110,14 @@ fn compression(Compression { encodings, min_bytes, types, without_gzip }: &Compr
         text.extend(clients.except.iter().map(|except| format!(" except {except}")));
     }
     Described::new(value, (!names.is_empty()).then_some(text), "off")
+}
+
+fn cache(cache: &ResponseCache) -> Described {
+    let ttl = cache.default_ttl.map(duration);
+    let mut text = format!("responses up to {}", size(cache.max_object));
+    text.extend(ttl.iter().map(|ttl| format!(", for {ttl} if they state no lifetime")));
+    let value = Value::from_iter([("maxObject", Value::from(cache.max_object)), ("defaultTTL", ttl.into())]);
+    Described::new(value, cache.is_on().then_some(text), "off")
 }
 
 fn response_headers(headers: &HeaderModifier, computed: &[ComputedHeader]) -> Described {

@@ -70,6 +70,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         buffers_only_without_length: (spec.request_buffer.as_ref())
             .is_some_and(|buffer| buffer.only_without_length == Some(true)),
         compression: invalid.check(TrafficField::Compression, &spec.compression, settings::compression),
+        cache: invalid.check(TrafficField::Cache, &spec.cache, settings::cache),
         response_headers: invalid.check(TrafficField::ResponseHeaders, &spec.response_headers, |it| {
             let fixed;
             (fixed, computed) = settings::headers(it)?;
@@ -166,6 +167,7 @@ fn field(setting: TrafficSetting) -> TrafficField {
         TrafficSetting::ErrorResponses => TrafficField::ErrorResponses,
         TrafficSetting::Balancing => TrafficField::Balancing,
         TrafficSetting::UseClientProtocol => TrafficField::UseClientProtocol,
+        TrafficSetting::Cache => TrafficField::Cache,
     }
 }
 

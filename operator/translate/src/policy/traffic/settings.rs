@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use postern_api::types::{
-    BalancingSettings, CompressionSettings, ContentEncoding, HeaderModifierFilter, HttpHeader, NamedValue,
-    PersistenceCookie, PersistenceSameSite, PolicyRetry, PolicyTimeouts, Quantity, ResponseHeaderSettings,
-    UserAgentSettings,
+    BalancingSettings, CacheSettings, CompressionSettings, ContentEncoding, HeaderModifierFilter, HttpHeader,
+    NamedValue, PersistenceCookie, PersistenceSameSite, PolicyRetry, PolicyTimeouts, Quantity,
+    ResponseHeaderSettings, UserAgentSettings,
 };
 use postern_config::access::header_list::Patterns;
 use postern_config::{
     BackendChoice, Compression, ComputedHeader, CookieAttributes, CookieSites, DefaultRetry, DefaultTimeouts,
-    Encoding, HeaderModifier, Retry, RetryConditions, Timeouts, UserAgents,
+    Encoding, HeaderModifier, ResponseCache, Retry, RetryConditions, Timeouts, UserAgents,
 };
 
 use super::bounded;
@@ -124,6 +124,18 @@ pub(super) fn compression(wanted: &CompressionSettings) -> Result<Compression, S
         min_bytes: min_bytes.unwrap_or(Compression::DEFAULT_MIN_BYTES),
         types,
         without_gzip,
+    })
+}
+
+pub(super) fn cache(wanted: &CacheSettings) -> Result<ResponseCache, String> {
+    let max_object = wanted.max_object.as_ref().map(|max| match size("cache.maxObject", max)? {
+        bytes @ ..=ResponseCache::LARGEST_MAX_OBJECT => Ok(bytes),
+        _ => Err(format!("`cache.maxObject` is `{max}`: use at most 1Gi")),
+    });
+    Ok(ResponseCache {
+        max_object: max_object.transpose()?.unwrap_or(ResponseCache::DEFAULT_MAX_OBJECT),
+        default_ttl: duration("cache.defaultTTL", wanted.default_ttl.as_deref())?
+            .filter(|ttl| !ttl.is_zero()),
     })
 }
 
