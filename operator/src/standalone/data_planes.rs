@@ -6,7 +6,7 @@ use std::mem;
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_config::{Config, ObjectKey, SharedMap};
+use postern_config::{Config, ObjectKey, Port, SharedMap};
 use postern_dataplane::{AccessLogOutput, Applied, Binds, Challenges, Location, Options, Plane, Settings};
 use postern_translate::{Plan, Variables};
 use tokio::task::JoinSet;
@@ -47,6 +47,8 @@ pub struct AppliedPlans {
     pub applied: BTreeMap<ObjectKey, Applied>,
     /// Ports for which another Gateway has the address.
     pub conflicts: Vec<PortConflict>,
+    /// The ports of HTTP/3 that could not be opened, and why. TCP works without them, so `applied` does not count them as failed.
+    pub without_http3: BTreeMap<ObjectKey, BTreeMap<Port, String>>,
 }
 
 impl DataPlanes {
@@ -105,13 +107,17 @@ impl DataPlanes {
             plane.rebind(Binds { overrides: self.addresses.for_gateway(gateway), ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(self.config(gateway, plan)).await);
         }
+        let mut without_http3 = BTreeMap::new();
         // An address that moves to another Gateway may have become free only after that one has tried it.
         for (gateway, plan) in plans {
             if let Some(result) = applied.get_mut(gateway).filter(|result| !result.failed.is_empty()) {
                 *result = self.planes[gateway].plane.apply(self.config(gateway, plan)).await;
+                let ports = plan.config.http3_offers().ports().into_iter().map(Port::udp);
+                let failed = BTreeMap::from_iter(ports.filter_map(|port| result.failed.remove_entry(&port)));
+                without_http3.insert(gateway.clone(), failed);
             }
         }
-        Ok(AppliedPlans { applied, conflicts })
+        Ok(AppliedPlans { applied, conflicts, without_http3 })
     }
 
     /// Returns the metrics of each data plane by Gateway.

@@ -6,7 +6,7 @@ use std::mem::take;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use postern_config::{ListenerName, ObjectKey, Protocol, SharedMap};
+use postern_config::{ListenerName, ObjectKey, Port, Protocol, SharedMap};
 use postern_dataplane::{Applied, BoundPorts};
 use postern_explain::describe::shields;
 use postern_explain::lint::UnusedServices;
@@ -334,6 +334,7 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
             continue;
         };
         let ingresses = ingresses_by_listener(plan);
+        let offers = plan.config.http3_offers();
         let of_sets = plan.config.listeners.keys().filter(|name| listener_set_of(name).is_some());
         for name in status.listeners.iter().map(|listener| &listener.name).chain(of_sets) {
             let Some(spec) = plan.config.listeners.get(name) else { continue };
@@ -357,6 +358,12 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
                 None => {}
                 Some(1) => routes += ", 1 Ingress",
                 Some(count) => routes += &format!(", {count} Ingresses"),
+            }
+            let unbound = served.without_http3.get(gateway);
+            if offers.of(spec).is_ok()
+                && unbound.is_none_or(|ports| !ports.contains_key(&Port::udp(spec.port.number)))
+            {
+                routes += ", HTTP/3";
             }
             let routes = format!("({routes})");
             columns.row([&format!("{scheme}://{address}"), &format!("{gateway} {name}"), &hostname, &routes]);
@@ -410,6 +417,7 @@ fn observed(
             acknowledged_generation: object.and_then(|object| object.metadata.generation),
             acknowledged_listener_sets: generations.clone(),
             failed_listeners: failed.collect(),
+            failed_ports: served.without_http3.get(gateway).cloned().unwrap_or_default(),
             ..ObservedGateway::default()
         };
         (gateway.clone(), observed)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use postern_api::kinds::{self, KindInfo, ObjectSet};
 use postern_api::types::{Gateway, GatewayClassSpec, GatewayStatusAddress};
-use postern_config::{ObjectKey, ResourceKey, RouteName, SharedMap};
+use postern_config::{ObjectKey, Port, ResourceKey, RouteName, SharedMap};
 use serde_json::Value;
 
 pub use crate::ingress_settings::{Annotations, ClassSettings};
@@ -364,6 +364,8 @@ pub struct ObservedGateway {
     pub refused: BTreeMap<ResourceKey, String>,
     /// Listeners that could not be opened, with the reason ("cannot bind 0.0.0.0:443: address in use").
     pub failed_listeners: BTreeMap<String, String>,
+    /// Ports that could not be opened, with the reason. Those of HTTP/3 fail no listener.
+    pub failed_ports: BTreeMap<Port, String>,
     /// Listeners that are not served as they should be, with the reason ("certificate/a/b: not a certificate").
     pub refused_listeners: BTreeMap<String, String>,
     /// Routes of which data planes refuse a part or a backend, with the reason.

@@ -300,6 +300,7 @@ impl GatewayTracker {
             listener_sets: oldest.map(|oldest| oldest.listener_sets.clone()).unwrap_or_default(),
             policies: oldest.map(|oldest| oldest.policies.clone()).unwrap_or_default(),
             failed_listeners: failed_listeners.collect(),
+            failed_ports: failed.iter().map(|(port, why)| (**port, (*why).clone())).collect(),
             refused_listeners: refused_listeners.collect(),
             refused_routes: refused_routes.collect(),
             refused,

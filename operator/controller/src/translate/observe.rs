@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::api::DynamicObject;
-use postern_config::{Change, ObjectKey, ResourceKey, RouteName, SharedMap};
+use postern_config::{Change, ObjectKey, Port, ResourceKey, RouteName, SharedMap};
 use postern_translate::api::{
     Condition, ConditionStatus, Gateway, GatewayClassSpec, GatewaySpec, Kind, ListenerSet,
 };
@@ -31,6 +31,8 @@ pub struct Acknowledged {
     pub policies: PolicyGenerations,
     /// Listeners that could not be opened, with the reason.
     pub failed_listeners: BTreeMap<String, String>,
+    /// Ports that could not be opened, with the reason. Those of HTTP/3 fail no listener.
+    pub failed_ports: BTreeMap<Port, String>,
     /// Listeners of which a part was refused, with the reason.
     pub refused_listeners: BTreeMap<String, String>,
     /// Routes of which a part or a backend was refused, with the reason.
@@ -174,6 +176,7 @@ impl Reports {
             lagging_pods: acknowledged.lagging_pods,
             refused: acknowledged.refused,
             failed_listeners: acknowledged.failed_listeners,
+            failed_ports: acknowledged.failed_ports,
             refused_listeners: acknowledged.refused_listeners,
             refused_routes: acknowledged.refused_routes,
             obstacle: obstacle.or_else(|| on_nodes?.problem()),

@@ -5,6 +5,7 @@ pub(crate) mod clients;
 mod conflicts;
 mod deployed;
 mod drop_in;
+pub(crate) mod http3;
 pub(crate) mod listener_sets;
 pub(crate) mod listeners;
 mod ports;
@@ -191,6 +192,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let (listeners, listener_sets) =
         listener_sets::merge(own, &sets.collect::<Vec<_>>(), of_pods, is_served, refusal.as_ref());
     let mut config = config(listeners.iter().chain(listener_sets.iter().flat_map(|set| &set.listeners)));
+    http3::add_to(&mut config, inputs, of_pods.unwrap_or(&parameters.spec));
     backend::zones::add_to(&mut config, inputs, (key, spec), backends);
     let (no_collector, telemetry_policy) = telemetry::add_to(&mut config, context, key, &parameters);
     let unresolved =

@@ -17,6 +17,8 @@ pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
     in_range("streamsPerConnection", parameters.streams_per_connection, STREAMS_PER_CONNECTION)?;
     in_range("adminPort", parameters.admin_port, 1..=u16::MAX.into())?;
     in_range("metricsPort", parameters.metrics_port, 1..=u16::MAX.into())?;
+    let advertised = parameters.http3.and_then(|http3| http3.advertised_port);
+    in_range("http3.advertisedPort", advertised, 1..=u16::MAX.into())?;
     in_range("maxHeadBytes", parameters.max_head_bytes, HEAD_BYTES)?;
     in_range("concurrentHealthChecks", parameters.concurrent_health_checks, HEALTH_CHECKS)?;
     in_range("backendConnections", parameters.backend_connections, BACKEND_CONNECTIONS)?;

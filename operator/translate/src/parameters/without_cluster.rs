@@ -20,6 +20,11 @@ fn counts_all(inputs: &Inputs<'_>) -> bool {
     inputs.settings.all_parameters || inputs.settings.is_drop_in()
 }
 
+/// Returns whether the fields that describe a deployment hold for what is served or explained.
+pub(crate) fn is_deployed(inputs: &Inputs<'_>) -> bool {
+    inputs.settings.infrastructure.is_some() || inputs.settings.predicts_cluster || counts_all(inputs)
+}
+
 /// Returns the variables for the data plane of a Gateway, with notes about fields that depend on ignored ones. Returns nothing
 /// on a cluster, where pods have the variables.
 pub(crate) fn variables(

@@ -10,7 +10,7 @@ use postern_config::ObjectKey;
 
 use crate::conditions::{ConditionType, Conditions, RESOLVED, with_warning};
 use crate::gateway::listeners::OurListener;
-use crate::gateway::{OurGateway, clients};
+use crate::gateway::{OurGateway, clients, http3};
 use crate::inputs::parents::{AttachedRoutes, Exposure};
 use crate::installation::streams;
 use crate::refusal::{Reason, Refusal, quoted};
@@ -35,9 +35,10 @@ pub(super) fn status(
         .iter()
         .map(|listener| not_programmed(ours, listener, not_yet.as_ref(), &observed))
         .collect();
+    let served = http3::served_messages(&ours.plan.config);
     let entries = ours.listeners.iter().zip(&states).map(|(listener, state)| {
         let attached = attached_routes.get(&listener.offer.key).copied().unwrap_or_default();
-        entry(&ours.object.metadata, listener, state.as_ref(), attached)
+        entry(&ours.object.metadata, listener, state.as_ref(), &served(listener, &observed), attached)
     });
     let accepted_sets = ours.listener_sets.iter().filter(|set| set.refusal.is_none()).count();
     let allowed_listeners = ours.object.spec.allowed_listeners.as_ref();
@@ -244,17 +245,18 @@ pub(super) fn not_programmed(
     not_yet.map(|refusal| Reason::Pending.because(refusal.message.as_str()))
 }
 
-/// Returns the entry of a listener in the status of its object.
+/// Returns the entry of a listener in the status of its object. `served` is its message if it is programmed.
 pub(super) fn entry(
     metadata: &ObjectMeta,
     listener: &OurListener,
     not_programmed: Option<&Refusal>,
+    served: &str,
     attached_routes: i32,
 ) -> ListenerStatus {
     let valid = with_warning("the listener is valid", listener.warning.as_deref());
     let conditions = Conditions::new(metadata)
         .accepted(listener.refusal.as_ref(), valid)
-        .programmed(not_programmed, "the data plane is serving the listener")
+        .programmed(not_programmed, served)
         .unless(
             listener.unresolved.as_ref(),
             ConditionType::ResolvedRefs,

@@ -7,9 +7,9 @@ use postern_config::ObjectKey;
 
 use super::gateways::{entry, names, not_programmed, observe, why};
 use crate::conditions::{ConditionType, Conditions};
-use crate::gateway::OurGateway;
 use crate::gateway::listener_sets::OurListenerSet;
 use crate::gateway::listeners::OurListener;
+use crate::gateway::{OurGateway, http3};
 use crate::inputs::parents::AttachedRoutes;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Observed, ObservedGateway};
@@ -25,6 +25,8 @@ pub(super) struct Basis {
     not_yet: Option<Refusal>,
     /// Why each listener is not programmed.
     states: Vec<Option<Refusal>>,
+    /// The message of each listener if it is programmed.
+    served: Vec<String>,
 }
 
 /// Returns what finds the basis of each ListenerSet of a Gateway.
@@ -36,6 +38,7 @@ pub(super) fn bases(
 ) -> impl Fn(&OurListenerSet) -> Basis {
     let asked = matches!(observed, Observed::Known(_));
     let (observed, _, gateway_not_yet) = observe(key, gateway, observed);
+    let served = http3::served_messages(&gateway.plan.config);
     move |set| {
         let not_yet = match &gateway_not_yet {
             Some(refusal) => Some(Reason::ParentNotProgrammed.because(refusal.message.as_str())),
@@ -49,6 +52,7 @@ pub(super) fn bases(
             listeners: set.listeners.clone(),
             attached_routes: attached.map(|count| count.copied().unwrap_or_default()).collect(),
             states: set.listeners.iter().map(Arc::as_ref).map(state).collect(),
+            served: set.listeners.iter().map(|listener| served(listener, &observed)).collect(),
             not_yet,
         }
     }
@@ -65,8 +69,8 @@ fn behind(set: &OurListenerSet, observed: &ObservedGateway) -> Option<Refusal> {
 /// Returns the status of a ListenerSet.
 pub(super) fn status(set: &OurListenerSet, basis: &Basis) -> ListenerSetStatus {
     let entries = basis.listeners.iter().zip(&basis.states).zip(&basis.attached_routes);
-    let entries = entries.map(|((listener, state), attached)| {
-        entry(&set.object.metadata, listener, state.as_ref(), *attached)
+    let entries = entries.zip(&basis.served).map(|(((listener, state), attached), served)| {
+        entry(&set.object.metadata, listener, state.as_ref(), served, *attached)
     });
     ListenerSetStatus { conditions: conditions(set, basis), listeners: entries.collect() }
 }

@@ -65,9 +65,7 @@ impl HiddenClients {
             // AWS always preserves the source of datagrams.
             return !self.has_pod_targets;
         }
-        self.data_plane.proxy_protocol.as_ref().is_none_or(|protocol| {
-            protocol.ports.as_ref().is_some_and(|ports| !ports.contains(&port.number.into()))
-        })
+        self.data_plane.proxy_protocol.as_ref().is_none_or(|protocol| !protocol.covers(port.number))
     }
 
     /// Returns the risk of the Gateway's own limit on the connections of a client, if it has one.

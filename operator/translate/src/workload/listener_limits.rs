@@ -18,6 +18,9 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     let ports = parameters.data_plane.as_ref().map(|all| DataPlaneParameters {
         admin_port: all.admin_port,
         metrics_port: all.metrics_port,
+        // Clients that have seen `Alt-Svc` rely on the UDP ports.
+        http3: all.http3,
+        proxy_protocol: all.http3.and(all.proxy_protocol.clone()),
         ..DataPlaneParameters::default()
     });
     let ports = ports.filter(|ports| *ports != DataPlaneParameters::default());

@@ -21,7 +21,13 @@ pub(super) fn service(
     config: &Config,
     mut metadata: ObjectMeta,
 ) -> Option<Service> {
-    let ports = Vec::from_iter(ports(config).into_iter().map(|port| entry(port, kind, parameters)));
+    let of_http3 = config.http3_offers().ports();
+    let ports = Vec::from_iter(ports(config).into_iter().map(|port| {
+        // Whatever leads clients to the node port of HTTPS finds HTTP/3 under the same number.
+        let of_https =
+            || node_port(port.number.into(), parameters).filter(|_| of_http3.contains(&port.number));
+        entry(port, kind, node_port(port, parameters).or_else(of_https))
+    }));
     if ports.is_empty() {
         return None;
     }
@@ -50,9 +56,10 @@ pub(super) fn service(
     Some(Service { metadata, spec: Some(typed(spec)), status: None })
 }
 
-/// Returns the ports of the listeners that data planes open.
+/// Returns the ports of the listeners that data planes open, with those of HTTP/3.
 pub(super) fn ports(config: &Config) -> BTreeSet<Port> {
-    config.listeners.values().map(|listener| listener.port).collect()
+    let of_http3 = config.http3_offers().ports().into_iter().map(Port::udp);
+    config.listeners.values().map(|listener| listener.port).chain(of_http3).collect()
 }
 
 /// Returns the protocol of a port, as Kubernetes spells it.
@@ -60,15 +67,22 @@ pub(super) fn protocol(port: Port) -> PortProtocol {
     if port.transport == Transport::Udp { PortProtocol::Udp } else { PortProtocol::Tcp }
 }
 
+/// Returns the node port that parameters give a port.
+fn node_port(port: Port, parameters: &ServiceParameters) -> Option<i32> {
+    let wanted = (i32::from(port.number), protocol(port));
+    let mut fixed = parameters.node_ports.iter().flatten();
+    fixed
+        .find(|entry| (entry.port, entry.protocol.unwrap_or_default()) == wanted)
+        .map(|entry| entry.node_port)
+}
+
 /// Returns the entry of a port in `spec.ports`.
-fn entry(port: Port, kind: ServiceType, parameters: &ServiceParameters) -> Value {
+fn entry(port: Port, kind: ServiceType, node_port: Option<i32>) -> Value {
     let (number, protocol) = (port.number, protocol(port));
     let name = format!("{}-{number}", port.transport.as_str());
     let mut entry = json!({ "name": name, "port": number, "targetPort": number, "protocol": protocol });
-    let mut fixed = parameters.node_ports.iter().flatten();
-    let fixed = fixed.find(|it| it.port == i32::from(number) && it.protocol.unwrap_or_default() == protocol);
-    if let (Some(fixed), ServiceType::LoadBalancer | ServiceType::NodePort) = (fixed, kind) {
-        entry["nodePort"] = fixed.node_port.into();
+    if let (Some(fixed), ServiceType::LoadBalancer | ServiceType::NodePort) = (node_port, kind) {
+        entry["nodePort"] = fixed.into();
     }
     entry
 }

@@ -105,6 +105,7 @@ fn what_cannot_work_is_refused() {
         (json!({ "dataPlane": { "mirrorsPerWorker": 0 } }), "spec.dataPlane.mirrorsPerWorker"),
         (json!({ "dataPlane": { "concurrentHealthChecks": 0 } }), "spec.dataPlane.concurrentHealthChecks"),
         (json!({ "dataPlane": { "connectionAge": "5" } }), "spec.dataPlane.connectionAge"),
+        (json!({ "dataPlane": { "http3": { "advertisedPort": 0 } } }), "spec.dataPlane.http3.advertisedPort"),
         (json!({ "dataPlane": { "maxHeadBytes": 64 } }), "spec.dataPlane.maxHeadBytes"),
         (json!({ "dataPlane": { "proxyProtocol": true } }), "spec.dataPlane.proxyProtocol"),
         (
@@ -199,7 +200,7 @@ fn everything() -> Value {
                 "connect": "500ms", "callout": "2s", "udpSession": "5m",
             },
             "streamsPerConnection": 1000,
-            "maxHeadBytes": 262_144,
+            "maxHeadBytes": 262_144, "http3": { "advertisedPort": 443 },
             "backendConnections": 4000, "concurrentLookups": 64, "mirrorsPerWorker": 500,
             "compressionMemory": "256Mi", "concurrentHealthChecks": 2000, "connectionAge": "5m",
             "bufferedBodies": { "perConnection": "8Mi", "total": 100_000_000 },

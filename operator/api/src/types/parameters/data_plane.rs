@@ -114,12 +114,16 @@ pub struct DataPlaneParameters {
     /// Translates gRPC-Web calls on GRPCRoutes to gRPC. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub grpc_web: Option<bool>,
+    /// Serves HTTP/3 on the UDP ports that have the numbers of the HTTPS listeners, and adds these ports to the Service. `{}`
+    /// turns it on. The load balancer must support TCP and UDP on one port. Default: off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http3: Option<Http3Parameters>,
     /// Timeouts for clients, backends and authorization services. Each is a duration such as `500ms`, `30s` or `1h30m`. Only
     /// `backendIdle` and `tunnelIdle` accept `0s`, which means no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeouts: Option<TimeoutParameters>,
-    /// The maximum number of concurrent streams on an HTTP/2 client connection. Each stream can hold one flow-control window of
-    /// an upload in memory. Default: `100`.
+    /// The maximum number of concurrent streams on an HTTP/2 or HTTP/3 client connection. Each stream can hold one flow-control
+    /// window of an upload in memory. Default: `100`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 10_000))]
     pub streams_per_connection: Option<i32>,
@@ -166,6 +170,17 @@ pub struct DataPlaneParameters {
     pub connection_age: Option<String>,
 }
 
+/// The settings of HTTP/3.
+#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct Http3Parameters {
+    /// The UDP port that the `Alt-Svc` header sends clients to. Set it if they reach the listener on another port, such as a
+    /// node port. Default: the port of the listener.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub advertised_port: Option<i32>,
+}
+
 /// Where the PROXY protocol is required.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
@@ -178,6 +193,13 @@ pub struct ProxyProtocolParameters {
     /// `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub optional: Option<bool>,
+}
+
+impl ProxyProtocolParameters {
+    /// Returns whether connections to this listener port can begin with a header.
+    pub fn covers(&self, port: u16) -> bool {
+        self.ports.as_ref().is_none_or(|ports| ports.contains(&port.into()))
+    }
 }
 
 /// `JSON` writes the access log to standard output, in the format that `telemetry.accessLog` sets. `None` turns this output off.

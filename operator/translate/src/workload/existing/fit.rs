@@ -64,6 +64,11 @@ pub(crate) fn examine(
             }
         }
     }
+    if let Some(service) = super::service(inputs, existing) {
+        warnings.extend(pods.without_http3(service, config).into_iter().map(|port| {
+            format!("Service `{named}` does not forward HTTP/3: add a port with `protocol: UDP` and `targetPort: {port}`")
+        }));
+    }
     warnings.truncate(SHOWN);
     Ok(warnings)
 }
@@ -89,6 +94,15 @@ impl<'w> Pods<'w> {
             declared.iter().filter(|port| named.iter().all(|other| other.port != port.container_port));
         open.extend(for_metrics.map(|port| (port.container_port, "TCP".to_owned())));
         Self { declared, open }
+    }
+
+    /// Returns the ports with HTTP/3 that a Service reaches over TCP alone.
+    fn without_http3(&self, service: &Service, config: &Config) -> BTreeSet<u16> {
+        let ports = service.spec.iter().flat_map(|spec| spec.ports.iter().flatten());
+        let targets = BTreeSet::from_iter(ports.filter_map(|port| self.target(port).ok()));
+        let reaches = |port: u16, protocol: &str| targets.contains(&(i32::from(port), protocol.to_owned()));
+        let offered = config.http3_offers().ports().into_iter();
+        offered.filter(|port| reaches(*port, "TCP") && !reaches(*port, "UDP")).collect()
     }
 
     /// Returns where a port of a Service leads. Fails with its `targetPort` if the pods have no port of that name.

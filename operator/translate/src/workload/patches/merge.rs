@@ -88,8 +88,12 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
         let Some(fields) = entry.as_object().filter(|_| !entry[key].is_null()) else {
             return Err(format!("`{place}` needs the field `{key}`, which is the merge key of this list"));
         };
-        // A Gateway may have the same port for TCP and for UDP.
-        let protocol = &entry["protocol"];
+        // A Gateway may have the same port for TCP and for UDP. Both cannot have one name, which then is that of TCP.
+        let tcp = Value::from("TCP");
+        let names_tcp = entry["protocol"].is_null()
+            && fields.contains_key("name")
+            && list.iter().any(|port| port[key] == entry[key] && port["protocol"] == tcp);
+        let protocol = if names_tcp { &tcp } else { &entry["protocol"] };
         let is_meant =
             |it: &Value| it[key] == entry[key] && (protocol.is_null() || it["protocol"] == *protocol);
         if directive(fields, &place)? == Directive::Delete {

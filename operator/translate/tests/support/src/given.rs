@@ -71,6 +71,7 @@ struct Seen {
     acknowledged_generation: Option<i64>,
     acknowledged_listener_sets: BTreeMap<ObjectKey, i64>,
     failed_listeners: BTreeMap<String, String>,
+    failed_ports: BTreeMap<postern_config::Port, String>,
     obstacle: Option<String>,
 }
 
@@ -167,6 +168,7 @@ fn give(snapshot: &mut Snapshot, given: Given) {
             acknowledged_generation: seen.acknowledged_generation,
             acknowledged_listener_sets: seen.acknowledged_listener_sets.into(),
             failed_listeners: seen.failed_listeners,
+            failed_ports: seen.failed_ports,
             obstacle: seen.obstacle,
             ..ObservedGateway::default()
         };
