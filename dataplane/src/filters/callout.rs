@@ -37,7 +37,7 @@ pub(crate) struct Callout {
 }
 
 /// The whole response.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct CalloutResponse {
     pub(crate) status: StatusCode,
     pub(crate) headers: HeaderMap,

@@ -30,7 +30,7 @@ use postern_config::{AccessPolicy, Authentication, BackendKey, ClaimsFilter, Ext
 
 use self::compression::Compression;
 use self::computed_headers::ComputedValues;
-pub(crate) use self::external_auth::{FailedOpen, is_navigation};
+pub(crate) use self::external_auth::{FailedOpen, VerifiedClients, is_navigation};
 pub(crate) use self::fail::failing;
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;

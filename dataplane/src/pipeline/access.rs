@@ -17,7 +17,7 @@ use super::{Effects, Event, Pipeline, Proof, Step, Stop, Waiver, stop_with};
 use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::{self, Rewrites, routed};
-use crate::filters::{FailedOpen, FilteredRequest, Filters, PassedFilters, is_navigation};
+use crate::filters::{FailedOpen, FilteredRequest, Filters, PassedFilters, VerifiedClients, is_navigation};
 use crate::guards::authentication::claims_filter::RemovedTokens;
 use crate::guards::authentication::{Authenticator, Verified};
 use crate::guards::limits::{Clients, Phase};
@@ -319,6 +319,9 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         self.passage.filters.policies.push(Arc::clone(service));
         let mut view = cleared.view(self.effects.head(), &self.passage.rewrites, own);
         let PassedFilters { arrival, extensions, .. } = &mut self.passage.filters;
+        if cleared.chain.policies[index].settings.caches_decisions() {
+            extensions.insert(VerifiedClients(cleared.describe_clients(own)));
+        }
         let withheld = extensions.get::<Withheld>();
         let lent = withheld.map(|withheld| withheld.lend(&mut view.head, &cleared.chain.hidden[index]));
         let rewrites = std::mem::take(&mut view.rewrites);

@@ -46,6 +46,14 @@ impl<'c> Cleared<'c> {
         Clients { chain: self.chain, earlier: &self.earlier, latest: self.latest.as_ref() }
     }
 
+    /// Returns a text for each identity so far and for `own`, which differs if any claim does.
+    #[cold]
+    pub(super) fn describe_clients(&self, own: Option<(&Policy, &Verified)>) -> Vec<String> {
+        let describe =
+            |(policy, client): (&Policy, &Verified)| format!("{} {:?}", policy.name, client.claims());
+        self.all().map(describe).chain(own.map(describe)).collect()
+    }
+
     /// Returns the identity that the policy at `index` inherits, with the policy that has verified it.
     pub(super) fn inherited(&self, index: usize) -> Option<(&Policy, &Verified)> {
         let source = &*self.chain.policies[self.chain.identity_from[index]?];

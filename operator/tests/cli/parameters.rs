@@ -48,7 +48,7 @@ fn every_field_reaches_the_settings_of_the_data_plane() {
           proxyProtocol: {optional: true}, clientAddress: {from: Hops, hops: 2}, requestId: {header: X-Id}, \
           forwardClientCertificate: Leaf, preserveHeaderCase: true, grpcWeb: true, streamsPerConnection: 250, \
           maxHeadBytes: 100000, bufferedBodies: {perConnection: 1Mi, total: 2M}, accessLog: None, \
-          compressionMemory: 3M, concurrentHealthChecks: 9, connectionAge: 8s, \
+          cache: 4M, compressionMemory: 3M, concurrentHealthChecks: 9, connectionAge: 8s, \
           backendConnections: 40, concurrentLookups: 11, mirrorsPerWorker: 12, \
           timeouts: {keepAlive: 1s, clientIdle: 2s, backendIdle: 3s, tunnelIdle: 4s, connect: 5s, callout: 6s, udpSession: 7s}}",
     );
@@ -70,6 +70,7 @@ fn every_field_reaches_the_settings_of_the_data_plane() {
     assert_eq!((it.connections, it.connections_per_client, it.streams, it.head_bytes), (50, 5, 250, 100_000));
     assert_eq!((it.buffered_per_connection, it.buffered_total), (1 << 20, Some(2_000_000)));
     assert_eq!((it.compression_memory, it.health_checks), (Some(3_000_000), 9));
+    assert_eq!(it.cache_memory, Some(4_000_000));
     assert_eq!((it.upstream_connections, it.upstream_connections_per_endpoint), (40, 30));
     assert_eq!((settings.dns.lookups, it.mirrors), (11, 12));
     assert_eq!(it.connection_age, Some(Duration::from_secs(8)));

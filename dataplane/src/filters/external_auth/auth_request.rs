@@ -129,7 +129,7 @@ impl AuthRequestService {
             return None;
         }
         let from = as_routed(request).ok()?;
-        cache.slot(Attributes { head: &from, arrival: request.arrival.at_listener() }, callout)
+        cache.slot(request, Attributes { head: &from, arrival: request.arrival.at_listener() }, callout)
     }
 
     /// Returns whether the service gets a header as the request has it.

@@ -188,6 +188,17 @@ pub(super) fn decide(
     decision.map_err(Failure::invalid)
 }
 
+/// Returns whether a response admits a request with a cookie for its client.
+pub(super) fn sets_cookies(response: &CalloutResponse) -> bool {
+    let Ok(CheckResponse { http_response: Some(HttpResponse::OkResponse(allowed)), .. }) =
+        response.grpc_message()
+    else {
+        return false;
+    };
+    let mut added = allowed.response_headers_to_add.iter().filter_map(|option| option.header.as_ref());
+    added.any(|header| header.key.eq_ignore_ascii_case("set-cookie"))
+}
+
 fn allow(id: usize, allowed: OkHttpResponse, request: &mut FilteredRequest<'_>) -> Result<(), String> {
     // Some services return all headers that they got. A pseudo-header with the value that it has asks for no change.
     let path = raw_target::as_sent_text(request.head, request.rewrites.path_and_query(request.head));

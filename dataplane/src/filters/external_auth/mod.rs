@@ -1,6 +1,7 @@
 //! ExternalAuth: asks an authorization service about each request. Only what it allows is forwarded: without an answer, or
 //! with one that cannot be followed to the letter, the request fails. An AccessPolicy can make an exception for an outage.
 
+mod admissions;
 mod auth_request;
 mod body;
 mod cache;
@@ -22,8 +23,10 @@ use http::StatusCode;
 use postern_config::access::HeaderList;
 use postern_config::{AccessPolicy, AppProtocol, AuthService, Authentication, ExternalCheck};
 
+use self::admissions::Admissions;
 use self::auth_request::AuthRequestService;
 use self::body::SentBody;
+pub(crate) use self::cache::VerifiedClients;
 pub(super) use self::cookies::{
     keep_from_caches as keep_cookies_from_caches, make_private, withdraw as withdraw_cookies,
 };
@@ -54,6 +57,7 @@ pub(super) struct ExternalAuth {
     timeout: Option<Duration>,
     /// If requests pass while it is down: the headers that they lose, because it would have replaced them.
     fails_open: Option<HeaderList>,
+    admissions: Option<Admissions>,
     log_limit: LogLimit,
 }
 
@@ -82,7 +86,8 @@ pub(super) fn of_policy(
     // An audit passes the request anyway, and has to leave it as it was.
     let fails_open =
         (policy.external_fails_open && !policy.audits).then(|| HeaderList::new(check.response_headers()));
-    Box::new(ExternalAuth { timeout: policy.external_timeout, fails_open, ..filter })
+    let admissions = policy.external_cache.map(Admissions::new);
+    Box::new(ExternalAuth { timeout: policy.external_timeout, fails_open, admissions, ..filter })
 }
 
 impl ExternalAuth {
@@ -106,6 +111,7 @@ impl ExternalAuth {
             sends_prefix: false,
             timeout: None,
             fails_open: None,
+            admissions: None,
             log_limit,
         }
     }
@@ -141,6 +147,7 @@ impl ExternalAuth {
         context: &FilterContext<'_>,
     ) -> Result<Option<LocalReply>, String> {
         let body = SentBody::new(&context.body, self.max_body, self.sends_prefix, &request.head.headers);
+        let admissions = self.admissions.as_ref().filter(|_| body.bytes.is_empty());
         let backend = context.backend(self.backend);
         let callout = match &self.service {
             Service::Http(service) => service.request(request, body),
@@ -150,17 +157,24 @@ impl ExternalAuth {
         };
         let slot = match &self.service {
             Service::AuthRequest(service) => service.slot(request, &callout),
-            _ => None,
+            _ => admissions
+                .and_then(|cache| cache.slot(request, self.request_headers(), context.caller.inbound)),
         };
         if let Some(response) = slot.as_ref().and_then(cache::Slot::get) {
-            return self.decide(response, request).map_err(|failure| failure.cause);
+            match self.decide(response, request) {
+                // A gRPC service may have repeated the path of the earlier request, which does not fit this one.
+                Err(_) if matches!(self.service, Service::Grpc(_)) => {}
+                decision => return decision.map_err(|failure| failure.cause),
+            }
         }
         let limit = self.timeout.unwrap_or(context.caller.dialer.limits.callout);
         let response = callout.attempt(limit, backend, self.protocol, context.caller, context.trace).await;
-        if let (Some(slot), Ok(response)) = (&slot, &response) {
-            slot.store(response);
-        }
+        let is_grpc = matches!(self.service, Service::Grpc(_));
+        let entry = slot.as_ref().and_then(|slot| slot.entry(response.as_ref().ok()?, is_grpc));
         let decision = response.map_err(Failure::from).and_then(|response| self.decide(response, request));
+        if let Some((slot, entry)) = slot.zip(entry) {
+            slot.store(entry, matches!(decision, Ok(None)));
+        }
         match (decision, &self.fails_open) {
             (Err(Failure { cause, is_outage: true }), Some(replaced)) => {
                 self.log_failure(&backend.name, &cause);
@@ -187,15 +201,19 @@ impl ExternalAuth {
         decision.map_err(|cause| Failure::of_response(cause, status, None))
     }
 
-    /// Removes the other spellings of the headers that the service gets.
-    fn remove_unchecked(&self, request: &mut FilteredRequest<'_>) {
-        let checked = match &self.service {
+    /// Returns the headers that the service gets; `None` stands for all.
+    fn request_headers(&self) -> Option<&HeaderList> {
+        match &self.service {
             Service::Http(service) => Some(&service.request_headers),
             Service::Grpc(service) => service.request_headers.as_ref(),
             Service::Forward(service) => service.request_headers.as_ref(),
             Service::AuthRequest(service) => service.request_headers.as_ref(),
-        };
-        if let Some(checked) = checked {
+        }
+    }
+
+    /// Removes the other spellings of the headers that the service gets.
+    fn remove_unchecked(&self, request: &mut FilteredRequest<'_>) {
+        if let Some(checked) = self.request_headers() {
             spellings::remove_unchecked(request.head, checked);
             for copy in &mut request.mirrors {
                 spellings::remove_unchecked(&mut copy.head, checked);

@@ -1,5 +1,6 @@
 //! External authorization, over HTTP and over gRPC.
 
+mod admissions;
 mod cookies;
 mod envoy;
 pub mod external_auth;

@@ -12,12 +12,12 @@ use serde_json::{Value, json};
 use super::external_auth::{ALLOWED, GET, service};
 use super::external_auth_grpc::{decide, service_with};
 
-const AUTH: &str = "shop/auth:80";
+pub(super) const AUTH: &str = "shop/auth:80";
 const SKIPPED: &str =
     "postern_access_refusals_total{policy=\"shop/guard\",reason=\"auth_skipped\",mode=\"audit\"}";
 
 /// Returns each way to ask over HTTP.
-fn checks() -> [Value; 3] {
+pub(super) fn checks() -> [Value; 3] {
     let copied = json!(["authorization", "x-user-*"]);
     let http = json!({ "type": "http", "responseHeaders": copied });
     let forward = json!({ "backend": AUTH, "path": "/check", "responseHeaders": copied });
@@ -28,7 +28,7 @@ fn checks() -> [Value; 3] {
     ]
 }
 
-fn protected(policy: Value, auth: SocketAddr, backend: &Backend) -> Value {
+pub(super) fn protected(policy: Value, auth: SocketAddr, backend: &Backend) -> Value {
     let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address()), (AUTH, auth)]);
     on_listener(config, "shop/guard", policy)
 }

@@ -98,6 +98,7 @@ fn is_as_strict(new: &AccessPolicy, old: &AccessPolicy) -> bool {
         || old.fault.is_none()
             && keeps_failures(new, old)
             && keeps_both_checks(new, old)
+            && keeps_asking(new, old)
             && keeps_prefix(new, old)
             && are_among(&new.trusted_addresses, &old.trusted_addresses)
             && keeps(&new.addresses, &old.addresses, |new, old| {
@@ -126,6 +127,16 @@ fn keeps_failures(new: &AccessPolicy, old: &AccessPolicy) -> bool {
 /// Returns whether neither credentials nor a service have become a way around the other.
 fn keeps_both_checks(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     !new.external_is_alternative || old.external_is_alternative
+}
+
+/// Returns whether no admission is reused for longer, or for further requests.
+fn keeps_asking(new: &AccessPolicy, old: &AccessPolicy) -> bool {
+    let Some(cache) = new.external_cache.filter(|_| old.external.is_some()) else { return true };
+    old.external_cache.is_some_and(|earlier| {
+        cache.ttl <= earlier.ttl
+            && (earlier.ignores_path || !cache.ignores_path)
+            && (earlier.ignores_query || !cache.ignores_query)
+    })
 }
 
 fn cache(policy: &AccessPolicy) -> Option<&postern_config::AuthCache> {
@@ -164,6 +175,7 @@ pub fn relaxed(old: &AccessPolicy, new: &AccessPolicy) -> Vec<&'static str> {
             keeps_failures(new, old),
         ),
         ("external.alternative", keeps_both_checks(new, old)),
+        ("external.cache", keeps_asking(new, old)),
         (
             "external.forwardAuth.authRequest.cache",
             old.external.is_none() || cache(new).is_none() || cache(new) == cache(old),

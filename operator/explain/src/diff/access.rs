@@ -21,7 +21,7 @@ use crate::describe::sample;
 use crate::describe::strictness::Requests;
 
 /// The fields of a policy that its description states in full, or that follow from other fields.
-const DESCRIBED: [&str; 13] = [
+const DESCRIBED: [&str; 14] = [
     "fault",
     "audits",
     "exempt",
@@ -33,6 +33,7 @@ const DESCRIBED: [&str; 13] = [
     "inheritsIdentity",
     "authorization",
     "externalTimeout",
+    "externalCache",
     "externalFailsOpen",
     "externalPrefix",
 ];

@@ -262,6 +262,7 @@ external:
       forwardBody?: {maxSize: 1024, onLarger?: SendPrefix}
       timeout?: 60s
       onFailure?: Allow
+      cache?: {ttl: 1m, ignore?: [Query]}
     - backendRef: {name: login, port: 80}
       forwardAuth:
         ownPathPrefix?: /open
@@ -289,6 +290,8 @@ traffic:
     conditions?: {reset?: true, timeout?: true, invalidResponse?: true, nonIdempotent?: true}}
   balancing?: {failover?: true, stickyBackend?: true, moveSessionOnRetry?: true}
   useClientProtocol??: true
+  # The backends state no lifetime, so each request reaches them.
+  cache?: {maxObject?: {oneOf: [0, 64Ki]}}
   responseHeaders:
     set: [{name: x-frame-options, value: DENY}]
     add?: [{name: x-served-by, value: edge}]
@@ -337,7 +340,8 @@ notGenerated:
     [.adminPort, .connections, .connectionsPerClient, .drainSeconds, .shutdownDelaySeconds, .streamsPerConnection, .proxyProtocol,
       .compressionMemory, .concurrentHealthChecks, .connectionAge, .backendConnections, .concurrentLookups, .mirrorsPerWorker,
       .metricsPort]
-  it depends on time or on other requests: [dataPlane.timeouts, .bufferedBodies, RateLimitPolicy.service]
+  it depends on time or on other requests:
+    [dataPlane.timeouts, .bufferedBodies, RateLimitPolicy.service, dataPlane.cache, cache.defaultTTL]
   it configures the log that the test reads, or adds random IDs of traces: [.accessLog, .logLevel, .telemetry]
   it concerns the encoding of the head, which differs between the versions of HTTP: [.maxHeadBytes, .preserveHeaderCase]
   it needs a TLS handshake, which an explanation assumes: [.clientCertificate, .forwardClientCertificate]

@@ -202,7 +202,7 @@ fn everything() -> Value {
             "streamsPerConnection": 1000,
             "maxHeadBytes": 262_144, "http3": { "advertisedPort": 443 },
             "backendConnections": 4000, "concurrentLookups": 64, "mirrorsPerWorker": 500,
-            "compressionMemory": "256Mi", "concurrentHealthChecks": 2000, "connectionAge": "5m",
+            "cache": "1Gi", "compressionMemory": "256Mi", "concurrentHealthChecks": 2000, "connectionAge": "5m",
             "bufferedBodies": { "perConnection": "8Mi", "total": 100_000_000 },
         },
         "telemetry": { "logLevel": "Debug", "tracing": {

@@ -1,9 +1,11 @@
 //! The service that an AccessPolicy asks about each request.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::model::milliseconds;
 use crate::{AppProtocol, AuthService, BackendKey, ExternalAuth, StatusRange, Template};
 
 /// An authorization service.
@@ -141,4 +143,19 @@ pub struct AuthCache {
     pub key: Template,
     /// The milliseconds for which a response is reused. The first entry with its status applies.
     pub lifetimes: Vec<(StatusRange, u64)>,
+}
+
+/// The cache for the admissions of a service. Requests share one if the service would get the same about them.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct AdmissionCache {
+    /// How long an admission is reused at most.
+    #[serde(with = "milliseconds")]
+    pub ttl: Duration,
+    /// Whether they may differ in their path.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ignores_path: bool,
+    /// Whether they may differ in their query.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ignores_query: bool,
 }

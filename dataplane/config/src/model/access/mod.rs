@@ -11,7 +11,7 @@ mod tokens;
 use std::time::Duration;
 
 pub use authentication::{ApiKeys, Authentication, BasicUsers, CertificateRules, CredentialSource, Method};
-pub use external::{AuthCache, AuthRequest, ExternalCheck, ForwardAuth, SignIn};
+pub use external::{AdmissionCache, AuthCache, AuthRequest, ExternalCheck, ForwardAuth, SignIn};
 pub use guards::{Guard, Guards, Unmet};
 use serde::{Deserialize, Serialize};
 pub use tokens::{
@@ -71,6 +71,9 @@ pub struct AccessPolicy {
     /// The time that `external` has for its response; `None` for the data plane's limit on callouts.
     #[serde(with = "milliseconds::optional", skip_serializing_if = "Option::is_none")]
     pub external_timeout: Option<Duration>,
+    /// Which admissions of `external` are reused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub external_cache: Option<AdmissionCache>,
     /// Whether requests pass while `external` gives no verdict.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub external_fails_open: bool,
@@ -114,6 +117,7 @@ impl AccessPolicy {
             exempts_solvers: _,
             inherits_identity: _,
             external_timeout: _,
+            external_cache: _,
             external_fails_open: _,
             external_is_alternative: _,
             external_prefix: _,
@@ -127,6 +131,12 @@ impl AccessPolicy {
             external,
         } = self;
         csrf.is_none() && authentication.is_empty() && authorization.is_none() && external.is_none()
+    }
+
+    /// Returns whether decisions of its service are reused.
+    pub fn caches_decisions(&self) -> bool {
+        self.external_cache.is_some()
+            || matches!(&self.external, Some(ExternalCheck::AuthRequest(service)) if service.cache.is_some())
     }
 
     /// Returns the backends that it asks.

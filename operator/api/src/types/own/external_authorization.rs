@@ -9,7 +9,7 @@ use crate::types::ObjectReference;
 /// An authorization service. Exactly one of `forwardAuth`, `http` and `grpc` must be set.
 #[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[schemars(extend("x-kubernetes-validations" = [rules::ONE_PROTOCOL, rules::BODY_OF_FORWARD_AUTH]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::ONE_PROTOCOL, rules::BODY_OF_FORWARD_AUTH, rules::ONE_CACHE]))]
 pub struct ExternalAuthorization {
     /// The service.
     pub backend_ref: ServiceReference,
@@ -38,6 +38,33 @@ pub struct ExternalAuthorization {
     /// can admit them. It cannot be combined with `oidc`, `authorization` or `onFailure: Allow`. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alternative: Option<bool>,
+    /// Reuses an admission for requests about which the service would get the same. With `forwardAuth.authRequest`, use its
+    /// `cache` instead. Default: the service is asked about every request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cache: Option<AdmissionCacheSettings>,
+}
+
+/// A cache for the admissions of an authorization service, in each replica.
+#[derive(Clone, Debug, Deserialize, JsonSchema, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(extend("x-kubernetes-validations" = [rules::SHORT_ADMISSION]))]
+pub struct AdmissionCacheSettings {
+    /// How long an admission is reused, up to `1h`. A revoked credential keeps working for this time.
+    #[schemars(schema_with = "values::timeout")]
+    pub ttl: String,
+    /// The parts of the URL that the service's decision does not depend on. Default: none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 2), extend("x-kubernetes-list-type" = "set"))]
+    pub ignore: Vec<UrlPart>,
+}
+
+/// A part of a URL.
+#[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
+pub enum UrlPart {
+    /// The path
+    Path,
+    /// The query
+    Query,
 }
 
 /// What happens to a request if the service is unreachable, too slow or responds with an error. `Deny` refuses it, and `Allow`

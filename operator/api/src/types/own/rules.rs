@@ -78,6 +78,9 @@ rules! {
         "exactly one of forwardAuth, http and grpc must be set";
     BODY_OF_FORWARD_AUTH = "!(has(self.forwardBody) && has(self.forwardAuth))",
         "forwardBody cannot be set together with forwardAuth";
+    ONE_CACHE = "!(has(self.cache) && has(self.forwardAuth) && has(self.forwardAuth.authRequest))",
+        "cache cannot be set together with forwardAuth.authRequest, which has its own cache";
+    SHORT_ADMISSION = "duration(self.ttl) <= duration('1h')", "ttl cannot be longer than 1h";
     TRUST_SKIPS_A_CHECK = "!has(self.trustedAddresses) || size(self.trustedAddresses) == 0 || has(self.authentication) || \
         has(self.external)",
         "trustedAddresses needs authentication or external: to admit only some networks, use addresses.allow";

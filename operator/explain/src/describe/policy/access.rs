@@ -215,6 +215,15 @@ fn checks(policy: &AccessPolicy, written: &[AuthenticationMethod]) -> Vec<String
     lines.extend(
         policy.external_is_alternative.then(|| "ask the service only without valid credentials".into()),
     );
+    lines.extend(policy.external_cache.map(|cache| {
+        let scope = match (cache.ignores_path, cache.ignores_query) {
+            (true, true) => ", for any path and query",
+            (true, false) => ", for any path",
+            (false, true) => ", for any query",
+            (false, false) => "",
+        };
+        format!("reuse the service's admissions for {}{scope}", duration(cache.ttl))
+    }));
     lines.extend(policy.external_fails_open.then(|| "let requests pass if the service fails".into()));
     lines
 }

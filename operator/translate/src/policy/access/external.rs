@@ -1,22 +1,27 @@
 //! Translates the `external` of an AccessPolicy, and follows its reference.
 
+use std::time::Duration;
+
 use http::uri::PathAndQuery;
 use postern_api::types::{
     AccessPolicySpec, ExternalAuthorization, ExternalFailure, ForwardAuthSettings, LargerBody,
-    ServiceReference, SignInSettings,
+    ServiceReference, SignInSettings, UrlPart,
 };
 use postern_config::access::header_list::Patterns;
 use postern_config::{
-    AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth, GrpcAuthService,
-    HttpAuthService, SignIn,
+    AdmissionCache, AppProtocol, AuthService, BackendKey, ExternalAuth, ExternalCheck, ForwardAuth,
+    GrpcAuthService, HttpAuthService, SignIn,
 };
 
 use super::{Draft, auth_request, headers, requests};
 use crate::filters::external_auth::{MAX_BODY, names, path_prefix};
 use crate::inputs::grants::Referrer;
 use crate::policy::backend;
-use crate::policy::backend::values::is_http_url;
+use crate::policy::backend::values::{is_http_url, positive_duration};
 use crate::refusal::Refusal;
+
+/// The longest time for which an admission is reused.
+const LONGEST_ADMISSION: Duration = Duration::from_secs(3600);
 
 /// Returns the check; `None` only if `draft` has the reason.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorization) -> Option<ExternalCheck> {
@@ -89,6 +94,22 @@ pub(super) fn is_alternative(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec)
         draft.refuse(message.into());
     }
     true
+}
+
+/// Returns which admissions are reused, if any.
+pub(super) fn cache(service: &ExternalAuthorization) -> Result<Option<AdmissionCache>, String> {
+    let Some(wanted) = &service.cache else { return Ok(None) };
+    if service.forward_auth.as_ref().is_some_and(|settings| settings.auth_request.is_some()) {
+        return Err("`external.cache` is not for `authRequest`: use `authRequest.cache`".into());
+    }
+    let ttl = positive_duration("external.cache.ttl", Some(wanted.ttl.as_str()))?
+        .filter(|ttl| *ttl <= LONGEST_ADMISSION)
+        .ok_or_else(|| format!("`external.cache.ttl` is `{}`: use at most 1h", wanted.ttl))?;
+    Ok(Some(AdmissionCache {
+        ttl,
+        ignores_path: wanted.ignore.contains(&UrlPart::Path),
+        ignores_query: wanted.ignore.contains(&UrlPart::Query),
+    }))
 }
 
 /// Returns the prefix of the service's own pages, without a trailing slash.

@@ -135,6 +135,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &AccessPolicySpec) -> T
             .and_then(|it| authorization::translate(&mut draft, it, spec.authentication.as_ref())),
         external: service.and_then(|service| external::translate(&mut draft, service)),
         external_timeout: draft.valid(timeout).flatten(),
+        external_cache: service.and_then(|service| draft.valid(external::cache(service))).flatten(),
         external_fails_open: service
             .is_some_and(|service| service.on_failure == Some(ExternalFailure::Allow)),
         external_is_alternative: external::is_alternative(&mut draft, spec),

@@ -94,6 +94,11 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         settings.request_body = Some(SMALLEST_BODY_LIMIT.into());
         invalid.add("until then, requests with a body get 413".into());
     }
+    if spec.cache.is_some() && settings.cache.is_none() {
+        // It may have been meant to turn off an inherited cache.
+        settings.cache = Some(config::ResponseCache { max_object: 0, default_ttl: None });
+        invalid.add("until then, nothing is cached".into());
+    }
     spec.response_headers
         .iter()
         .flat_map(settings::unsupported_patterns)

@@ -72,6 +72,13 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::BODY_OF_FORWARD_AUTH, |external| {
         violated(external.has("forwardBody") && external.has("forwardAuth")).within("forwardBody")
     }),
+    (cel::ONE_CACHE, |external| {
+        let is_like_nginx = external.field("forwardAuth").is_some_and(|settings| settings.has("authRequest"));
+        violated(external.has("cache") && is_like_nginx).within("cache")
+    }),
+    (cel::SHORT_ADMISSION, |cache| {
+        violated(cache.field("ttl").and_then(duration) > Some(Duration::from_secs(3600))).within("ttl")
+    }),
     (cel::TRUST_SKIPS_A_CHECK, |spec| {
         violated(has_items(spec, "trustedAddresses") && count(spec, &["authentication", "external"]) == 0)
             .within("trustedAddresses")

@@ -39,6 +39,9 @@ AccessPolicy:
 - ["spec.authorization.allow[0].claims[0].anyOf", at least 1 item, {authorization: {allow: [{claims: [{name: sub, anyOf: []}]}]}}]
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}}}]
 - [spec.external, exactly one of forwardAuth, {external: {backendRef: {name: a, port: 80}, http: {}, grpc: {}}}]
+- [spec.external.cache, cache cannot be set,
+   {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /, authRequest: {}}, cache: {ttl: 1s}}}]
+- [spec.external.cache.ttl, ttl cannot be longer, {external: {backendRef: {name: a, port: 80}, http: {}, cache: {ttl: 61m}}}]
 - [spec.external.forwardBody, forwardBody cannot be set,
    {external: {backendRef: {name: a, port: 80}, forwardAuth: {path: /}, forwardBody: {maxSize: 1}}}]
 - [spec.trustedAddresses, use addresses.allow, {trustedAddresses: [10.0.0.0/8]}]
@@ -79,6 +82,7 @@ TrafficPolicy:
 - ["spec.targetSelectors[0].matchExpressions[0].values", values must be set,
    {targetSelectors: [{kind: Gateway, matchExpressions: [{key: a, operator: Exists, values: [b]}]}]}]
 - ["spec.enforce[1]", enforce can only name, {enforce: [compression, retry], compression: {}}]
+- ["spec.enforce[0]", enforce can only name, {enforce: [cache], retry: {}}]
 - ["spec.enforce[1]", duplicate value, {enforce: [compression, compression], compression: {}}]
 - [spec.timeouts.idle, a duration such as, {timeouts: {idle: 1d}}]
 - [spec.timeouts.backendRequest, cannot be longer, {timeouts: {request: 1s, backendRequest: 2s}}]

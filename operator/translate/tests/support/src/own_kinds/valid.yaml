@@ -95,6 +95,7 @@ spec:
   balancing: {failover: true, stickyBackend: true, moveSessionOnRetry: true,
     sessionCookie: {domain: shop.test, sameSite: NoneIfSupported, alwaysSecure: true, expires: 1h, private: false}}
   useClientProtocol: true
+  cache: {maxObject: 2Mi, defaultTTL: 30s}
   requestBody: {max: 1.5Gi}
   requestBuffer: {size: 65536, onlyWithoutLength: true}
   compression: {encodings: [zstd, br, gzip], minBytes: 1k, types: [text/*, application/*+json, image/svg+xml, "*/*"],
@@ -253,6 +254,7 @@ spec:
     timeout: 2s
     onFailure: Allow
     alternative: false
+    cache: {ttl: 1h, ignore: [Path, Query]}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: AccessPolicy
