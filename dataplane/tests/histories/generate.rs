@@ -27,6 +27,13 @@ pub fn history(seed: u64) -> Vec<Value> {
     steps
 }
 
+/// Returns the same steps for a data plane with HTTP/3.
+pub fn history_with_http3(seed: u64) -> Vec<Value> {
+    let mut steps = history(seed);
+    steps[0]["start"]["hasHttp3"] = true.into();
+    steps
+}
+
 /// Reads a file, relative to the folder of the crate. Panics unless it is YAML.
 pub fn read_yaml(path: impl AsRef<Path>) -> Value {
     serde_saphyr::from_str(&std::fs::read_to_string(path).expect("a file")).expect("YAML")

@@ -29,15 +29,25 @@ const REPEATS: usize = 8;
 
 #[test]
 fn seeded_histories_keep_the_invariants() {
+    check_seeds("seeded", test_size(32, FULL_SEEDS), generate::history);
+}
+
+#[test]
+fn histories_with_http3_keep_the_invariants() {
+    check_seeds("http3", test_size(4, 16), generate::history_with_http3);
+}
+
+/// Plays the first `count` seeds, or those of `HISTORY_SEEDS`. `filter` selects the calling test.
+fn check_seeds(filter: &str, count: u64, steps_of: fn(u64) -> Vec<Value>) {
     let number = |text: &str| text.parse::<u64>().expect("HISTORY_SEEDS is N or FIRST..END");
     let seeds = match std::env::var("HISTORY_SEEDS") {
         Ok(text) => match text.split_once("..") {
             Some((first, end)) => Vec::from_iter(number(first)..number(end)),
             None => vec![number(&text); REPEATS],
         },
-        Err(_) => Vec::from_iter(0..test_size(32, FULL_SEEDS)),
+        Err(_) => Vec::from_iter(0..count),
     };
-    let failures = search::failures(&seeds, |seed| generate::history(*seed));
+    let failures = search::failures(&seeds, |seed| steps_of(*seed));
     let shrinks = std::env::var_os("HISTORY_UNSHRUNK").is_none();
     for (seed, failure) in &failures {
         report(if shrinks {
@@ -50,7 +60,7 @@ fn seeded_histories_keep_the_invariants() {
     let Some((seed, failure)) = failures.into_iter().next() else { return };
     report(format!("shrinking seed {seed}"));
     panic!(
-        "{}\nrepeat it with: HISTORY_SEEDS={seed} cargo t --test histories seeded",
+        "{}\nrepeat it with: HISTORY_SEEDS={seed} cargo t --test histories {filter}",
         search::shrink(failure)
     );
 }

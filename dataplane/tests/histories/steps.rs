@@ -43,6 +43,8 @@ pub struct Parameters {
     pub drain_aborts: bool,
     /// `dataPlane.connectionAge` in milliseconds.
     pub connection_age: Option<u64>,
+    /// Whether the listener has TLS, and the connection of [`Via::Http2`] speaks HTTP/3 instead.
+    pub has_http3: bool,
 }
 
 /// A Service. All but `Quiet` belong to the noisy tenant.

@@ -20,5 +20,6 @@ mod multiplexing;
 mod observability;
 mod own_filters;
 mod plane;
+mod repeated;
 mod tls_settings;
 mod traffic;

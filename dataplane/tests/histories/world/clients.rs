@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::error::Error;
 use std::net::SocketAddr;
 use std::rc::Rc;
 use std::time::Duration;
@@ -9,30 +10,38 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::{HeaderMap, Response};
 use http_body_util::BodyExt;
-use hyper::body::Incoming;
 use hyper::client::conn::{http1, http2};
 use hyper_util::rt::TokioIo;
-use postern_dataplane_support::report;
+use postern_dataplane_support::client::{Io, tls_over};
+use postern_dataplane_support::{Http3, any_certificate, report};
 use socket2::SockRef;
 use tokio::io::AsyncReadExt;
 use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinHandle;
 
-use super::BODY_SHARE;
 use super::body::{self, Body, Feed};
 use super::handler::Fallible;
 use super::identity::{Browser, bearer};
 use super::journal::{Head, Outcome, Request, Shared};
 use super::pod::stop;
 use super::rest::{Executor, spawn};
+use super::{BODY_SHARE, quic};
 use crate::steps::{Kind, Order, Route, Via};
 
 pub struct Clients {
     journal: Shared,
-    /// The HTTP/2 connection that both tenants share.
-    shared: Option<http2::SendRequest<Body>>,
+    shared: Option<Multiplexed>,
+    /// The socket for HTTP/3, if the history has that.
+    endpoint: Option<quinn::Endpoint>,
     tasks: BTreeMap<usize, JoinHandle<()>>,
     stalled: Stalled,
+}
+
+/// The connection that both tenants share.
+#[derive(Clone)]
+enum Multiplexed {
+    Http2(http2::SendRequest<Body>),
+    Http3(Box<Http3>),
 }
 
 /// The uploads that have a byte left, by the ID of their request.
@@ -47,17 +56,21 @@ struct Client {
 }
 
 impl Clients {
-    pub fn new(journal: &Shared) -> Self {
-        Self { journal: Rc::clone(journal), shared: None, tasks: BTreeMap::new(), stalled: Rc::default() }
+    pub fn new(journal: &Shared, has_http3: bool) -> Self {
+        let endpoint = has_http3.then(quic::endpoint);
+        Self {
+            journal: Rc::clone(journal),
+            shared: None,
+            endpoint,
+            tasks: BTreeMap::new(),
+            stalled: Rc::default(),
+        }
     }
 
     /// Begins to send a request, and returns its ID.
     pub async fn open(&mut self, gateway: SocketAddr, order: Order) -> usize {
         if order.via == Via::Http2 && self.shared.is_none() {
-            let tcp = connect(gateway, 1, true).await.expect("a connection");
-            let (sender, connection) = http2::handshake(Executor, tcp).await.expect("a preface");
-            spawn(connection);
-            self.shared = Some(sender);
+            self.shared = Some(self.connect_shared(gateway).await.expect("a connection"));
         }
         let mut journal = self.journal.borrow_mut();
         let (id, began) = (journal.requests.len(), journal.now());
@@ -79,10 +92,14 @@ impl Clients {
         let (journal, stalled) = (Rc::clone(&self.journal), Rc::clone(&self.stalled));
         let client = Client { id, outcome: Outcome::Cancelled, journal, stalled };
         let shared = self.shared.clone().filter(|_| order.via == Via::Http2);
+        let has_tls = self.endpoint.is_some();
         let task = spawn(async move {
             let ended = match shared {
-                Some(mut shared) => client.receive(shared.send_request(request).await).await,
-                None => client.over_http1(gateway, order, request).await,
+                Some(Multiplexed::Http3(shared)) => client.receive(shared.exchange(request).await).await,
+                Some(Multiplexed::Http2(mut shared)) => {
+                    client.receive(shared.send_request(request).await).await
+                }
+                None => client.over_http1(gateway, has_tls, order, request).await,
             };
             client.end(&ended);
         });
@@ -90,6 +107,16 @@ impl Clients {
         self.tasks.retain(|_, task| !task.is_finished());
         self.tasks.insert(id, task);
         id
+    }
+
+    async fn connect_shared(&self, gateway: SocketAddr) -> Fallible<Multiplexed> {
+        if let Some(endpoint) = &self.endpoint {
+            return Ok(Multiplexed::Http3(Box::new(quic::connect(endpoint, gateway).await?)));
+        }
+        let (sender, connection) =
+            http2::handshake(Executor, TokioIo::new(connect(gateway, 1, true).await?)).await?;
+        spawn(connection);
+        Ok(Multiplexed::Http2(sender))
     }
 
     fn message(&self, entry: &Request, browser: Option<&mut Browser>) -> http::Request<Body> {
@@ -113,6 +140,7 @@ impl Clients {
         }
         let host = if order.kind == Kind::Exempt { "open.shop.test" } else { "shop.test" };
         head = match order.via {
+            Via::Http2 if self.endpoint.is_some() => head.uri(format!("https://{host}{target}")),
             Via::Http2 => head.uri(format!("http://{host}{target}")),
             Via::Http1 | Via::WebSocket => head.uri(target).header("host", host),
         };
@@ -153,13 +181,19 @@ impl Client {
     async fn over_http1(
         &self,
         gateway: SocketAddr,
+        has_tls: bool,
         order: Order,
         request: http::Request<Body>,
     ) -> Fallible<()> {
         // Budgets tell clients apart by their address. A FIN behind a large upload would never leave the client's socket.
         let host = if order.route == Route::Quiet { 2 } else { 1 };
         let resets = order.reply.is_some() || order.is_chunked || order.upload > BODY_SHARE / 32;
-        let (mut sender, connection) = http1::handshake(connect(gateway, host, resets).await?).await?;
+        let tcp = connect(gateway, host, resets).await?;
+        let stream: Box<dyn Io> = match has_tls {
+            true => Box::new(tls_over(tcp, &any_certificate::client(&[]), "shop.test").await?),
+            false => Box::new(tcp),
+        };
+        let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
         let driving = async {
             let _ = connection.with_upgrades().await;
             std::future::pending().await
@@ -171,7 +205,10 @@ impl Client {
         }
     }
 
-    async fn receive(&self, response: hyper::Result<Response<Incoming>>) -> Fallible<()> {
+    async fn receive<B>(&self, response: Result<Response<B>, B::Error>) -> Fallible<()>
+    where
+        B: hyper::body::Body<Data = Bytes, Error: Error + Send + Sync + 'static> + Unpin,
+    {
         let mut response = response?;
         let (status, headers) = (response.status().as_u16(), response.headers());
         report(format!("  request {} gets {status}", self.id));
@@ -219,12 +256,12 @@ impl Drop for Client {
 }
 
 /// Connects from `127.0.0.HOST`. `resets` says whether the connection ends with RST instead of FIN.
-async fn connect(gateway: SocketAddr, host: u8, resets: bool) -> Fallible<TokioIo<TcpStream>> {
+async fn connect(gateway: SocketAddr, host: u8, resets: bool) -> Fallible<TcpStream> {
     let socket = TcpSocket::new_v4()?;
     socket.set_nodelay(true)?;
     SockRef::from(&socket).set_linger(resets.then_some(Duration::ZERO))?;
     if host != 1 {
         socket.bind(([127, 0, 0, host], 0).into())?;
     }
-    Ok(TokioIo::new(socket.connect(gateway).await?))
+    Ok(socket.connect(gateway).await?)
 }

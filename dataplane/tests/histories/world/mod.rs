@@ -6,6 +6,7 @@ mod handler;
 pub mod identity;
 pub mod journal;
 mod pod;
+mod quic;
 mod rest;
 pub mod setup;
 
@@ -16,6 +17,7 @@ use std::time::Duration;
 use postern_config::{BackendSettings, Config};
 use postern_dataplane::{AccessLogOutput, Limits, Plane, Settings};
 use postern_dataplane_support::blocking::Log;
+use postern_dataplane_support::http3::relay::upgrade_listeners;
 use postern_dataplane_support::{report, settings};
 
 use self::clients::Clients;
@@ -66,7 +68,7 @@ impl World {
         }
         Self {
             parameters,
-            clients: Clients::new(&journal),
+            clients: Clients::new(&journal, parameters.has_http3),
             plane: Some(Plane::start(settings_for(parameters, &log)).expect("threads")),
             journal,
             log,
@@ -110,6 +112,9 @@ impl World {
             (&mut self.journal.borrow_mut().versions, self.config.backend_settings.clone());
         let address = |service: Service, pod: usize| self.pods[service as usize * PODS + pod].address;
         self.setup.write(&mut self.config, versions.last(), address);
+        if self.parameters.has_http3 {
+            upgrade_listeners(&mut self.config, self.setup.port.into());
+        }
         for (key, old) in &before {
             if self.config.backend_settings.get(key).is_none_or(|new| !Arc::ptr_eq(old, new)) {
                 self.replaced.push((Service::of(key), versions.len(), Arc::downgrade(old)));

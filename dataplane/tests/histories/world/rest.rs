@@ -61,7 +61,8 @@ impl Threads {
             let polls = POLLS.get();
             // This only saves the CPU time of looking too early.
             tokio::time::sleep(Duration::from_millis(3 << round.min(3))).await;
-            let Some(before) = (POLLS.get() == polls).then(|| self.switches()).flatten() else { continue };
+            let is_quiet = POLLS.get() == polls && !super::quic::is_busy();
+            let Some(before) = is_quiet.then(|| self.switches()).flatten() else { continue };
             // The runtime looks at its sockets, and then runs the tasks that they have woken.
             yield_now().await;
             yield_now().await;

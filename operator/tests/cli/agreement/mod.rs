@@ -1,6 +1,7 @@
 //! Explanations agree with a running data plane, for generated requests under generated routes, policies and Ingresses.
 //!
-//! `POSTERN_FULL_TESTS=1` sends 10,000 requests, and `AGREEMENT_SEED=N` only those of one set of manifests.
+//! `POSTERN_FULL_TESTS=1` sends 10,000 requests, and `AGREEMENT_SEED=N` only those of one set of manifests. Other tests
+//! repeat the sets with an HTTPS listener, and send all requests over HTTP/3.
 
 mod cases;
 mod grammar;
@@ -10,8 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::env;
 use std::net::SocketAddr;
 
-use postern_dataplane_support::blocking::{Client, h2c};
+use postern_dataplane_support::blocking::{Client, certificate, h2c};
 use postern_dataplane_support::grammar::Generator;
+use postern_dataplane_support::{Http3, any_certificate, test_size, within};
 use postern_support::folder::Folder;
 use postern_support::server::Server;
 use postern_support::transcript::words;
@@ -25,6 +27,8 @@ use crate::ui::{Page, items};
 const FULL_SETS: u64 = 125;
 const USUAL_SETS: u64 = 6;
 const REQUESTS_PER_SET: usize = 80;
+/// The server name of all connections with TLS.
+const SERVER_NAME: &str = "a.test";
 const FLAGS: &str = "--ingress --ingress-annotations --ingress-gateway shop/edge";
 
 #[derive(Debug, Default, Deserialize)]
@@ -35,6 +39,7 @@ struct Request {
     target: String,
     headers: BTreeMap<String, String>,
     is_http2: bool,
+    is_http3: bool,
     has_credentials: bool,
 }
 
@@ -52,13 +57,27 @@ struct Outcome {
 
 #[test]
 fn explanations_agree_with_the_data_plane() {
+    compare_sets(test_size(USUAL_SETS, FULL_SETS), false);
+}
+
+#[test]
+fn explanations_agree_over_http3() {
+    compare_sets(USUAL_SETS, true);
+}
+
+#[test]
+#[ignore = "takes a minute"]
+fn explanations_of_all_sets_agree_over_http3() {
+    compare_sets(FULL_SETS, true);
+}
+
+fn compare_sets(sets: u64, is_http3: bool) {
     let world = World::start();
     if let Ok(seed) = env::var("AGREEMENT_SEED") {
-        compare(&world, seed.parse().expect("AGREEMENT_SEED is a number"));
+        compare(&world, seed.parse().expect("AGREEMENT_SEED is a number"), is_http3);
         return;
     }
-    let sets = postern_dataplane_support::test_size(USUAL_SETS, FULL_SETS);
-    let outcomes = Vec::from_iter((0..sets).flat_map(|seed| compare(&world, seed)));
+    let outcomes = Vec::from_iter((0..sets).flat_map(|seed| compare(&world, seed, is_http3)));
     // Manifests that close everything would agree too.
     let forwarded = outcomes.iter().filter(|outcome| outcome.forwarded.is_some()).count();
     let reasons = BTreeSet::from_iter(outcomes.iter().filter_map(|outcome| outcome.reason.as_ref()));
@@ -69,18 +88,24 @@ fn explanations_agree_with_the_data_plane() {
 }
 
 /// Compares the requests for one set of manifests, and returns their outcomes.
-fn compare(world: &World, seed: u64) -> Vec<Outcome> {
+fn compare(world: &World, seed: u64, is_http3: bool) -> Vec<Outcome> {
     let mut generator = generator(seed);
-    let manifests = world.manifests(&generator.generate("objects"));
-    let folder = Folder::with(&format!("agreement-{seed}"), &[("all.yaml", &manifests)]);
-    let line = format!("-f all.yaml --all-parameters --access-log --bind 80=127.0.0.1:0 {FLAGS}");
+    let mut objects = generator.generate("objects");
+    let (port, secret) = if is_http3 { (443, turn_http3_on(&mut objects)) } else { (80, String::new()) };
+    let manifests = world.manifests(&objects) + &secret;
+    let folder = Folder::with(&format!("agreement-{port}-{seed}"), &[("all.yaml", &manifests)]);
+    let line = format!("-f all.yaml --all-parameters --access-log --bind {port}=127.0.0.1:0 {FLAGS}");
     let mut server = Server::start_in(&folder.0, words(&line));
     let page = Page::start(&format!("-f '{}' {FLAGS}", folder.0.join("all.yaml").display()));
     let address = server.listener("shop/edge");
+    let connection = is_http3.then(|| {
+        let tls = any_certificate::client(&[]);
+        world.runtime.block_on(Http3::connect(address, &tls, SERVER_NAME)).expect("a handshake")
+    });
     let runs = Vec::from_iter((0..REQUESTS_PER_SET).map(|_| {
-        let request = Request::generate(&mut generator);
+        let request = Request::generate(&mut generator, is_http3);
         let explained = request.explain(&page);
-        let served = request.send(world, address, explained.response_headers.keys());
+        let served = request.send(world, address, connection.as_ref(), explained.response_headers.keys());
         (request, explained, served)
     }));
     // The log is written in batches, so waiting for each line would take long.
@@ -96,14 +121,37 @@ fn compare(world: &World, seed: u64) -> Vec<Outcome> {
     outcomes.collect()
 }
 
+/// Changes the generated Gateway to HTTPS with HTTP/3. Returns a further YAML document with its Secret.
+fn turn_http3_on(objects: &mut Value) -> String {
+    let listener = &mut objects[0]["spec"]["listeners"][0];
+    listener["port"] = json!(443);
+    listener["protocol"] = json!("HTTPS");
+    listener["tls"] = json!({ "certificateRefs": [{ "name": "tls" }] });
+    objects[1]["spec"]["dataPlane"]["http3"] = json!({});
+    let pair = certificate(&[SERVER_NAME]);
+    let secret = json!({
+        "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "tls", "namespace": "shop" }, "type": "kubernetes.io/tls",
+        "stringData": { "tls.crt": pair["chain"], "tls.key": pair["key"] },
+    });
+    format!("\n---\n{secret}")
+}
+
 impl Request {
-    fn generate(generator: &mut Generator<'_>) -> Self {
+    fn generate(generator: &mut Generator<'_>, is_http3: bool) -> Self {
         let mut request: Self = serde_json::from_value(generator.generate("request")).expect("a request");
         request.is_http2 &= !request.headers.contains_key("connection");
+        if is_http3 {
+            request.is_http3 = true;
+            request.headers.remove("connection");
+        }
         if request.has_credentials {
             request.headers.extend(credentials());
         }
         request
+    }
+
+    fn url(&self, host: &str) -> String {
+        format!("{}://{host}{}", if self.is_http3 { "https" } else { "http" }, self.target)
     }
 
     fn lines(&self) -> String {
@@ -113,9 +161,16 @@ impl Request {
 
     fn explain(&self, page: &Page) -> Outcome {
         let (user, claims) = if self.has_credentials { ("ada", CLAIMS) } else { ("", "") };
+        let version = if self.is_http3 {
+            "3"
+        } else if self.is_http2 {
+            "2"
+        } else {
+            ""
+        };
         let question = json!({
-            "method": self.method, "url": format!("http://gateway{}", self.target), "headers": self.lines(),
-            "proxy": "127.0.0.1", "user": user, "claims": claims, "version": if self.is_http2 { "2" } else { "" },
+            "method": self.method, "url": self.url(SERVER_NAME), "headers": self.lines(),
+            "proxy": "127.0.0.1", "user": user, "claims": claims, "version": version,
         });
         let answer = page.ask("route", &question);
         assert!(!answer.to_string().contains(SECRET), "{answer}");
@@ -148,23 +203,23 @@ impl Request {
         &self,
         world: &World,
         address: SocketAddr,
+        http3: Option<&Http3>,
         names: impl Iterator<Item = &'n String>,
     ) -> Outcome {
         let Self { method, host, target, headers, .. } = self;
         let body =
             "\0".repeat(headers.get("content-length").map_or(0, |length| length.parse().expect("a length")));
         let mut outcome = Outcome::default();
-        if self.is_http2 {
-            let request = http::Request::builder().method(&**method).uri(format!("http://{host}{target}"));
+        if self.is_http2 || self.is_http3 {
+            let request = http::Request::builder().method(&**method).uri(self.url(host));
             let request = headers.iter().fold(request, |request, (name, value)| request.header(name, value));
             let request = request.body(&*body).expect("a request");
-            let reply =
-                world.runtime.block_on(async { h2c::ask(&h2c::connect(address).await, request).await });
-            let head = reply.unwrap_or_else(|error| panic!("{self:?}: {error}")).head;
+            let reply = world.runtime.block_on(ask_on_stream(address, http3, request));
+            let (status, fields) = reply.unwrap_or_else(|error| panic!("{self:?}: {error}"));
             let values = |name| {
-                head.headers.get_all(name).iter().map(|value| value.to_str().expect("text").into()).collect()
+                fields.get_all(name).iter().map(|value| value.to_str().expect("text").into()).collect()
             };
-            outcome.status = head.status.as_u16();
+            outcome.status = status.as_u16();
             outcome.response_headers = names.map(|name| (name.clone(), values(name))).collect();
         } else {
             let mut client = Client::connect(address);
@@ -190,13 +245,28 @@ impl Request {
         outcome
     }
 
-    /// Sorts the headers of an HTTP/2 request by name. Their order depends on whether `Host` is among them.
+    /// Sorts the headers of an HTTP/2 or HTTP/3 request by name. Their order depends on whether `Host` is among them.
     fn in_order(&self, mut head: Vec<String>) -> Vec<String> {
-        if self.is_http2 {
+        if self.is_http2 || self.is_http3 {
             head[1..].sort_by_key(|line| line.split(':').next().map(String::from));
         }
         head
     }
+}
+
+/// Sends a request over HTTP/3 if there is such a connection, and otherwise over HTTP/2. Returns the head of the response.
+async fn ask_on_stream(
+    address: SocketAddr,
+    http3: Option<&Http3>,
+    request: http::Request<&str>,
+) -> Result<(http::StatusCode, http::HeaderMap), Box<dyn std::error::Error>> {
+    let Some(connection) = http3 else {
+        let head = h2c::ask(&h2c::connect(address).await, request).await?.head;
+        return Ok((head.status, head.headers));
+    };
+    let body = String::from(*request.body());
+    let answer = within("a response", connection.ask_with(request.map(|_| ()), body.into())).await?;
+    Ok((answer.status, answer.headers))
 }
 
 fn text(value: &Value) -> Option<String> {

@@ -22,6 +22,8 @@ use serde_json::{Value, json};
 pub use tls::{certificate, handshake};
 use tokio::runtime::Runtime;
 
+use crate::http3::relay::{self, Relay};
+
 /// How long a test waits for anything before it fails.
 pub const TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -30,6 +32,8 @@ pub struct Gateway {
     runtime: Runtime,
     plane: Option<Plane>,
     applied: Applied,
+    /// Stands in for port 80 while tests are repeated over HTTP/3.
+    relay: Option<Relay>,
 }
 
 impl Gateway {
@@ -49,18 +53,27 @@ impl Gateway {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
         let runtime = runtime.expect("a runtime");
         let plane = Plane::start(settings).expect("a plane");
-        let mut gateway = Self { runtime, plane: Some(plane), applied: Applied::default() };
+        let mut gateway = Self { runtime, plane: Some(plane), applied: Applied::default(), relay: None };
         gateway.apply(config);
         gateway
     }
 
     /// Replaces the configuration.
     pub fn apply(&mut self, config: Value) {
-        let config: Config = serde_json::from_value(config).expect("a configuration");
+        let mut config: Config = serde_json::from_value(config).expect("a configuration");
+        let port = Port::from(80);
+        let is_relayed = relay::is_on() && relay::upgrade_listeners(&mut config, port);
         let plane = self.plane.as_ref().expect("a plane that runs");
         self.applied = self.runtime.block_on(plane.apply(Arc::new(config)));
         assert!(self.applied.failed.is_empty(), "{:?}", self.applied);
         assert!(self.applied.refused.is_empty(), "{:?}", self.applied);
+        if is_relayed {
+            let bound = self.address_of(port);
+            let running = self.relay.take().filter(|relay| relay.gateway == bound);
+            let relay = running.unwrap_or_else(|| self.runtime.block_on(Relay::start(bound)));
+            self.applied.open.insert(port, relay.address);
+            self.relay = Some(relay);
+        }
     }
 
     /// Returns where a listener port is bound.

@@ -1,5 +1,8 @@
 //! An HTTP/3 client that exposes its QUIC connection and its socket.
 
+pub mod relay;
+mod streaming;
+
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
@@ -12,6 +15,7 @@ use quinn::crypto::rustls::QuicClientConfig;
 use rustls::ClientConfig;
 use rustls::pki_types::CertificateDer;
 
+pub use self::streaming::Download;
 use crate::Answer;
 
 /// Both directions of a request. Dropping it ends the request's body as if it were whole: use `stop_stream` to cancel it.
