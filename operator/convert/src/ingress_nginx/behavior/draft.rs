@@ -1,6 +1,7 @@
 //! The filters and settings of one location while they are collected, with the verdicts about the annotations that were read.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::str::FromStr;
 
 use postern_config::ObjectKey;
@@ -31,14 +32,21 @@ pub(in crate::ingress_nginx) enum Filter {
 /// The `spec`s of the policies of a rule, without their targets.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Policies {
-    /// Of a TrafficPolicy; empty for none.
-    pub(in crate::ingress_nginx) traffic: Map<String, Value>,
+    /// Of a TrafficPolicy; empty for none. All rules of a location share it.
+    pub(in crate::ingress_nginx) traffic: Rc<Map<String, Value>>,
     /// Of the TrafficPolicy with the body settings of the controller's default backend; empty for none.
     pub(in crate::ingress_nginx) default_backend: Map<String, Value>,
     /// Of AccessPolicies, all of which have to admit a request.
     pub(in crate::ingress_nginx) access: Vec<Value>,
     /// Of a RateLimitPolicy.
     pub(in crate::ingress_nginx) limits: Option<Value>,
+}
+
+impl Policies {
+    /// Returns the settings of the TrafficPolicy for a change.
+    pub(super) fn traffic_mut(&mut self) -> &mut Map<String, Value> {
+        Rc::make_mut(&mut self.traffic)
+    }
 }
 
 /// An object that the rules of a location need, besides their filters and policies.

@@ -2,7 +2,7 @@
 //! on what its client wrote, so each one that nginx overwrites is set or removed here.
 
 use http::HeaderName;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::headers::entry;
 use super::{Draft, Filter, certificates};
@@ -77,14 +77,22 @@ fn copy(name: &str, from: &str) -> Value {
 }
 
 /// Returns the filter that sets headers of requests.
-pub(super) fn filter(name: &'static str, entries: &[Value]) -> Filter {
-    Filter::Own(name, json!({ "type": "SetHeaders", "setHeaders": { "request": entries } }))
+pub(super) fn filter(name: &'static str, entries: Vec<Value>) -> Filter {
+    Filter::Own(name, set_headers("request", entries))
+}
+
+/// Returns the `spec` of an HTTPFilter that sets headers of the `request` or the `response`.
+pub(super) fn set_headers(message: &str, entries: Vec<Value>) -> Value {
+    Value::from_iter([
+        ("type", Value::from("SetHeaders")),
+        ("setHeaders", Value::from_iter([(message, entries)])),
+    ])
 }
 
 /// Adds the filter for the controller's default backend.
 pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     let entries = entries(draft);
     if !entries.is_empty() {
-        draft.filters.push(filter("forwarding", &entries));
+        draft.filters.push(filter("forwarding", entries));
     }
 }

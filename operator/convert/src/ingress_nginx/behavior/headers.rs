@@ -80,7 +80,10 @@ pub(super) fn of_responses(
         }
     }
     if !entries.is_empty() {
-        draft.policies.traffic.insert("responseHeaders".into(), json!({ "computed": entries }));
+        draft
+            .policies
+            .traffic_mut()
+            .insert("responseHeaders".into(), Value::from_iter([("computed", entries)]));
     }
 }
 
@@ -211,7 +214,7 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
     }
     if !entries.is_empty() {
         // It comes first, because it reads the host and the path that the client sent.
-        draft.filters.insert(0, forwarding::filter("headers", &entries));
+        draft.filters.insert(0, forwarding::filter("headers", entries));
     }
     // In HTTP/1.1, `keep-alive` means the same as no header.
     if draft
@@ -246,7 +249,7 @@ fn host(draft: &mut Draft<'_>) {
         rewrite_host(draft, &name);
     }
     if !is_hostname || name != value {
-        draft.filters.push(forwarding::filter("host", &[entry("Host", &value)]));
+        draft.filters.push(forwarding::filter("host", vec![entry("Host", &value)]));
     }
 }
 

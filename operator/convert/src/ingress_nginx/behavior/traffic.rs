@@ -34,7 +34,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     ];
     draft
         .policies
-        .traffic
+        .traffic_mut()
         .extend(settings.into_iter().filter_map(|(name, value)| Some((name.into(), value?))));
 }
 

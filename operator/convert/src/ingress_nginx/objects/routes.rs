@@ -3,7 +3,7 @@
 use postern_api::manifest::{self, FieldError};
 use postern_api::types::{GROUP, OWN_GROUP};
 use postern_config::{ObjectKey, PathMatch};
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 
 use super::{Objects, annotate, own_name};
 use crate::accepted::Check;
@@ -25,6 +25,9 @@ const MAX_TARGETS: usize = 16;
 /// Ends the name of the default backend's policy. No Ingress shares that policy, so that their own keep the released names.
 const DEFAULT_BACKEND: &str = "default-backend";
 
+/// The fields of a `spec`. They are copied only for a new object.
+type Fields<'a> = Vec<(&'a String, &'a Value)>;
+
 impl Objects<'_> {
     /// Checks that the API server and translation would accept the objects of a location, and adds what it needs.
     ///
@@ -42,6 +45,7 @@ impl Objects<'_> {
         let once = |kind: &str, spec: &Value| {
             Check { name: kind, exempt_prefix: None }.once(spec, || validate(kind, spec))
         };
+        let mut checked = None;
         for action in actions {
             let filters = action.filters.iter().map(|filter| match filter {
                 Filter::Standard(filter) => Ok(filter.clone()),
@@ -49,10 +53,14 @@ impl Objects<'_> {
             });
             let rule = rule(matches, action, filters.collect::<Result<_, String>>()?, None);
             once("HTTPRoute", &Value::from_iter([("rules", vec![rule])]))?;
+            if checked.replace(&action.policies) == Some(&action.policies) {
+                continue;
+            }
             Check { name: "policies", exempt_prefix: None }.once_for_fields(
                 settings(&action.policies),
                 || {
-                    policies(&action.policies, false).try_for_each(|(kind, _, mut spec)| {
+                    policies(&action.policies, false).try_for_each(|(kind, _, fields)| {
+                        let mut spec = to_spec(fields);
                         spec["targetRefs"] = json!([target("route")]);
                         validate(kind, &spec)
                     })
@@ -138,7 +146,7 @@ impl Objects<'_> {
         let Rule { source, action: Action { policies: wanted, .. }, .. } = rules[0];
         let key = self.route_name("HTTPRoute", &source.key, server, suffix);
         let mut required = Vec::new();
-        for (kind, suffix, spec) in policies(wanted, self.options.is_live()) {
+        for (kind, suffix, spec) in policies(wanted, !self.options.may_use_new_fields()) {
             let name = self.share(&source.key, kind, suffix, spec, Some(&key.name));
             required.extend((kind == "AccessPolicy").then(|| reference(kind, &name)));
         }
@@ -155,7 +163,7 @@ impl Objects<'_> {
                 Filter::Standard(filter) => filter.clone(),
                 Filter::Own(suffix, spec) => reference(
                     "HTTPFilter",
-                    &self.share(&source.key, "HTTPFilter", suffix, spec.clone(), None),
+                    &self.share(&source.key, "HTTPFilter", suffix, fields(spec), None),
                 ),
             }));
             let path = paths.last().map_or("/", |path| path_parts(path).1);
@@ -198,23 +206,24 @@ impl Objects<'_> {
         ingress: &ObjectKey,
         kind: &'static str,
         suffix: &'static str,
-        spec: Value,
+        spec: Fields<'_>,
         route: Option<&str>,
     ) -> String {
-        let id = (ingress.clone(), if suffix == DEFAULT_BACKEND { suffix } else { kind }, spec.to_string());
+        let text = serde_json::to_string(&spec).unwrap_or_default();
+        let id = (ingress.clone(), if suffix == DEFAULT_BACKEND { suffix } else { kind }, text);
         let has_room = |index: &usize| {
             self.all[*index].value["spec"]["targetRefs"].as_array().map_or(0, Vec::len) < MAX_TARGETS
         };
         let index = self.shared.get(&id).copied().filter(has_room).unwrap_or_else(|| {
             let key = self.free_name(kind, &ingress.namespace, &own_name(self.options, ingress, suffix));
-            self.push(Some(ingress), kind, &key, spec)
+            self.push(Some(ingress), kind, &key, to_spec(spec))
         });
         self.shared.insert(id, index);
         let object = &mut self.all[index].value;
         if let Some(route) = route {
             match object["spec"]["targetRefs"].as_array_mut() {
                 Some(targets) => targets.push(target(route)),
-                None => object["spec"]["targetRefs"] = json!([target(route)]),
+                None => object["spec"]["targetRefs"] = vec![target(route)].into(),
             }
         }
         object["metadata"]["name"].as_str().unwrap_or_default().into()
@@ -223,23 +232,30 @@ impl Objects<'_> {
 
 /// Returns the kind, the end of the name and the `spec` of each policy.
 ///
-/// The request buffer, retries and balancing of a served Ingress are a policy of their own. An older data plane must be able to
+/// For older releases, the request buffer, retries and balancing are a policy of their own. An older data plane must be able to
 /// refuse it and still apply the body limit and HSTS (decision 15).
 fn policies(
     policies: &Policies,
-    is_live: bool,
-) -> impl Iterator<Item = (&'static str, &'static str, Value)> + '_ {
-    let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", spec.clone()));
-    let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", spec.clone()));
-    let (buffer, rest): (Map<_, _>, Map<_, _>) =
-        policies.traffic.clone().into_iter().partition(|(name, _)| {
-            is_live && ["balancing", "requestBuffer", "retry"].contains(&name.as_str())
-        });
-    let traffic = [("traffic", rest), ("proxy", buffer), (DEFAULT_BACKEND, policies.default_backend.clone())]
-        .into_iter()
-        .filter(|(_, spec)| !spec.is_empty());
-    let traffic = traffic.map(|(suffix, spec)| ("TrafficPolicy", suffix, spec.into()));
-    access.chain(limits).chain(traffic)
+    is_for_older_releases: bool,
+) -> impl Iterator<Item = (&'static str, &'static str, Fields<'_>)> {
+    let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", fields(spec)));
+    let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", fields(spec)));
+    let (buffer, rest): (Fields<'_>, Fields<'_>) = policies.traffic.iter().partition(|(name, _)| {
+        is_for_older_releases && ["balancing", "requestBuffer", "retry"].contains(&name.as_str())
+    });
+    let traffic =
+        [("traffic", rest), ("proxy", buffer), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
+            .into_iter()
+            .filter(|(_, spec)| !spec.is_empty());
+    access.chain(limits).chain(traffic.map(|(suffix, spec)| ("TrafficPolicy", suffix, spec)))
+}
+
+fn fields(spec: &Value) -> Fields<'_> {
+    spec.as_object().into_iter().flatten().collect()
+}
+
+fn to_spec(fields: Fields<'_>) -> Value {
+    fields.into_iter().map(|(name, value)| (name, value.clone())).collect()
 }
 
 /// Returns all that [`policies`] makes its objects of, without copying it.

@@ -17,6 +17,7 @@ use self::connections::Connection;
 pub(in crate::ingress_nginx) use self::connections::mark_shared_ports;
 pub(super) use self::services::destination;
 use super::draft::Origin;
+use super::forwarding::set_headers;
 use super::headers::entry;
 use super::urls::{self, Url};
 use super::{Draft, Filter, Need};
@@ -141,7 +142,9 @@ fn hide_control_headers(draft: &mut Draft<'_>) {
     if !draft.options.has_defaults {
         return;
     }
-    let hidden = if draft.options.is_drop_in { &FOR_NGINX[..] } else { &FOR_NGINX[..1] };
+    // The TrafficPolicy of a served Ingress removes the others.
+    let hidden =
+        if draft.options.is_drop_in && !draft.options.is_live() { &FOR_NGINX[..] } else { &FOR_NGINX[..1] };
     let entries = hidden.iter().map(|name| entry(name, ""));
     match draft.filters.iter_mut().find(|filter| matches!(filter, Filter::Own("headers", _))) {
         Some(Filter::Own(_, spec)) => {
@@ -150,13 +153,6 @@ fn hide_control_headers(draft: &mut Draft<'_>) {
         }
         _ => draft.filters.push(Filter::Own("hidden", set_headers("response", entries.collect()))),
     }
-}
-
-fn set_headers(message: &str, entries: Vec<Value>) -> Value {
-    Value::from_iter([
-        ("type", Value::from("SetHeaders")),
-        ("setHeaders", Value::from_iter([(message, entries)])),
-    ])
 }
 
 /// Gives a backendRef an HTTPFilter of the type Backend, unless that would change nothing.

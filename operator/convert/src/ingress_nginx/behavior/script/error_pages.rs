@@ -87,7 +87,8 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     let intercepts = (has_own_codes && !annotations.is_on("disable-proxy-intercept-errors", false))
         || asked.map_or(by_default, |(_, is_on)| is_on);
     let from = if intercepts { ErrorOrigin::Any } else { ErrorOrigin::Gateway };
-    let others = draft.policies.traffic.remove("errorResponses").filter(|_| pages.is_none() || has_own_codes);
+    let others =
+        draft.policies.traffic_mut().remove("errorResponses").filter(|_| pages.is_none() || has_own_codes);
     let mut others = crate::json::items(&others.unwrap_or_default()).to_vec();
     others.iter_mut().for_each(|rule| rule["from"] = to_value(&from));
     let mut rules: Vec<Value> = Vec::new();
@@ -123,7 +124,7 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     }
     rules.extend(others);
     if !rules.is_empty() {
-        draft.policies.traffic.insert("errorResponses".into(), rules.into());
+        draft.policies.traffic_mut().insert("errorResponses".into(), rules.into());
     }
 }
 

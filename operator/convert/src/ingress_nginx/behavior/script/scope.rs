@@ -255,9 +255,9 @@ impl<'a> Scope<'a> {
         let is_on = self.innermost(|snippet| snippet.compresses).map(|(_, is_on)| is_on);
         if is_on == Some(true) {
             let defaults = [("types", Value::from(vec!["text/html"])), ("minBytes", "20".into())];
-            draft.policies.traffic.entry("compression").or_insert_with(|| Value::from_iter(defaults));
+            draft.policies.traffic_mut().entry("compression").or_insert_with(|| Value::from_iter(defaults));
         }
-        let Some(settings) = draft.policies.traffic.get_mut("compression") else { return };
+        let Some(settings) = draft.policies.traffic_mut().get_mut("compression") else { return };
         if let Some(is_on) = is_on {
             let gzip = to_value(&ContentEncoding::Gzip);
             let mut encodings = crate::json::items(&settings["encodings"]).to_vec();
