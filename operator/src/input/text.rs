@@ -21,7 +21,7 @@ pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     if text.contains('\0') {
         return Err(io::Error::other("not text: save it as UTF-8, or as UTF-16 with a byte order mark"));
     }
-    if !text.contains(BOM) {
+    if text.is_ascii() || !text.contains(BOM) {
         return Ok(text);
     }
     // Files that were joined keep their marks.

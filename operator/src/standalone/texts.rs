@@ -109,12 +109,17 @@ pub fn is_emptied(text: &str, last: &str) -> bool {
 
 /// Returns whether a text that is not emptied has fewer lines than its last version, and another end.
 pub fn has_lost_end(text: &str, last: &str) -> bool {
-    text.lines().count() < last.lines().count() && !is_emptied(text, last) && !has_end_of(text, last)
+    has_fewer_lines(text, last) && !is_emptied(text, last) && !has_end_of(text, last)
 }
 
 /// Returns whether a text seems complete, because it is no shorter than its last version and ends in the same way.
 pub fn ends_like(text: &str, last: &str) -> bool {
-    text.lines().count() >= last.lines().count() && has_end_of(text, last)
+    !has_fewer_lines(text, last) && has_end_of(text, last)
+}
+
+fn has_fewer_lines(text: &str, last: &str) -> bool {
+    // Most files are unchanged, and comparing is much faster than counting.
+    text != last && text.lines().count() < last.lines().count()
 }
 
 /// Returns whether a text ends with the last document of another. Fewer lines would not do, since policies often end alike.

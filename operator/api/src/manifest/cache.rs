@@ -1,7 +1,7 @@
 //! Loads manifests again after an edit, and parses only the documents that have changed.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+use std::ops::Range;
 use std::sync::Arc;
 
 use super::{
@@ -13,16 +13,30 @@ use crate::kinds::{AnyObject, KindInfo};
 /// A valid object with its place.
 pub(super) type Found = (Origin, &'static KindInfo, AnyObject);
 
-/// All that the objects of a document or a whole text depend on: its name, its content, the default namespace, and its placement.
-type Key = (String, String, String, Placement);
+/// What the objects of a text depend on besides its content: its name, the default namespace, and its placement.
+type Key = (String, String, Placement);
 
 /// The objects of the documents that were loaded before.
 #[derive(Default)]
 pub struct Cache {
-    /// What was loaded since the last sweep. What has an error has `None`, and its whole text is always parsed.
-    current: BTreeMap<Key, Option<Arc<Contribution>>>,
-    /// What was loaded only before it.
-    previous: BTreeMap<Key, Option<Arc<Contribution>>>,
+    /// The versions of each text that were loaded since the last sweep.
+    current: BTreeMap<Key, Vec<Arc<Parsed>>>,
+    /// Those that were loaded before it.
+    previous: BTreeMap<Key, Vec<Arc<Parsed>>>,
+}
+
+/// One version of a text.
+struct Parsed {
+    text: String,
+    /// Its documents, or else all of it as one part. They end before the first one with an error.
+    parts: Vec<Part>,
+    has_error: bool,
+}
+
+struct Part {
+    bytes: Range<usize>,
+    lines_before: usize,
+    contribution: Arc<Contribution>,
 }
 
 /// What a document or a text without errors adds to the result, whichever others there are. Its lines count from its own start.
@@ -44,9 +58,18 @@ impl Cache {
 
     pub(super) fn read<'a>(&mut self, sources: &[impl Text], namespace: &'a str) -> Loading<'a> {
         Loading::read(sources, namespace, |loading, source, placement| {
-            match self.contributions(source, placement, loading) {
-                Some(all) => {
-                    all.iter().for_each(|(lines_before, it)| it.add_to(loading, *lines_before));
+            let room = if placement.is_unlimited {
+                usize::MAX
+            } else {
+                MAX_LOADED_VALUES.saturating_sub(loading.size)
+            };
+            let key = (source.name.clone(), loading.namespace.to_owned(), placement.clone());
+            match self
+                .find(&key, &source.text, room)
+                .filter(|parsed| !parsed.has_error && parsed.size() <= room)
+            {
+                Some(parsed) => {
+                    parsed.parts.iter().for_each(|part| part.contribution.add_to(loading, part.lines_before));
                     Ok(())
                 }
                 None => loading.text(source, placement),
@@ -59,47 +82,59 @@ impl Cache {
         self.previous = std::mem::take(&mut self.current);
     }
 
-    /// Returns what the parts of a text contribute, each with the number of lines before it. Returns `None` if the text has an
-    /// error, or exceeds the limit on all objects.
-    fn contributions(
-        &mut self,
-        Source { name, text }: &Source,
-        placement: &Placement,
-        loading: &Loading<'_>,
-    ) -> Option<Vec<(usize, Arc<Contribution>)>> {
-        let mut of_parts = |parts: Vec<&str>| {
-            let (mut all, mut lines, mut size) = (Vec::new(), 0, loading.size);
-            for part in parts {
-                let key = (name.clone(), part.to_owned(), loading.namespace.to_owned(), placement.clone());
-                let contribution = self.find(key)?;
-                size += contribution.size;
-                if size > MAX_LOADED_VALUES && !placement.is_unlimited {
-                    return None;
-                }
-                all.push((lines, contribution));
-                lines += part.matches('\n').count();
-            }
-            Some(all)
+    /// Returns a text with its objects. Returns `None` as soon as a new text has more values than there is `room` for.
+    fn find(&mut self, key: &Key, text: &str, room: usize) -> Option<Arc<Parsed>> {
+        let current = self.current.entry(key.clone()).or_default();
+        let is_same = |version: &&Arc<Parsed>| version.text == text;
+        if let Some(parsed) = current.iter().find(is_same) {
+            return Some(parsed.clone());
+        }
+        let previous = self.previous.get(key).map_or(&[][..], Vec::as_slice);
+        let parsed = match previous.iter().find(is_same) {
+            Some(parsed) => parsed.clone(),
+            None => Arc::new(Parsed::new(key, text, &[current.as_slice(), previous].concat(), room)?),
         };
+        current.push(parsed.clone());
+        Some(parsed)
+    }
+}
+
+impl Parsed {
+    /// Parses the documents that no other version has. Returns `None` if there is no `room` for their values.
+    fn new(key: &Key, text: &str, others: &[Arc<Self>], room: usize) -> Option<Self> {
+        let known = BTreeMap::from_iter(others.iter().flat_map(|other| {
+            other.parts.iter().map(|part| (&other.text[part.bytes.clone()], &part.contribution))
+        }));
+        let of_parts = |parts: Vec<&str>| {
+            let mut parsed = Self { text: text.into(), parts: Vec::new(), has_error: false };
+            let (mut start, mut lines_before, mut room) = (0, 0, room);
+            for part in parts {
+                let found = known.get(part).copied().cloned();
+                let Some(contribution) = found.or_else(|| Contribution::of(key, part).map(Arc::new)) else {
+                    return Some(Self { has_error: true, ..parsed });
+                };
+                room = room.checked_sub(contribution.size)?;
+                parsed.parts.push(Part { bytes: start..start + part.len(), lines_before, contribution });
+                start += part.len();
+                lines_before += part.matches('\n').count();
+            }
+            Some(parsed)
+        };
+        let (.., placement) = key;
         if placement.treatment.is_loaded() && has_independent_documents(text) {
-            let all = of_parts(documents(text))?;
+            let parsed = of_parts(documents(text))?;
             // Whether a document without a kind is skipped or is an error depends on the other documents.
-            if !all.iter().any(|(_, it)| it.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest)) {
-                return Some(all);
+            let lacks_kind =
+                |part: &Part| part.contribution.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest);
+            if parsed.has_error || !parsed.parts.iter().any(lacks_kind) {
+                return Some(parsed);
             }
         }
         of_parts(vec![text])
     }
 
-    fn find(&mut self, key: Key) -> Option<Arc<Contribution>> {
-        match self.current.entry(key) {
-            Entry::Occupied(entry) => entry.get().clone(),
-            Entry::Vacant(entry) => {
-                let known = self.previous.remove(entry.key());
-                let found = known.unwrap_or_else(|| Contribution::of(entry.key()).map(Arc::new));
-                entry.insert(found).clone()
-            }
-        }
+    fn size(&self) -> usize {
+        self.parts.iter().map(|part| part.contribution.size).sum()
     }
 }
 
@@ -129,9 +164,9 @@ fn documents(text: &str) -> Vec<&str> {
 
 impl Contribution {
     /// Loads a text by itself. Returns `None` if something in it is invalid: stand-ins depend on the order of all objects.
-    fn of((name, text, namespace, placement): &Key) -> Option<Self> {
+    fn of((name, namespace, placement): &Key, text: &str) -> Option<Self> {
         let mut alone = Loading { namespace, held: Some(Vec::new()), ..Loading::default() };
-        alone.text(&Source { name: name.clone(), text: text.clone() }, placement).ok()?;
+        alone.text(&Source { name: name.clone(), text: text.into() }, placement).ok()?;
         let Loading { namespace: _, loaded, ignored, rejected, skipped, size, held } = alone;
         let Loaded { objects, errors, foreign, nginx_workloads, generated, .. } = loaded;
         let is_valid = errors.is_empty() && objects.invalid.is_empty() && rejected.is_empty();

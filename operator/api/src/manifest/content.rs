@@ -55,6 +55,9 @@ pub(super) fn declares_foreign_kind(text: &str) -> bool {
 
 /// Returns about how many keys and values the routes of a text have, up to a little more than `enough`, without parsing it.
 pub(super) fn values_of_routes(text: &str, enough: usize) -> usize {
+    if !text.contains("Route") {
+        return 0;
+    }
     let mut values = 0;
     for document in text.split("\n---") {
         let kind = document.split_once("\nkind:").map(|(_, rest)| value(rest));
