@@ -12,7 +12,7 @@ use crate::output::notice::Notice;
 /// The entries that have to fit each other.
 const PAIR: [&str; 2] = ["tls.crt", "tls.key"];
 
-/// The Secrets of the last reload that have a certificate.
+/// The Secrets of the last reload.
 #[derive(Default)]
 pub struct Renewals(Objects<Secret>);
 
@@ -21,7 +21,9 @@ impl Renewals {
     pub fn bridge(&mut self, secrets: &mut Objects<Secret>) -> Vec<Notice> {
         let mut warnings = Vec::new();
         for (key, last) in &self.0 {
-            let Some(secret) = secrets.get(key).filter(|secret| has_pair(secret) && *secret != last) else {
+            let is_new =
+                |secret: &&Arc<Secret>| !Arc::ptr_eq(secret, last) && has_pair(secret) && *secret != last;
+            let Some(secret) = secrets.get(key).filter(is_new) else {
                 continue;
             };
             let Some(problem) = certificate_problem(secret) else { continue };
@@ -33,8 +35,7 @@ impl Renewals {
                 )));
             }
         }
-        let pairs = secrets.iter().filter(|(_, secret)| has_pair(secret));
-        self.0 = pairs.map(|(key, secret)| (key.clone(), Arc::clone(secret))).collect();
+        self.0 = secrets.clone();
         warnings
     }
 }

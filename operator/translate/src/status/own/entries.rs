@@ -11,6 +11,7 @@ use super::findings::Finding;
 use super::{OwnPolicy, Reported, Tally, programmed};
 use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::Input;
+use crate::inputs::annotated::is_converted;
 use crate::policy::{Merge, Unattached, exists, unattached, unselected};
 use crate::refusal::{Reason, Refusal, joined, quoted};
 use crate::stage::Context;
@@ -45,6 +46,12 @@ pub(super) fn report<P: OwnPolicy>(
         .flatten()
         .for_each(|((gateway, it), _)| by_gateway.entry(gateway).or_default().push(it));
     let generation = object.metadata.generation.unwrap_or(1);
+    // An Ingress reports only the problems of its policies.
+    let is_flawless =
+        |(gateway, findings): (&&ObjectKey, &Vec<&Finding>)| policy.is_flawless::<P>(gateway, findings);
+    if is_converted(key) && !by_gateway.is_empty() && by_gateway.iter().all(is_flawless) {
+        return Some(Reported { status: None, generation, gateways: Vec::new(), risks: Vec::new() });
+    }
     let entries = by_gateway.iter().map(|(gateway, findings)| {
         let name = (P::Object::KIND, key.clone());
         let carriers = || P::carriers(context, key, gateway, &targets);
@@ -94,6 +101,15 @@ struct Subject<'s, 'c> {
 }
 
 impl Subject<'_, '_> {
+    /// Returns whether it applies in full at a Gateway, without any warning.
+    fn is_flawless<P: OwnPolicy>(&self, gateway: &ObjectKey, findings: &[&Finding]) -> bool {
+        let Problems { refusal, unresolved } = P::problems(self.context, self.key, Some(gateway));
+        findings == [&Finding::Attached, &Finding::Decides]
+            && refusal.or(unresolved).is_none()
+            && self.unsupported.is_empty()
+            && self.missing.is_empty()
+    }
+
     /// `waiting` is why the data planes of the Gateway do not have the policy yet.
     fn at_gateway<P: OwnPolicy>(
         &self,

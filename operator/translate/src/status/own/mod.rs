@@ -167,7 +167,7 @@ pub(crate) struct OwnStatuses<P> {
 /// What is reported of a policy.
 #[derive(Debug)]
 struct Reported {
-    /// `None` if its targets exist, and no Gateway of ours serves them.
+    /// `None` if its targets exist and no Gateway of ours serves them, or if it is converted and has no problem.
     status: Option<Arc<PolicyStatus>>,
     generation: i64,
     /// All Gateways that it reaches, of which a status has room for only some.
