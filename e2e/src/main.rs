@@ -9,6 +9,7 @@ mod cluster;
 mod convergence;
 mod explain;
 mod features;
+mod http3;
 mod ingress;
 mod ipv4;
 mod latency;
@@ -70,6 +71,8 @@ enum Suite {
     Explain(explain::Options),
     /// Features that upstream's conformance suite does not test
     Features(features::Options),
+    /// The ports of HTTP/3 as it is turned on and off, and its requests during edits, a renewal and a rollout
+    Http3,
     /// Hosts that move from Ingresses to HTTPRoutes and back, and from other controllers
     Ingress,
     /// That the operator and data planes run where IPv6 sockets are unavailable
@@ -137,6 +140,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::DropIn => ingress::drop_in::run(&cluster, report).await,
         Suite::Explain(options) => explain::run(&cluster, report, &options).await,
         Suite::Features(options) => features::run(&cluster, report, &options).await,
+        Suite::Http3 => http3::run(&cluster, report).await,
         Suite::Ingress => ingress::run(&cluster, report).await,
         Suite::Ipv4 => ipv4::run(&cluster, report).await,
         Suite::Latency(options) => latency::run(&cluster, report, &options).await,

@@ -85,7 +85,9 @@ export function RequestBox({ view, update, gateways, example = "https://shop.exa
         <label>Proxy address<input placeholder="none" ...${bind("proxy")} /></label>
         <label>Signed in as<input placeholder="nobody" ...${bind("user")} /></label>
         <label>Token claims<textarea rows=${rows(view.claims)} placeholder="name=value, one per line" ...${bind("claims")} /></label>
-        <label>HTTP<select ...${bind("version")}><option value="">1.1</option><option value="2">2</option></select></label>
+        <label>HTTP<select ...${bind("version")}>
+          <option value="">1.1</option><option value="2">2</option><option value="3">3</option>
+        </select></label>
       </div>
     </form>
   `;

@@ -31,6 +31,8 @@ pub struct Question<'a> {
     pub headers: &'a HeaderMap,
     /// Whether it is sent over HTTP/2 instead of HTTP/1.1.
     pub is_http2: bool,
+    /// Whether it is sent over HTTP/3, whatever `is_http2` says.
+    pub is_http3: bool,
     /// The scheme of the connection.
     pub scheme: Scheme,
     /// The port of the listener.
@@ -111,7 +113,9 @@ impl Question<'_> {
         let (mut head, body) = parsed
             .and_then(|head| head.ok_or(Fault::Malformed("invalid request head")))
             .unwrap_or_else(|fault| (stand_in(&bytes, fault, None, false), Framing::None));
-        if self.is_http2 {
+        if self.is_http3 {
+            head.set_version(Version::HTTP_3);
+        } else if self.is_http2 {
             head.set_version(Version::HTTP_2);
         }
         (head, body)

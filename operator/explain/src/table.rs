@@ -93,6 +93,7 @@ pub struct ConnectionEntry {
 pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table> {
     let policies = Policies::new(&input.snapshot.objects, gateway, config);
     let layer4 = Layer4Table::build(config, |_, _| ());
+    let offers = config.http3_offers();
     let table = |listener: &ListenerTable<()>| {
         let name = &**listener.name();
         let connection = |candidate: &Layer4Candidate<()>| {
@@ -109,7 +110,7 @@ pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table>
         Some(Table {
             gateway: gateway.to_string(),
             listener: name.into(),
-            facts: ListenerFacts::new(config.listeners.get(name)?),
+            facts: ListenerFacts::new(config.listeners.get(name)?, &offers),
             entries: listener
                 .candidates()
                 .map(|candidate| entry(input, &policies, name, candidate))

@@ -11,6 +11,7 @@ mod explain;
 mod first_steps;
 mod foreign;
 mod from_ingress;
+mod http3;
 mod ingresses;
 mod installations;
 mod live;

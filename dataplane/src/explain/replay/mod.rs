@@ -127,6 +127,8 @@ impl Attempt<'_> {
             target: &evidence.target,
             headers: &evidence.headers,
             is_http2: matches!(evidence.record.version, Some("2" | "3")),
+            // Rules treat both alike, and clients fall back to HTTP/2 where a listener has no HTTP/3.
+            is_http3: false,
             scheme: self.scheme,
             port: self.port,
             server_name: self.host,

@@ -1,8 +1,9 @@
 //! Converts a ClientTrafficPolicy into PosternParameters and the TLS options of listeners.
 
 use postern_api::types::{
-    ClientAddressParameters, ClientAddressSource, DataPlaneParameters, ProxyProtocolParameters,
+    ClientAddressParameters, ClientAddressSource, DataPlaneParameters, ProtocolType, ProxyProtocolParameters,
 };
+use postern_config::ObjectKey;
 use serde_json::Value;
 
 use super::context::{Context, label, replaces};
@@ -22,7 +23,7 @@ const COPIED: [(&str, &str); 8] = [
     ("timeout.http.streamIdleTimeout", "timeouts.backendIdle"),
     ("timeout.tcp.idleTimeout", "timeouts.tunnelIdle"),
 ];
-const OTHERS: [(&str, Fixed); 14] = [
+const OTHERS: [(&str, Fixed); 13] = [
     ("connection.bufferLimit", BUFFERS),
     (
         "connection.connectionLimit.maxRequestsPerConnection",
@@ -38,7 +39,6 @@ const OTHERS: [(&str, Fixed); 14] = [
     ("http2.initialConnectionWindowSize", BUFFERS),
     ("http2.initialStreamWindowSize", BUFFERS),
     ("http2.onInvalidMessage", Unneeded("an invalid request ends only its own stream")),
-    ("http3", Changed("Postern has no HTTP/3, so clients use HTTP/2")),
     ("tcpKeepalive", KEEPALIVE),
     (
         "timeout.http.requestReceivedTimeout",
@@ -70,7 +70,9 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
             "Postern sets it for a whole Gateway: move it to a policy without `sectionName`, or the listener to its own Gateway"
         };
         let names = ADDRESSES.into_iter().chain(COPIED.map(|(name, _)| name));
-        names.chain(targets.is_empty().then_some("tls")).for_each(|name| fields.unsupported(name, fix));
+        names
+            .chain(targets.is_empty().then_some(["tls", "http3"]).into_iter().flatten())
+            .for_each(|name| fields.unsupported(name, fix));
     } else {
         data_plane =
             serde_json::to_value(client_address(fields, &context.trusted_proxies)).unwrap_or_default();
@@ -78,6 +80,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
     if !targets.is_empty() {
         options = tls_options(fields);
+        set(&mut data_plane, "http3", http3(context, fields, &targets));
     }
     for target in &targets {
         let parameters = context.parameters.entry(target.key.clone()).or_default();
@@ -134,6 +137,39 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     for target in targets.iter().filter(|target| target.key.namespace == source.key.namespace) {
         context.edit(target).into_iter().for_each(|gateway| replaces(&mut gateway.value, source));
     }
+}
+
+/// Returns `dataPlane.http3`, which holds for all HTTPS listeners of a Gateway.
+fn http3(context: &Context<'_>, fields: &mut Fields<'_>, targets: &[Target]) -> Value {
+    if !fields.peek("http3").is_object() {
+        return Value::Null;
+    }
+    let mut settings = Value::Object(serde_json::Map::new());
+    fields.accept("http3", settings.clone());
+    fields.copy("http3.", &mut settings, &[("advertisedPort", "advertisedPort")]);
+    let source = fields.source;
+    // Envoy Gateway gives a listener its own policy in place of the Gateway's.
+    let has_it = |gateway: &ObjectKey, listener: &str| {
+        let names_it =
+            |target: &Target| target.key == *gateway && target.section.as_deref() == Some(listener);
+        match context.others(source, names_it).first() {
+            Some(own) => own.value["spec"]["http3"].is_object(),
+            None => targets
+                .iter()
+                .any(|target| names_it(target) || target.key == *gateway && target.section.is_none()),
+        }
+    };
+    let spreads = targets.iter().any(|Target { key, .. }| {
+        let mut listeners =
+            context.index.objects.gateways.get(key).into_iter().flat_map(|gateway| &gateway.spec.listeners);
+        listeners.any(|listener| listener.protocol == ProtocolType::Https && !has_it(key, &listener.name))
+    });
+    if fields.has("proxyProtocol") || *fields.peek("enableProxyProtocol") == true {
+        fields.changed("http3", "ports with the PROXY protocol offer no HTTP/3, so clients use HTTP/2");
+    } else if spreads {
+        fields.changed("http3", "the other HTTPS listeners of the Gateway offer HTTP/3 too");
+    }
+    settings
 }
 
 /// `named` are the proxies that the user has listed.

@@ -16,9 +16,9 @@ use std::time::Duration;
 use postern_config::routing::Candidate;
 use postern_config::{
     Backend, BackendKey, BackendKind, BackendRef, BackendTls, Balancing, ClientValidation, Config, Exemption,
-    Fault, Filter, HeaderMatch, Hostname, Layer4Route, Listener, PathMatch, Port, Protocol, ProxyProtocol,
-    Retry, RetryBudget, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction, SessionPersistence, Target,
-    Timeouts, ValueMatch,
+    Fault, Filter, HeaderMatch, Hostname, Http3Offers, Layer4Route, Listener, PathMatch, Port, Protocol,
+    ProxyProtocol, Retry, RetryBudget, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction,
+    SessionPersistence, Target, Timeouts, ValueMatch,
 };
 use postern_dataplane::explain::BackendRequest;
 use postern_translate::snapshot::CONTROLLER_NAME;
@@ -89,6 +89,9 @@ pub struct ListenerFacts {
     /// Whether clients need a certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<&'static str>,
+    /// The UDP port that `Alt-Svc` names, if it offers HTTP/3.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub http3_port: Option<u16>,
     /// What its `tls.options` set.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tls_options: Vec<String>,
@@ -101,23 +104,37 @@ pub struct ListenerFacts {
 
 impl ListenerFacts {
     /// Describes a listener.
-    pub fn new(listener: &Listener) -> Self {
+    pub fn new(listener: &Listener, offers: &Http3Offers<'_>) -> Self {
         let validation = client_validation(listener);
         Self {
             port: listener.port,
             protocol: protocol(&listener.protocol),
             client_certificate: validation.map(|by| if by.is_required() { "required" } else { "optional" }),
+            http3_port: offers
+                .of(listener)
+                .ok()
+                .map(|http3| http3.advertised_port.unwrap_or(listener.port.number)),
             tls_options: tls_options(listener),
             hostname: hostname(listener.hostname.as_ref()),
             filters: listener.filters.iter().map(ToString::to_string).collect(),
         }
     }
 
+    /// Returns `HTTP/3` if it is offered, with the advertised port unless that is the listener's.
+    pub fn http3(&self) -> Option<String> {
+        let port = self.http3_port?;
+        Some(if port == self.port.number {
+            "HTTP/3".into()
+        } else {
+            format!("HTTP/3 advertised on port {port}")
+        })
+    }
+
     /// Returns `port 443, HTTPS, hostname *, client certificate required`, without the filters.
     pub fn summary(&self) -> String {
         let mut text = format!("port {}, {}, hostname {}", self.port, self.protocol, self.hostname);
         text.extend(self.client_certificate.map(|need| format!(", client certificate {need}")));
-        text.extend(self.tls_options.iter().map(|option| format!(", {option}")));
+        text.extend(self.http3().iter().chain(&self.tls_options).map(|option| format!(", {option}")));
         text
     }
 }

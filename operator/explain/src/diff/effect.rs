@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    Backend, BackendKey, Config, Filter, Guards, Layer4Route, Listener, RouteRule, RuleAction,
+    Backend, BackendKey, Config, Filter, Guards, Http3Offers, Layer4Route, Listener, RouteRule, RuleAction,
 };
 use serde::Serialize;
 
@@ -99,9 +99,15 @@ impl Effect {
     }
 
     /// Returns what a listener does with all its requests, whichever rule takes them.
-    pub fn of_listener(version: &Policies<'_>, name: &str, listener: &Listener) -> Self {
-        let facts = ListenerFacts::new(listener);
+    pub fn of_listener(
+        version: &Policies<'_>,
+        name: &str,
+        listener: &Listener,
+        offers: &Http3Offers<'_>,
+    ) -> Self {
+        let facts = ListenerFacts::new(listener, offers);
         let mut parts = vec![facts.protocol.to_owned()];
+        parts.extend(facts.http3());
         parts.extend(facts.client_certificate.map(|need| format!("client certificate {need}")));
         let termination = listener.protocol.termination();
         parts.extend(

@@ -4,7 +4,7 @@ use postern_config::routing::compare::{
     self, ConnectionDifference, Connections, Decision, Difference, ListenerPair,
 };
 use postern_config::routing::{Candidate, Layer4Candidate, RouteTable};
-use postern_config::{Config, Scheme};
+use postern_config::{Config, Http3Offers, Scheme};
 
 use super::effect::{self, Effect};
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
@@ -35,7 +35,8 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     let after = Connections { listeners: &new_rules, routes: &new_routes };
     let connections = compare::compare_connections(&before, &after);
     changes.extend(connections.iter().map(|difference| connection_change([new, old], difference)));
-    let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(versions, pair));
+    let offers = [old, new].map(Config::http3_offers);
+    let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(versions, &offers, pair));
     let (settings, undecided) = settings::compare(versions, &comparison.listeners);
     let (access, also_undecided) = access::compare(versions, [&before, &after], &comparison);
     let (limits, of_limits) = limits::compare(versions, &comparison.listeners);
@@ -159,11 +160,16 @@ fn connection_change(configs: [&Config; 2], difference: &ConnectionDifference<'_
     }
 }
 
-fn listener_change([old, new]: &[Policies<'_>; 2], pair: &ListenerPair<'_>) -> Option<ListenerChange> {
-    let [before, after] = [(old, pair.old), (new, pair.new)].map(|(version, name)| {
-        let listener = version.config.listeners.get(name?)?;
-        Some((listener, Effect::of_listener(version, name?, listener)))
-    });
+fn listener_change(
+    [old, new]: &[Policies<'_>; 2],
+    offers: &[Http3Offers<'_>; 2],
+    pair: &ListenerPair<'_>,
+) -> Option<ListenerChange> {
+    let [before, after] =
+        [(old, &offers[0], pair.old), (new, &offers[1], pair.new)].map(|(version, offers, name)| {
+            let listener = version.config.listeners.get(name?)?;
+            Some((listener, Effect::of_listener(version, name?, listener, offers)))
+        });
     let effects = [&before, &after].map(|side| side.as_ref().map(|(_, effect)| effect));
     let hostname = before.as_ref().or(after.as_ref()).and_then(|(listener, _)| listener.hostname.as_ref());
     (effects[0] != effects[1]).then(|| ListenerChange {

@@ -37,6 +37,9 @@ pub struct Case {
     /// Whether the request is sent over HTTP/2.
     #[serde(default)]
     pub http2: bool,
+    /// Whether the request is sent over HTTP/3.
+    #[serde(default)]
+    pub http3: bool,
     /// The subject as which the request is assumed to be authenticated.
     pub user: Option<String>,
     /// The claims of the valid token that the request is assumed to carry.
@@ -101,11 +104,15 @@ impl Case {
         if let Some(name) = self.expect.headers.keys().find(|name| HeaderName::try_from(*name).is_err()) {
             return Err(format!("`{name}` in `expect.headers` is not a valid header name"));
         }
+        if self.http2 && self.http3 {
+            return Err("both `http2` and `http3` are set: remove one of them".into());
+        }
         let request = ExplainRequest::with_headers(method(name)?, url.trim(), &self.headers)?;
         Ok(ExplainRequest {
             client: self.client,
             proxy: self.proxy,
             is_http2: self.http2,
+            is_http3: self.http3,
             user: self.user.clone(),
             claims: self.claims.clone(),
             ..request

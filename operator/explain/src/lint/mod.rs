@@ -8,6 +8,7 @@ mod expressions;
 mod external_auth;
 mod grants;
 mod hostnames;
+mod http3;
 mod ingresses;
 mod limits;
 mod matches;
@@ -139,6 +140,7 @@ impl Linted<'_> {
     ) {
         let reported =
             conditions::check(self, &to.findings, is_unhealthy).into_iter().chain(risks::check(self));
+        let reported = reported.chain(http3::check(self).into_iter().map(|warning| (warning, false)));
         for (finding, is_certain) in reported.filter(|(finding, _)| shows(&finding.namespace)) {
             if is_certain { to.findings.push(finding) } else { to.warnings.push(finding) }
         }

@@ -24,7 +24,9 @@ pub(super) fn explain(
 ) -> Explained {
     let Entrance { input, policies, port, explainer } = entrance;
     let config = policies.config;
-    if let Some(because) = without_http(config, port, request) {
+    if let Some(because) =
+        without_http(config, port, request).or_else(|| without_http3(config, port, request))
+    {
         return explained.refuse(because);
     }
     let mut run = explainer.request(&request.question());
@@ -157,6 +159,19 @@ fn without_http(config: &Config, port: &PortTable<()>, request: &ExplainRequest)
         .then(|| format!("listener {name} forwards whole connections: use --tcp or --sni instead of a URL"))
 }
 
+/// Returns why a client that insists on HTTP/3 gets no connection.
+fn without_http3(config: &Config, port: &PortTable<()>, request: &ExplainRequest) -> Option<String> {
+    if !request.is_http3 {
+        return None;
+    }
+    if request.scheme == Scheme::Http {
+        return Some("HTTP/3 always uses TLS: use an https URL".into());
+    }
+    let name = &**port.listener(&request.server_name)?.name();
+    let why = config.http3_offers().of(config.listeners.get(name)?).err()?;
+    Some(format!("listener {name} does not offer HTTP/3, because {why}"))
+}
+
 fn add_candidates(explained: &mut Explained, routing: &routing::Explanation<'_, ()>) {
     explained.candidates.extend(routing.candidates.iter().map(
         |ExplainedCandidate { candidate, verdict, .. }| {
@@ -172,6 +187,13 @@ fn add_candidates(explained: &mut Explained, routing: &routing::Explanation<'_, 
 
 /// Explains why the connection is refused, and lists the ports that have listeners.
 pub fn connection_refused(plans: &[(&ObjectKey, &Config)], port: Port) -> String {
+    if plans
+        .iter()
+        .flat_map(|(_, config)| config.http3_offers().ports())
+        .any(|number| Port::udp(number) == port)
+    {
+        return format!("port {port} is for HTTP/3: give a URL and --http3 instead of --udp");
+    }
     let open: BTreeSet<Port> = plans
         .iter()
         .flat_map(|(_, config)| config.listeners.values().map(|listener| listener.port))

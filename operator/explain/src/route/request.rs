@@ -38,6 +38,8 @@ pub struct ExplainRequest {
     pub sent_target: String,
     /// Whether it is sent over HTTP/2.
     pub is_http2: bool,
+    /// Whether it is sent over HTTP/3.
+    pub is_http3: bool,
     /// The headers.
     pub headers: HeaderMap,
     /// The address of the client, if it is known.
@@ -109,6 +111,7 @@ impl ExplainRequest {
             headers,
             sent_target: target,
             is_http2: false,
+            is_http3: false,
             client: None,
             proxy: None,
             user: None,
@@ -142,6 +145,7 @@ impl ExplainRequest {
             target: &self.sent_target,
             headers: &self.headers,
             is_http2: self.is_http2,
+            is_http3: self.is_http3,
             scheme: self.scheme,
             port: self.port,
             server_name: &self.server_name,

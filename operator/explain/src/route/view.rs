@@ -190,7 +190,10 @@ impl Asked {
 impl ListenerView {
     /// Describes a listener of a configuration.
     pub(super) fn new(config: &Config, name: &str) -> Option<Self> {
-        Some(Self { name: name.into(), facts: ListenerFacts::new(config.listeners.get(name)?) })
+        Some(Self {
+            name: name.into(),
+            facts: ListenerFacts::new(config.listeners.get(name)?, &config.http3_offers()),
+        })
     }
 }
 

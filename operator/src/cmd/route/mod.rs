@@ -74,6 +74,9 @@ pub struct Args {
     /// Explain a request over HTTP/2 instead of HTTP/1.1
     #[arg(long, conflicts_with_all = ["tcp", "udp", "sni"])]
     http2: bool,
+    /// Explain a request over HTTP/3, or why the listener does not offer it
+    #[arg(long, conflicts_with_all = ["tcp", "udp", "sni", "http2"])]
+    http3: bool,
     /// Also show each step of the request, the exact head that the backend gets, and what is assumed. json and yaml always have
     /// them
     #[arg(long, conflicts_with_all = ["tcp", "udp", "sni"])]
@@ -137,6 +140,7 @@ impl Args {
             client: self.client,
             proxy: self.proxy,
             is_http2: self.http2,
+            is_http3: self.http3,
             user: self.user.clone(),
             claims,
             ..request

@@ -38,9 +38,9 @@ tests is a YAML list, and each test needs at least one field under `expect`:
       status: 301                            # a redirect or error from the Gateway itself
       location: http://cafe.localhost/menu   # the target of the redirect
 
-A test can have `proxy`, the IP address of the proxy that connects, and `http2: true`, as with `postern route`. `expect.headers` \
-has headers that the backend gets, or `null` for one that it must not get. In a split, `backend` says which backend `path`, `host` \
-and `headers` are about. Without it, `headers` must hold for all backends, and `path` and `host` for one.
+A test can have `proxy`, the IP address of the proxy that connects, and `http2: true` or `http3: true`, as with `postern route`. \
+`expect.headers` has headers that the backend gets, or `null` for one that it must not get. In a split, `backend` says which \
+backend `path`, `host` and `headers` are about. Without it, `headers` must hold for all backends, and `path` and `host` for one.
 
 For AccessPolicies, a test can have `client`, an IP address, and `user`, whose credentials are assumed to be valid. `claims`, \
 such as `{groups: [staff]}`, are those of a valid token or login. Under `expect`, `protection` is open, restricted, external, \

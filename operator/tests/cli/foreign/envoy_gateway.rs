@@ -553,3 +553,22 @@ fn log_format_becomes_a_template() {
         assert_eq!((code, &log["template"]), (expected, &json!(template)), "{result:#}");
     }
 }
+
+#[test]
+fn http3_is_kept_unless_it_reaches_other_listeners_or_none() {
+    let secure = "protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}";
+    let listeners =
+        format!("{{name: a, port: 443, {secure}}}, {{name: b, port: 444, {secure}}}, {{name: admin");
+    let shop = SHOP.replacen("{name: admin", &listeners, 1);
+    let on_one = ON_OLD.replace("old}", "old, sectionName: a}");
+    for (spec, expected, is_changed) in [
+        (format!("{ON_OLD}, http3: {{}}"), json!({}), false),
+        (format!("{ON_OLD}, http3: {{advertisedPort: 8443}}"), json!({ "advertisedPort": 8443 }), false),
+        (format!("{on_one}, http3: {{}}"), json!({}), true),
+        (format!("{ON_OLD}, http3: {{}}, enableProxyProtocol: true"), json!({}), true),
+    ] {
+        let (_, result) = convert(&format!("{shop}{}", envoy("ClientTrafficPolicy", &spec)));
+        assert_eq!(specs(&result, "PosternParameters")[0]["dataPlane"]["http3"], expected, "{result:#}");
+        assert_eq!(result.to_string().contains("HTTP/3"), is_changed, "{result:#}");
+    }
+}

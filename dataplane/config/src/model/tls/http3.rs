@@ -82,6 +82,11 @@ impl<'a> Http3Offers<'a> {
         }
     }
 
+    /// Returns the advertised port if it stands for several ports, of which it can lead to only one.
+    pub fn shared_advertised_port(&self) -> Option<u16> {
+        self.config.http3.values().next()?.advertised_port.filter(|_| self.ports().len() > 1)
+    }
+
     /// Returns the numbers of the UDP ports on which at least one listener offers HTTP/3.
     pub fn ports(&self) -> BTreeSet<u16> {
         let listeners = self.config.http3.values().flat_map(|_| self.config.listeners.values());

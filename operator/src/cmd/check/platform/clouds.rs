@@ -12,7 +12,7 @@ const AWS: &str = "service.beta.kubernetes.io/aws-load-balancer";
 const AWS_CLASS: &str = "service.k8s.aws/nlb";
 const READINESS_GATES: &str = "elbv2.k8s.aws/pod-readiness-gate-inject";
 const AZURE: &str = "service.beta.kubernetes.io/azure-load-balancer";
-const MIXED_PROTOCOLS: &str = "it has both TCP and UDP ports, which the cloud provider does not support: move the UDP listeners to a separate Gateway";
+const MIXED_PROTOCOLS: &str = "it has both TCP and UDP ports, which the cloud provider does not support: move the UDP listeners to a separate Gateway, and leave `dataPlane.http3` unset";
 
 impl Review<'_> {
     pub(super) fn eks(&mut self) {

@@ -121,8 +121,8 @@ impl<'a> Details<'a> {
 
     fn add_listener(&mut self, policies: &Policies<'_>, name: &str) {
         let Some(listener) = policies.config.listeners.get(name) else { return };
-        let facts = ListenerFacts::new(listener);
-        self.fact("Protocol", [facts.protocol]);
+        let facts = ListenerFacts::new(listener, &policies.config.http3_offers());
+        self.fact("Protocol", [facts.protocol.to_owned()].into_iter().chain(facts.http3()));
         self.fact("Port", [facts.port]);
         self.fact("Hostname", [facts.hostname]);
         self.fact("Certificates", listener.protocol.termination().iter().flat_map(|(names, _)| *names));

@@ -31,7 +31,7 @@ pub struct Question {
     headers: String,
     client: String,
     proxy: String,
-    /// `2` for HTTP/2.
+    /// `2` for HTTP/2, `3` for HTTP/3.
     version: String,
     user: String,
     /// One `NAME=VALUE` on each line.
@@ -136,6 +136,7 @@ impl Question {
             client,
             proxy: address(&self.proxy)?,
             is_http2: self.version == "2",
+            is_http3: self.version == "3",
             user,
             claims: route::payload(&claims),
             ..request

@@ -114,6 +114,7 @@ fn parameters() -> impl Strategy<Value = Value> {
         json!({ "autoscaling": { "minReplicas": 20 }, "disruption": {}, "locked": ["replicas", "service.type"] }),
         json!({ "service": { "type": "ClusterIP" }, "pod": { "labels": { "a": "b" } } }),
         json!({ "service": { "loadBalancerSourceRanges": ["everywhere"] } }),
+        json!({ "dataPlane": { "http3": { "advertisedPort": 8443 } } }),
         json!({ "backends": { "sendTo": "ClusterIP" } }),
         json!({ "backends": { "zones": "FollowHints" } }),
         json!({ "surprise": 1 }),

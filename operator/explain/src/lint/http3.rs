@@ -1,0 +1,40 @@
+//! Finds the HTTPS listeners on which `dataPlane.http3` has no effect, or sends clients to another listener.
+
+use std::collections::BTreeMap;
+
+use postern_translate::api::{GatewaySpec, Kind};
+
+use super::{Finding, Linted};
+
+/// Returns one warning for each Gateway and cause. Statuses have them only for listeners whose certificate is in the input.
+pub(super) fn check(linted: &Linted) -> Vec<Finding> {
+    let mut warnings = Vec::new();
+    for (gateway, plan) in &linted.input.translation.plans {
+        let mut warn = |fact: String, hint: &str| {
+            warnings.push(linted.finding(GatewaySpec::KIND, gateway, "spec.listeners", fact, hint));
+        };
+        let offers = plan.config.http3_offers();
+        let mut by_cause = BTreeMap::<String, Vec<&str>>::new();
+        for (name, listener) in &plan.config.listeners {
+            if let Some(why) = offers.of(listener).err().filter(|why| why.is_obstacle()) {
+                by_cause.entry(why.to_string()).or_default().push(name);
+            }
+        }
+        for (why, names) in by_cause {
+            let more = if names.len() > 1 { format!(" and {} more", names.len() - 1) } else { String::new() };
+            warn(
+                format!("HTTP/3 is not offered on listener {}{more}, because {why}", names[0]),
+                "clients use TCP there: remove the cause if they need HTTP/3",
+            );
+        }
+        if let Some(port) = offers.shared_advertised_port() {
+            warn(
+                format!(
+                    "HTTP/3 clients of all ports are sent to port {port}, where another listener may serve them"
+                ),
+                "remove `dataPlane.http3.advertisedPort`, or use one Gateway for each port",
+            );
+        }
+    }
+    warnings
+}

@@ -1,0 +1,99 @@
+//! `dataPlane.http3` in `postern serve`, and in the commands that explain.
+
+use std::net::{SocketAddr, UdpSocket};
+
+use postern_dataplane_support::{Http3, any_certificate, reserved_address};
+use postern_support::client::get;
+use postern_support::folder::Folder;
+use postern_support::run::{changed, postern};
+use postern_support::server::Server;
+use postern_support::transcript::{finish, transcript, words};
+
+const HTTPS: &str = "protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}";
+
+/// Returns a Gateway with this `dataPlane`, the listeners `http` and `https`, and further ones.
+fn manifests(data_plane: &str, further: &[&str]) -> String {
+    let mut listeners = format!("{{name: https, port: 443, {HTTPS}}}");
+    listeners.extend(further.iter().map(|listener| format!("\n  - {{{listener}}}")));
+    let data_plane = format!("dataPlane: {data_plane}");
+    let edits = [
+        ("dataPlane: {}", data_plane.as_str()),
+        ("{name: dns, port: 53, protocol: UDP}", listeners.as_str()),
+        (", sectionName: http", ""),
+    ];
+    changed("parameters.yaml", &edits)
+}
+
+/// Starts `postern serve`, and returns it with the address of `http` and the line of `https`.
+fn serve(folder: &Folder, https: &str) -> (Server, SocketAddr, String) {
+    let line = format!("-f on.yaml --dev --bind 80=127.0.0.1:0 --bind 443={https}");
+    let mut server = Server::start_in(&folder.0, words(&line));
+    let (http, https) = (server.listener("shop/web http"), server.line());
+    (server, http, https)
+}
+
+#[tokio::test]
+async fn serve_offers_it_on_the_port_of_https() {
+    let folder = Folder::with("http3-served", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
+    let (address, _) = free_for_both();
+    let (_server, _, line) = serve(&folder, &address.to_string());
+    assert!(line.ends_with("(1 route, HTTP/3)"), "{line}");
+    let client =
+        Http3::connect(address, &any_certificate::client(&[]), "localhost").await.expect("a handshake");
+    assert_eq!(client.get("https://localhost/").await.expect("a response").status, 200);
+}
+
+#[test]
+fn serve_warns_of_a_udp_port_that_is_taken_and_keeps_serving() {
+    let folder = Folder::with("http3-taken", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
+    let (address, _taken) = free_for_both();
+    let (mut server, http, line) = serve(&folder, &address.to_string());
+    assert!(line.starts_with(&format!("https://{address}")) && line.ends_with("(1 route)"), "{line}");
+    server.says("warning: Gateway shop/web listener https: a data plane does not offer HTTP/3");
+    assert_eq!(get(http, "a", "/", &[]).status, 200);
+}
+
+/// Returns an address that is reserved for TCP, and the socket that has it for UDP.
+fn free_for_both() -> (SocketAddr, UdpSocket) {
+    let mut addresses = std::iter::repeat_with(reserved_address).take(20);
+    addresses.find_map(|address| Some((address, UdpSocket::bind(address).ok()?))).expect("a free port")
+}
+
+#[test]
+fn commands_say_where_it_is_offered_and_why_not() {
+    let [shared, other] = [853, 8443].map(|port| format!("name: port-{port}, port: {port}, {HTTPS}"));
+    let odd = manifests(
+        "{http3: {advertisedPort: 444}}",
+        &[&shared, &other, "name: dns, port: 853, protocol: UDP"],
+    );
+    let [off, on] = ["{}", "{http3: {}}"].map(|data_plane| manifests(data_plane, &[]));
+    let proxied = manifests("{http3: {}, proxyProtocol: {}, trustedProxies: [10.0.0.0/8]}", &[]);
+    let tests = "- {request: 'GET https://a/', http3: true, expect: {headers: {via: 3.0 postern}}}";
+    let files = [
+        ("off.yaml", &*off),
+        ("on.yaml", &*on),
+        ("odd.yaml", &*odd),
+        ("proxied.yaml", &*proxied),
+        ("tests", tests),
+    ];
+    let folder = Folder::with("http3-explained", &files);
+    let lines = [
+        "route -f on.yaml https://a/ --http3",
+        "route -f on.yaml http://a/ --http3",
+        "route -f on.yaml --udp 443",
+        "route -f off.yaml https://a/ --http3",
+        "route -f proxied.yaml https://a/ --http3",
+        "route -f odd.yaml https://a/",
+        "route -f odd.yaml https://a:853/ --http3",
+        "test -f on.yaml tests",
+        "diff off.yaml on.yaml",
+        "lint -f on.yaml",
+        "lint -f odd.yaml",
+    ];
+    let transcripts = lines.map(|line| {
+        let mut command = postern();
+        command.current_dir(&folder.0).args(words(line)).arg("--assume-secrets");
+        transcript(line, &finish(command, ""))
+    });
+    insta::assert_snapshot!("commands", transcripts.join("\n"));
+}
