@@ -190,6 +190,7 @@ export interface Explained {
   retry?: string;
   settings?: Setting[];
   responseHeaders?: Record<string, string[]>;
+  cache?: { summary: string; key: [string, string][] };
   replaced?: { status: number; policy: string; with: string };
   answer?: Answer;
   refused?: string;
@@ -322,11 +323,14 @@ export interface Series {
   rates: number[];
   errorRates: number[];
   refusalRates: number[];
+  hitRates: number[];
   latencies: (number | null)[];
   rate: number;
   requests: number;
   errors: number;
   refusals: number;
+  lookups: number;
+  hits: number;
   latency: number;
   p99: number | null;
 }
@@ -345,6 +349,7 @@ export interface Traffic {
     reason: string | null;
     client: string | null;
     backend: string | null;
+    cache?: string;
     milliseconds: number | null;
     isAmbiguous: boolean;
   }[];

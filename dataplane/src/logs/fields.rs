@@ -12,6 +12,7 @@ pub(super) enum Field {
     BackendSeconds,
     BackendStatus,
     BodyBytes,
+    Cache,
     Canary,
     Client,
     /// `$uri`, which is used only if nothing else has the path.
@@ -106,6 +107,10 @@ impl<'a> Draft<'a> {
         match field {
             Field::BackendSeconds => record.backend_duration = seconds(last_try(&value)),
             Field::BodyBytes => record.body_bytes = value.parse().ok(),
+            Field::Cache => {
+                record.is_cached =
+                    ["hit", "stale", "updating"].iter().any(|word| value.eq_ignore_ascii_case(word));
+            }
             Field::Client => record.client = values::address(&value),
             Field::DecodedPath => self.decoded_path = Some(value),
             Field::End | Field::Start => {

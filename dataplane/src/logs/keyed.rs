@@ -60,7 +60,8 @@ fn mark_omitted(record: &mut Record<'_>) {
         return;
     }
     // A later step shows that the earlier ones had a value.
-    let has_response = record.backend_status.value().is_some() || record.first_byte.is_some();
+    let has_response =
+        record.backend_status.value().is_some() || record.first_byte.is_some() || record.is_cached;
     let steps = [&mut record.endpoint, &mut record.backend, &mut record.route];
     for step in steps.into_iter().take_while(|step| !has_response && step.value().is_none()) {
         *step = Logged::Absent;
@@ -87,6 +88,7 @@ fn header<'a>(proxy: Proxy, key: &'a [u8], value: &'a [u8]) -> Option<(Text<'a>,
 fn of_postern(key: &[u8]) -> Option<Field> {
     Some(match key {
         b"backend" => Field::Backend,
+        b"cache" => Field::Cache,
         b"client.address" => Field::Client,
         b"duration" => Field::Seconds,
         b"duration.first_byte" => Field::FirstByteSeconds,

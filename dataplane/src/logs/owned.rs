@@ -28,6 +28,7 @@ impl Record<'_> {
             listener: self.listener.map(text),
             endpoint: logged(self.endpoint),
             backend_status: self.backend_status,
+            is_cached: self.is_cached,
             reason: self.reason.map(text),
             body_bytes: self.body_bytes,
             request_bytes: self.request_bytes,

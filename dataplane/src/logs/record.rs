@@ -109,6 +109,8 @@ pub struct Record<'a> {
     pub endpoint: Logged<Text<'a>>,
     /// The status from that endpoint.
     pub backend_status: Logged<u16>,
+    /// Whether the response is an earlier one of the backend, from the proxy's cache.
+    pub is_cached: bool,
     /// Postern's reason, or Envoy's details of the response code, or else its flags.
     pub reason: Option<Text<'a>>,
     /// The size of the request's body.

@@ -226,6 +226,7 @@ fn field(variable: Variable) -> Option<Field> {
         Variable::SslServerName => Field::ServerName,
         Variable::Status => Field::Status,
         Variable::UpstreamAddr => Field::Endpoint,
+        Variable::UpstreamCacheStatus => Field::Cache,
         Variable::UpstreamHeaderTime => Field::FirstByteSeconds,
         Variable::UpstreamResponseTime => Field::BackendSeconds,
         Variable::UpstreamStatus => Field::BackendStatus,

@@ -181,7 +181,7 @@ function describeStep({ step, removes, sets, host, path }) {
 /** @param {{ context: Context, explained: Explained, shortlist: Shortlist } & Outcome} props */
 function Steps({ context, explained, shortlist }) {
   const { steps = [], assumptions = [], backendRequest: sent } = explained.trace ?? {};
-  const { gateway = "", listener, access, filters, settings, timeouts = [], retry, responseHeaders } = explained;
+  const { gateway = "", listener, access, filters, settings, timeouts = [], retry, responseHeaders, cache } = explained;
   const guard = (/** @type {NonNullable<Explained["access"]>["policies"][number]} */ { policy, verdict, status, because }) => {
     const [label, tone] = VERDICTS[verdict] ?? [verdict, "plain"];
     const consequence = verdict === "audit" ? `, would refuse with ${status}` : verdict === "refused" ? ` with ${status}` : "";
@@ -215,6 +215,7 @@ function Steps({ context, explained, shortlist }) {
       ${access && html`<${Section} title="Guards"><${List} items=${access.policies}>${guard}<//><//>`}
       <${Limits} context=${context} limits=${explained.limits} />
       ${lines("Filters", filters)}
+      ${cache && lines("Cache", [cache.summary, ...cache.key.map((part) => part.join(": "))])}
       ${
         sent &&
         html`<${Section} title="The backend receives">

@@ -43,6 +43,7 @@ function Tiles({ series, noun }) {
   `;
   const errors = html`<${Chart} values=${series.errorRates} tone=${series.errors > 0 ? "error" : "plain"} />`;
   const refusals = html`<${Chart} values=${series.refusalRates} tone=${series.refusals > 0 ? "warning" : "plain"} />`;
+  const hits = html`<${Chart} values=${series.hitRates} />`;
   const share = (/** @type {number} */ part) => percent((100 * part) / series.requests);
   const p99 = series.p99 === null ? "p99 above all buckets" : `p99 ≤ ${duration(series.p99)}`;
   return html`
@@ -51,12 +52,15 @@ function Tiles({ series, noun }) {
       ${tile("Mean latency", duration(series.latency), p99, html`<${Chart} values=${series.latencies} tone="change" />`)}
       ${tile("Errors", share(series.errors), count(series.errors, "error"), errors)}
       ${noun === "request" && tile("Refused", share(series.refusals), count(series.refusals, "refusal"), refusals)}
+      ${series.lookups > 0 && tile("Cache hits", percent((100 * series.hits) / series.lookups), count(series.hits, "hit"), hits)}
     </div>
   `;
 }
 
 /** @param {Traffic["requests"][number]} logged */
-function request({ time, method, host, path, status, grpcStatus, isError, reason, client, backend, milliseconds, isAmbiguous }) {
+function request(logged) {
+  const { time, method, host, path, status, grpcStatus, isError, reason, client, backend, milliseconds, isAmbiguous } = logged;
+  const notes = [reason, logged.cache].filter(Boolean).join(", ");
   const isSuccess = grpcStatus ? grpcStatus === "OK" : status && status < 400;
   const tone = isError ? "error" : isSuccess ? "good" : "warning";
   const clock = new Date(time).toLocaleTimeString(undefined, { hourCycle: "h23" });
@@ -66,7 +70,7 @@ function request({ time, method, host, path, status, grpcStatus, isError, reason
       <span class="mono clip grow" title="${host}${path}">${method} ${path}</span>
       <span class="muted">${milliseconds !== null && duration(milliseconds)}</span>
     </p>
-    <p class="muted small">${clock}${client && ` from ${client}`}${backend && ` to ${backend}`}${reason && `, ${reason}`}</p>
+    <p class="muted small">${clock}${client && ` from ${client}`}${backend && ` to ${backend}`}${notes && `, ${notes}`}</p>
     ${isAmbiguous && html`<p class="muted small">The log does not say which rule took it.</p>`}
   `;
 }

@@ -110,3 +110,20 @@ test("without data planes, there is no traffic to show", async (t) => {
   await rule(page, "/api/orders").click();
   await shows(page, ".details h3", ["Configuration", "Backends", "Policies", "Conditions"]);
 });
+
+test("a rule with a cache shows its hits, and an explanation its key", async (t) => {
+  const { path } = folder(t, { "cafe.yaml": QUICKSTART });
+  const spec = { targetSelectors: [{ kind: "HTTPRoute" }], cache: { defaultTTL: "1h" } };
+  const metadata = { name: "cached", namespace: "cafe" };
+  const policy = { apiVersion: "postern.dev/v1alpha1", kind: "TrafficPolicy", metadata, spec };
+  appendFileSync(join(path, "cafe.yaml"), `---\n${JSON.stringify(policy)}\n`);
+  const { url, port } = await start(t, ["serve", "-f", path, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const page = await open(t, browser, url);
+  await rule(page, "/api/orders").click();
+  await shows(page, ".link-state", ["Live traffic"]);
+  for (let index = 0; index < 4; index++) await send({ port: await port(), host: "cafe.localhost", path: "/api/orders" });
+  await shows(page, "[data-tile='Cache hits'] :is(strong, .small)", ["75%", "3 hits"]);
+  await shows(page, ".requests", /to cafe\/orders:8080, cache hit/);
+  await page.fill("[name=url]", "http://cafe.localhost/api/orders?page=2");
+  await shows(page, "[data-section=Cache]", /host: cafe\.localhost.*page=2/s);
+});

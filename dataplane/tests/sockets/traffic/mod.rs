@@ -2,6 +2,7 @@
 
 mod body_limit;
 mod buffering;
+mod cache_privacy;
 mod client_protocol;
 mod defaults;
 mod error_pages;

@@ -2,6 +2,7 @@
 
 mod access;
 mod backendless;
+mod caches;
 mod certificates;
 mod conditions;
 mod expressions;
@@ -125,6 +126,7 @@ impl Linted<'_> {
         warnings.extend(access::surprises::check(self));
         warnings.extend(matches::on_removed_headers(self));
         warnings.extend(side_effects::check(self));
+        warnings.extend(caches::check(self));
         warnings.extend(ingresses::lost_challenges(self));
         warnings.retain(|warning| shows(&warning.namespace));
         Examined { findings, warnings, unchecked }

@@ -28,7 +28,7 @@ impl Likeness {
 /// The logged outcome.
 pub(super) struct Past<'a> {
     pub(super) record: &'a Record<'a>,
-    /// Whether a backend got the request; `None` if the log does not say.
+    /// Whether a backend or its cache got the request; `None` if the log does not say.
     pub(super) was_forwarded: Option<bool>,
     /// The backend in the proxy's spelling.
     name: Option<&'a str>,
@@ -43,6 +43,7 @@ impl<'a> Past<'a> {
         static NONE: BTreeSet<String> = BTreeSet::new();
         let name = record.canary.value().or(record.backend.value()).map(|name| &**name);
         let was_forwarded = match (&record.endpoint, &record.backend_status) {
+            _ if record.is_cached => Some(true),
             // ingress-nginx gets its own 404 from a local port.
             (Logged::Value(address), _) => {
                 Some(name != Some("upstream-default-backend") || !address.starts_with("127.0.0.1:"))

@@ -59,7 +59,9 @@ fn backend_text(record: &Record) -> String {
     let connect = record.connect.map(|it| format!(", connected in {}", milliseconds(it)));
     let first_byte = record.first_byte.map(|it| format!(", first byte after {}", milliseconds(it)));
     let trace = record.trace_id.iter().map(|id| format!(", trace {id}"));
-    let parts: String = endpoint.chain(tries).chain(connect).chain(first_byte).chain(trace).collect();
+    let cache = record.cache_use().map(|text| format!(", {text}"));
+    let parts: String =
+        endpoint.chain(cache).chain(tries).chain(connect).chain(first_byte).chain(trace).collect();
     format!("    {backend}{parts}\n")
 }
 

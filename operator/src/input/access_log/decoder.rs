@@ -76,6 +76,7 @@ fn convert(logged: &logs::Record<'_>) -> Record {
         backend: text(logged.canary.value().or(logged.backend.value()))
             .filter(|name| name != DEFAULT_UPSTREAM),
         endpoint: text(logged.endpoint.value()),
+        cache: logged.is_cached.then(|| "hit".into()),
         duration: logged.duration.as_ref().map(Duration::as_secs_f64),
         first_byte: logged.first_byte.as_ref().map(Duration::as_secs_f64),
         others: headers.collect(),

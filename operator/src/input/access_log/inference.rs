@@ -63,7 +63,7 @@ impl Inference {
         }
         // A redirect to HTTPS has the backend of the rule that it leads to.
         let own_status = |rule: &Rule<bool>| describe::answer(rule.rule()).and_then(|answer| answer.status);
-        if record.endpoint.value().is_some() {
+        if record.endpoint.value().is_some() || record.is_cached {
             found.retain(|(rule, _)| own_status(rule).is_none());
         } else if record.status.is_some() && found.iter().any(|(rule, _)| own_status(rule) == record.status) {
             found.retain(|(rule, _)| own_status(rule) == record.status);

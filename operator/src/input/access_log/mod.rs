@@ -35,6 +35,8 @@ pub struct Record {
     pub rule: Option<usize>,
     pub backend: Option<String>,
     pub endpoint: Option<String>,
+    pub cache: Option<String>,
+    pub cache_reason: Option<String>,
     #[serde(default)]
     pub tries: u32,
     /// This and the other times are in seconds.
@@ -53,6 +55,12 @@ pub struct Record {
 }
 
 impl Record {
+    /// Returns what the cache did, as in `cache miss (set_cookie)`.
+    pub fn cache_use(&self) -> Option<String> {
+        let reason = self.cache_reason.as_ref().map_or(String::new(), |reason| format!(" ({reason})"));
+        Some(format!("cache {}{reason}", self.cache.as_ref()?))
+    }
+
     /// Returns whether the request was for a host, or can have been if the line has none.
     pub fn may_be_for(&self, host: &str) -> bool {
         let host = host.to_ascii_lowercase();

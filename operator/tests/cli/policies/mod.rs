@@ -1,6 +1,7 @@
 //! TrafficPolicies, BackendPolicies, RateLimitPolicies and HTTPFilters in all commands.
 
 mod access_recipes;
+mod caches;
 mod changes;
 mod cluster;
 mod explain;

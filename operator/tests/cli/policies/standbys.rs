@@ -35,7 +35,7 @@ fn shop(is_target_ready: bool, is_standby_ready: bool) -> String {
 }
 
 /// Runs a command with these manifests as its last but one argument, and `input` as its last.
-fn beside(name: &str, command: &str, manifests: &str, input: &str) -> String {
+pub(super) fn beside(name: &str, command: &str, manifests: &str, input: &str) -> String {
     let folder = Folder::with(name, &[("all.yaml", manifests)]);
     seen(&format!("{command} '{}' -", folder.0.join("all.yaml").display()), input)
 }

@@ -1,6 +1,7 @@
 //! `postern replay` and `diff --traffic`. `operator/tests/replay` compares verdicts with real proxies.
 
 mod arrivals;
+mod hits;
 mod reports;
 mod verdicts;
 

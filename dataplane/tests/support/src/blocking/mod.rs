@@ -13,7 +13,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-pub use backend::{Backend, Peer};
+pub use backend::{Backend, Peer, ReceivedRequest};
 pub use client::{Answer, Client};
 pub use log::Log;
 use postern_config::{Config, Port};

@@ -56,6 +56,8 @@ pub struct Series {
     error_rates: Vec<f64>,
     /// Refusals per second.
     refusal_rates: Vec<f64>,
+    /// Responses from the cache per second.
+    hit_rates: Vec<f64>,
     /// The mean duration in milliseconds, where there were requests.
     latencies: Vec<Option<f64>>,
     /// Requests per second in the latest intervals.
@@ -64,6 +66,8 @@ pub struct Series {
     requests: u64,
     errors: u64,
     refusals: u64,
+    lookups: u64,
+    hits: u64,
     latency: f64,
     /// The milliseconds that 99 % took at most.
     p99: Option<f64>,
@@ -84,7 +88,7 @@ impl History {
             let Some(earlier) = earlier.get(source) else { continue };
             for (rule, counts) in counters {
                 let new = counts.since(earlier.get(rule).unwrap_or(&none));
-                if new.requests > 0 {
+                if new.requests > 0 || new.lookups > 0 {
                     rules.entry(rule.clone()).or_default().add(&new);
                 }
             }
@@ -120,6 +124,7 @@ impl History {
             series.rates.push(counts.requests as f64 / seconds);
             series.error_rates.push(counts.errors as f64 / seconds);
             series.refusal_rates.push(counts.refusals as f64 / seconds);
+            series.hit_rates.push(counts.hits as f64 / seconds);
             series.latencies.push(mean(counts));
             total.add(counts);
         }
@@ -131,6 +136,8 @@ impl History {
             requests: total.requests,
             errors: total.errors,
             refusals: total.refusals,
+            lookups: total.lookups,
+            hits: total.hits,
             latency,
             p99: total.p99_bound(),
             ..series

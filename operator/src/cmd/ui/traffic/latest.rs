@@ -35,6 +35,8 @@ pub struct Request {
     reason: Option<String>,
     client: Option<String>,
     backend: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cache: Option<String>,
     milliseconds: Option<f64>,
     /// Whether the line leaves open that it belongs to another rule.
     is_ambiguous: bool,
@@ -77,6 +79,7 @@ impl Latest {
 
     fn insert(&mut self, gateway: &ObjectKey, record: Record) {
         let grpc_status = record.grpc_status().map(String::from);
+        let cache = record.cache_use();
         let is_error =
             record.status >= Some(500) || record.grpc_status().is_some_and(|it| GRPC_ERRORS.contains(&it));
         let Record {
@@ -109,6 +112,7 @@ impl Latest {
             reason,
             client,
             backend,
+            cache,
             milliseconds,
             is_ambiguous,
         };

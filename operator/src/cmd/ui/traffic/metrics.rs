@@ -10,6 +10,8 @@ const FAMILIES: [&str; 3] = [
     "postern_layer4_connection_duration_seconds_",
     "rpc_server_call_duration_seconds_",
 ];
+/// The counter of the requests that a cache applies to, without its suffix `total`.
+const CACHE: &str = "postern_cache_requests_";
 /// The gRPC statuses that OpenTelemetry's conventions count as errors of a server. Their HTTP status is 200.
 pub const GRPC_ERRORS: [&str; 6] =
     ["UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS"];
@@ -30,6 +32,10 @@ pub struct Counts {
     pub errors: u64,
     /// Responses with one of [`REFUSALS`] or [`GRPC_REFUSALS`].
     pub refusals: u64,
+    /// Requests that a cache applies to.
+    pub lookups: u64,
+    /// Those of them that got a stored response.
+    pub hits: u64,
     /// Their total duration.
     pub seconds: f64,
     /// How many took at most so many microseconds.
@@ -42,6 +48,8 @@ impl Counts {
         self.requests = self.requests.saturating_add(other.requests);
         self.errors = self.errors.saturating_add(other.errors);
         self.refusals = self.refusals.saturating_add(other.refusals);
+        self.lookups = self.lookups.saturating_add(other.lookups);
+        self.hits = self.hits.saturating_add(other.hits);
         self.seconds += other.seconds;
         other.buckets.iter().for_each(|(bound, count)| self.add_to_bucket(*bound, *count));
     }
@@ -61,6 +69,8 @@ impl Counts {
             requests,
             errors: self.errors.saturating_sub(earlier.errors),
             refusals: self.refusals.saturating_sub(earlier.refusals),
+            lookups: self.lookups.saturating_sub(earlier.lookups),
+            hits: self.hits.saturating_sub(earlier.hits),
             seconds: (self.seconds - earlier.seconds).max(0.0),
             buckets: self.buckets.iter().map(bucket).collect(),
         }
@@ -88,7 +98,8 @@ pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
 }
 
 fn add_sample(rules: &mut BTreeMap<RuleKey, Counts>, line: &str) -> Option<()> {
-    let (part, rest) = FAMILIES.iter().find_map(|family| line.strip_prefix(family))?.split_once('{')?;
+    let (part, rest) =
+        FAMILIES.iter().chain(&[CACHE]).find_map(|family| line.strip_prefix(family))?.split_once('{')?;
     // No value of these labels has a quote or a comma. An exemplar may follow the value.
     let (labels, rest) = rest.split_once("\"} ")?;
     let value: f64 = rest.split(' ').next()?.parse().ok().filter(|value: &f64| value.is_finite())?;
@@ -115,6 +126,10 @@ fn add_sample(rules: &mut BTreeMap<RuleKey, Counts>, line: &str) -> Option<()> {
             let errors = count_if(status.map_or_else(has_failed, |status| status.starts_with('5')));
             let refusals = count_if(status.is_some_and(|status| REFUSALS.contains(&status)));
             counts.add(&Counts { requests: value as u64, errors, refusals, ..Counts::default() });
+        }
+        "total" => {
+            let hits = count_if(matches!(label("result")?, "hit" | "stale" | "revalidated"));
+            counts.add(&Counts { lookups: value as u64, hits, ..Counts::default() });
         }
         "bucket" => {
             let bound: f64 = label("le")?.parse().ok().filter(|bound: &f64| bound.is_finite())?;

@@ -1,0 +1,43 @@
+# What the property test of the cache is generated from. `support/src/grammar.rs` explains `oneOf`, `someOf`, `use` and `name?`.
+
+# A step replaces one field of the last request, so that most requests are close to one whose response is stored.
+request:
+  method: {oneOf: [GET, GET, GET, GET, POST]}
+  folder: {oneOf: [a, b]}
+  query: {oneOf: ["", "?x=1", "?X=1"]}
+  host: {oneOf: [a.test, b.test, "a.test:81"]}
+  x-tenant: {oneOf: [shop, blog]}
+  # ada and bob with their password, and ada with a wrong one.
+  authorization: {oneOf: [null, null, Basic YWRhOnBhc3N3b3Jk, Basic YWRhOnBhc3N3b3Jk, Basic Ym9iOnBhc3N3b3Jk, Basic YWRhOng=]}
+  x-ticket: {oneOf: [ada, ada, bob, bob, eve]}
+  cookie: {oneOf: [null, null, id=1, id=2]}
+  accept-language: {oneOf: [null, de, fr]}
+  x-zone: {oneOf: [null, east, west]}
+  x-forwarded-for: {oneOf: [null, 192.0.2.1, 192.0.2.2]}
+  x-forwarded-proto: {oneOf: [null, http, https]}
+  x-forwarded-host: {oneOf: [null, a.test, c.test]}
+  x-forwarded-port: {oneOf: [null, "443", "8443"]}
+  x-forwarded-prefix: {oneOf: [null, /app]}
+
+# An edit replaces one field of a tenant.
+tenant:
+  cache: {maxObject: {oneOf: [4096, 8192]}, defaultTTL?: 3600000}
+  backends: {oneOf: [[stable], [canary], [stable, canary]]}
+  filters:
+    someOf:
+      - {type: requestHeaderModifier, set: [{name: x-plan, value: {oneOf: [free, paid]}}]}
+      - {type: setHeaders, request: [{name: x-region, from: {oneOf: [http.request.header.x-zone, http.request.cookie.id]}}]}
+      - {type: requestHeaderModifier, remove: [{oneOf: [cookie, accept-language, x-zone]}]}
+      - {type: urlRewrite, hostname: inner.test}
+  access:
+    oneOf:
+      - null
+      - null
+      - authentication:
+          - {method: {basic: {realm: all, users: {ada: {use: hash}, bob: {use: hash}}}}, header: x-user, forwardsCredential?: true}
+        writtenHeaders: [x-user]
+      - external: {forwardAuth: {backend: "edge/auth:80", path: /check, requestHeaders: [x-ticket], responseHeaders: [x-user]}}
+        externalCache?: {ttl: 3600000, ignoresPath: true, ignoresQuery: true}
+        writtenHeaders: [x-user]
+
+hash: "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="

@@ -1,0 +1,86 @@
+//! Backends whose responses quote all that they depend on, and say truthfully how they may be cached.
+
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
+
+use postern_dataplane_support::blocking::{Backend, ReceivedRequest};
+
+/// What every response depends on without `Vary`: the URL, and the headers that the gateway writes.
+const ALWAYS: &str =
+    "host x-forwarded-proto x-forwarded-host x-forwarded-port x-forwarded-prefix x-plan x-region x-user";
+const PERSONAL: &str = "authorization cookie accept-language";
+
+/// The last segment of a path, the header lines of its responses, and the further headers that those depend on.
+pub type Page = (&'static str, &'static str, &'static str);
+
+pub const REUSABLE: [Page; 7] = [
+    ("public", "cache-control: public, max-age=3600\r\n", ""),
+    ("language", "cache-control: s-maxage=3600\r\nvary: Accept-Language\r\n", "accept-language"),
+    (
+        "session",
+        "cache-control: public, max-age=3600\r\nvary: cookie\r\nvary: authorization\r\n",
+        "cookie authorization",
+    ),
+    ("address", "cache-control: public, max-age=3600\r\nvary: x-forwarded-for\r\n", "x-forwarded-for"),
+    ("account", "cache-control: max-age=3600\r\n", "authorization"),
+    ("silent", "", "authorization cookie"),
+    (
+        "stale",
+        "cache-control: public, max-age=1, stale-while-revalidate=3600\r\nage: 9\r\nvary: cookie\r\n",
+        "cookie",
+    ),
+];
+/// The backend has to see each request for these.
+pub const SINGLE_USE: [Page; 8] = [
+    ("private", "cache-control: max-age=3600\r\ncache-control: Private\r\n", PERSONAL),
+    ("secret", "cache-control: no-store, max-age=3600\r\n", PERSONAL),
+    ("login", "cache-control: public, max-age=3600\r\nset-cookie: id=1\r\n", PERSONAL),
+    ("any", "cache-control: public, max-age=3600\r\nvary: *\r\n", PERSONAL),
+    ("checked", "cache-control: public, no-cache\r\n", PERSONAL),
+    ("aged", "cache-control: public, max-age=3600\r\nage: 3601\r\n", ""),
+    ("expired", "expires: Thu, 01 Jan 2015 00:00:00 GMT\r\n", ""),
+    ("truncated", "cache-control: public, max-age=3600\r\n", ""),
+];
+
+/// Starts a backend. Each response has the next number of `serial` in `x-serial`.
+pub fn start(name: &'static str, serial: &Arc<AtomicUsize>) -> Backend {
+    let serial = Arc::clone(serial);
+    Backend::start(move |mut peer| {
+        while let Some(request) = peer.request() {
+            let response = respond(name, &request, serial.fetch_add(1, SeqCst));
+            if request.line().contains("truncated") {
+                return peer.send(&response[..response.len() - 1]);
+            }
+            peer.send(response);
+        }
+    })
+}
+
+fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
+    let mut pages = REUSABLE.iter().chain(&SINGLE_USE);
+    let (_, lines, further) = pages.find(|(page, ..)| request.line().contains(page)).expect("a known page");
+    let mut body = format!("{name} {}", request.line());
+    for header in ALWAYS.split(' ').chain(further.split_whitespace()) {
+        body += &format!(" {header}={}", request.header(header).join(","));
+    }
+    let mut hasher = DefaultHasher::new();
+    body.hash(&mut hasher);
+    let tag = format!("\"{}\"", hasher.finish());
+    let lines = format!("{lines}etag: {tag}\r\nx-serial: {serial}\r\n");
+    if request.header("if-none-match") == [tag.as_str()] {
+        return format!("HTTP/1.1 304 \r\n{lines}\r\n");
+    }
+    crate::traffic::response(200, &lines, &body)
+}
+
+/// Starts an authorization service that names the user of a ticket, and refuses `eve`.
+pub fn authorizer() -> Backend {
+    Backend::start(|mut peer| {
+        while let Some(request) = peer.request() {
+            let user = request.header("x-ticket").concat();
+            let status = if user == "eve" { 403 } else { 200 };
+            peer.send(crate::traffic::response(status, &format!("x-user: of-{user}\r\n"), ""));
+        }
+    })
+}

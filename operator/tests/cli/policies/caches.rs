@@ -1,0 +1,50 @@
+//! `cache` of a TrafficPolicy and `external.cache` of an AccessPolicy in all commands.
+
+use insta::assert_snapshot;
+
+use super::standbys::beside;
+use super::{edited, json, object, seen, target};
+
+/// Returns the fixture with these settings for both caches.
+fn shop(responses: &str, admissions: &str) -> String {
+    let external =
+        format!("external: {{backendRef: {{name: cart, port: 8080}}, http: {{}}, cache: {admissions}}}");
+    [
+        edited(&[]),
+        object("TrafficPolicy", "cached", &format!("{}, cache: {responses}", target("Gateway", "web"))),
+        object("AccessPolicy", "asking", &format!("{}, {external}", target("HTTPRoute", "api"))),
+    ]
+    .concat()
+}
+
+fn careful() -> String {
+    shop("{}", "{ttl: 10s}")
+}
+
+fn generous() -> String {
+    shop("{maxObject: 2Mi, defaultTTL: 5m}", "{ttl: 10s, ignore: [Path]}")
+}
+
+#[test]
+fn diff_shows_both_caches() {
+    assert_snapshot!("diff", beside("caches-diff", "diff", &careful(), &generous()));
+}
+
+#[test]
+fn policy_describes_both_caches() {
+    let text = seen("policy -f -", &generous());
+    for part in ["responses up to 2Mi, for 5m if they state no lifetime", "admissions for 10s, for any path"]
+    {
+        assert!(text.contains(part), "{text}");
+    }
+}
+
+#[test]
+fn lint_warns_of_wide_caches() {
+    for (input, warns) in [(careful(), false), (generous(), true)] {
+        let findings = json("lint -f -", &input).to_string();
+        for hint in ["move `defaultTTL`", "remove `Path`"] {
+            assert_eq!(findings.contains(hint), warns, "{findings}");
+        }
+    }
+}
