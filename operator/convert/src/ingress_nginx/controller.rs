@@ -250,6 +250,11 @@ fn verdict(key: &str, value: &str, options: &Options) -> Verdict {
         Verdict::Unsupported(
             "it can keep clients out and is not converted: replace it, and remove the key".into(),
         )
+    } else if let Some((_, what)) = of_gateway.filter(|_| key == "use-proxy-protocol" && !options.is_live()) {
+        Verdict::Changed(format!(
+            "{what}; if the load balancer terminates TLS, routes take its requests for cleartext, and redirects to HTTPS loop: let \
+             it pass TLS through, or serve the Ingresses as they are"
+        ))
     } else if let Some((_, what)) = of_gateway {
         Verdict::Changed((*what).into())
     } else if let Some(meant) =

@@ -12,7 +12,7 @@ use postern_config::routing::ALSO_DECODED;
 
 use super::behavior::{Case, divide, may_divide};
 use super::servers::{Location, Server};
-use super::snippet::Block;
+use super::snippet::{Block, Level, Snippet};
 use super::{Options, paths};
 
 /// Makes an expression longer without changing what it matches.
@@ -23,6 +23,9 @@ const MAX_ORDERED: usize = 2048;
 
 /// The longest value of a path match, in characters.
 const MAX_MATCH: usize = 1024;
+
+/// The most plain redirects of a server that get rules of their own. Each is compared with every location.
+const MAX_EARLY_REDIRECTS: usize = 16;
 
 /// A location of nginx's configuration, with the requests that it takes.
 #[derive(Clone)]
@@ -48,6 +51,29 @@ pub(super) fn entries<'a>(
     options: &Options,
     simplifies: bool,
 ) -> Vec<Entry<'a>> {
+    // The redirects of a server precede the body limit and the guards of its locations, so they need rules of their own. Where
+    // those cannot be made, filters in the locations' rules are better than 500.
+    let has_few_redirects = |snippet: &Snippet| {
+        (1..=MAX_EARLY_REDIRECTS).contains(&snippet.steps.len()) && !snippet.is_script(Level::Server)
+    };
+    if options.replaces_nginx() && server.snippet().iter().any(has_few_redirects) {
+        let entries = ordered_entries(server, fallback, options, simplifies, true);
+        if entries.iter().all(|entry| entry.obstacle.is_none() && !entry.case.iter().any(Case::has_verdicts))
+        {
+            return entries;
+        }
+    }
+    ordered_entries(server, fallback, options, simplifies, false)
+}
+
+/// Does the same. With `follows_server`, the steps of the server divide the locations even if filters could stand for them.
+fn ordered_entries<'a>(
+    server: &'a Server<'a>,
+    fallback: &'a Location<'a>,
+    options: &Options,
+    simplifies: bool,
+    follows_server: bool,
+) -> Vec<Entry<'a>> {
     let mut locations: Vec<&Location<'_>> = server.locations.iter().collect();
     locations.sort_by_key(|it| {
         (it.place(), Reverse(it.is_exact && (!server.has_expressions || server.is_whole(it))))
@@ -56,6 +82,7 @@ pub(super) fn entries<'a>(
     let nested = |location: &'a Location<'a>| location.source.snippet.iter().flat_map(|it| &it.blocks);
     let is_ordered = blocks.iter().any(|it| it.modifier != "=")
         || locations.iter().any(|it| nested(it).next().is_some())
+        || follows_server
         || may_divide(server);
     let has_expressions =
         server.has_expressions || blocks.iter().any(|block| block.modifier.starts_with('~'));
@@ -98,7 +125,7 @@ pub(super) fn entries<'a>(
         prefixes.sort_by_key(|(length, _)| Reverse(*length));
     }
     entries.extend(prefixes.into_iter().map(|(_, entry)| entry));
-    let mut entries = divide(server, options, entries);
+    let mut entries = divide(server, options, entries, follows_server);
     if !options.is_live() {
         entries.iter_mut().for_each(Entry::ask_for_decoding);
     }

@@ -3,6 +3,7 @@
 pub mod access;
 mod affected;
 mod balancing;
+mod origin;
 pub mod policy;
 pub mod sample;
 pub mod shields;
@@ -26,6 +27,7 @@ use postern_translate::workload::pod_selector_name;
 use serde::Serialize;
 
 pub use self::balancing::Preferred;
+pub use self::origin::generated_for;
 use self::policy::Setting;
 use crate::input::ServiceKey;
 

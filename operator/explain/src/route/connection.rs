@@ -72,7 +72,8 @@ impl ExplainConnection {
             Verdict::Outranked(advantage) => Some(advantage.to_string()),
             Verdict::Matched | Verdict::Mismatch(_) => None,
         });
-        explained.winner = Some(Winner { name: winner.name.to_string(), beats_the_next_on: beaten });
+        explained.winner =
+            Some(Winner { name: winner.name.to_string(), beats_the_next_on: beaten, generated_for: None });
         let route = config.layer4_routes.get(&*winner.name);
         explained.access = config.listeners.get(&**name).zip(route).map(|(listener, route)| {
             let judgments = explainer.connection(name, server_name, *client);

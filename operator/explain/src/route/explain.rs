@@ -41,6 +41,7 @@ pub(super) fn explain(
         if let Some(routed) = &run.routed {
             add_candidates(
                 &mut explained,
+                config,
                 &listener.explain(&request.routed(&routed.target, &routed.headers)),
             );
         }
@@ -172,7 +173,7 @@ fn without_http3(config: &Config, port: &PortTable<()>, request: &ExplainRequest
     Some(format!("listener {name} does not offer HTTP/3, because {why}"))
 }
 
-fn add_candidates(explained: &mut Explained, routing: &routing::Explanation<'_, ()>) {
+fn add_candidates(explained: &mut Explained, config: &Config, routing: &routing::Explanation<'_, ()>) {
     explained.candidates.extend(routing.candidates.iter().map(
         |ExplainedCandidate { candidate, verdict, .. }| {
             let conditions = describe::conditions(candidate.matches());
@@ -182,6 +183,7 @@ fn add_candidates(explained: &mut Explained, routing: &routing::Explanation<'_, 
     explained.winner = routing.winner().filter(|_| !routing.is_refused).map(|winner| Winner {
         name: describe::candidate(winner),
         beats_the_next_on: routing.runner_up().map(|(_, advantage)| advantage.to_string()),
+        generated_for: describe::generated_for(config, winner.route(), winner.rule().rule().index),
     });
 }
 

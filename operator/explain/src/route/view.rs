@@ -155,6 +155,9 @@ pub struct Winner {
     /// Its advantage over the next candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub beats_the_next_on: Option<String>,
+    /// What the drop-in switch has generated its rule for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub generated_for: Option<String>,
 }
 
 impl Default for Asked {

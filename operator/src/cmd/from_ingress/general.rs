@@ -1,13 +1,16 @@
-//! The verdicts about what differs for all Ingresses, even with the drop-in switch. No edit of the input removes them, so they count
-//! neither for the summary nor for the exit code.
+//! The verdicts about what differs for all Ingresses. No edit of the input removes them, so they count neither for the summary
+//! nor for the exit code.
 
 use postern_convert::Verdict;
 use serde::Serialize;
 
 use crate::output::conversion;
 
-/// The subjects, each with what differs. The comparison with nginx allows a general difference only under one of them.
-const CHANGED: &[(&str, &str)] = &[
+/// A subject, with what differs.
+type Difference = (&'static str, &'static str);
+
+/// What differs even with the drop-in switch. The comparison with nginx allows a general difference only under one of these.
+pub(super) const OF_DROP_IN: &[Difference] = &[
     (
         "added headers",
         "413, the redirects to a sign-in page and to a final slash, and responses of a `server-snippet` get the added headers \
@@ -51,7 +54,6 @@ const CHANGED: &[(&str, &str)] = &[
     ),
     ("password prompts", "they name the charset, and the realm `Restricted` if the Ingress has none"),
     ("paths", "dot segments and needless escapes are normalized before backends and redirects see them"),
-    ("preflights", "they get their response before a `server-snippet` can redirect them"),
     (
         "redirects",
         "they can leave out the ports 80 and 443, and `from-to-www-redirect` names the client's port instead of a proxy's",
@@ -70,8 +72,23 @@ const CHANGED: &[(&str, &str)] = &[
         "untrusted peers",
         "with `use-forwarded-headers`, only peers in `proxy-real-ip-cidr` can name the scheme, the host and the port",
     ),
-    ("X-Accel-Redirect", "it is removed from responses, but not followed"),
+    INTERNAL_REDIRECTS,
 ];
+
+/// Without the switch, the report has only the differences that can break a whole application. The manual lists the others.
+pub(super) const OF_SERVED: &[Difference] = &[INTERNAL_REDIRECTS];
+
+/// The same for converted routes.
+pub(super) const OF_ROUTES: &[Difference] = &[
+    (
+        "server names",
+        "HTTPS needs the request's host as its server name (SNI), which some load balancers that encrypt again do not send",
+    ),
+    INTERNAL_REDIRECTS,
+];
+
+const INTERNAL_REDIRECTS: Difference =
+    ("X-Accel-Redirect", "it is not followed: the client gets the response that had it");
 
 /// A verdict for programs.
 #[derive(Serialize)]
@@ -82,13 +99,13 @@ pub(super) struct Entry {
 }
 
 /// Returns the verdicts for programs.
-pub(super) fn entries() -> Vec<Entry> {
-    CHANGED.iter().map(|&(subject, message)| Entry { subject, verdict: "changed", message }).collect()
+pub(super) fn entries(differences: &[Difference]) -> Vec<Entry> {
+    differences.iter().map(|&(subject, message)| Entry { subject, verdict: "changed", message }).collect()
 }
 
 /// Returns the lines of the report.
-pub(super) fn lines() -> impl Iterator<Item = String> {
-    CHANGED
+pub(super) fn lines(differences: &[Difference]) -> impl Iterator<Item = String> {
+    differences
         .iter()
         .map(|&(subject, what)| conversion::line(&"all Ingresses", subject, &Verdict::Changed(what.into())))
 }

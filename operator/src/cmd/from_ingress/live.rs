@@ -45,15 +45,13 @@ pub(super) fn run(args: &Args) -> Result<Verdict, Failure> {
     let findings = Vec::from_iter(served.into_values().flatten().chain(of_config_maps(&input.snapshot)));
     let summary = report::Summary::new(&ingresses, &findings, &skipped);
     let is_drop_in = input.snapshot.settings.annotations.as_ref().is_some_and(|settings| settings.is_drop_in);
+    let differences = if is_drop_in { general::OF_DROP_IN } else { general::OF_SERVED };
     if args.output == output::Format::Text {
-        general::lines().filter(|_| is_drop_in).for_each(|line| output::stderr(&line));
+        general::lines(differences).for_each(|line| output::stderr(&line));
         report::lines(&findings).iter().for_each(|line| output::stderr(line));
         output::stderr(&summary.line());
     } else {
-        let mut result = report::json(&[], &findings, &summary);
-        if is_drop_in {
-            result["general"] = serde_json::to_value(general::entries()).unwrap_or_default();
-        }
+        let result = report::json(&[], &findings, &summary, &general::entries(differences));
         output::print(args.output, || result, String::new)?;
     }
     let is_same = !input.has_errors && findings.iter().all(|finding| finding.verdict.is_same());

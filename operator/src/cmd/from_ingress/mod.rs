@@ -142,9 +142,11 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         output::stderr(&output::as_warning(message));
     }
     if args.output == Format::Json {
-        output::print(args.output, || report::json(&objects, &findings, &summary), String::new)?;
+        let general = general::entries(general::OF_ROUTES);
+        output::print(args.output, || report::json(&objects, &findings, &summary, &general), String::new)?;
     } else {
         output::stdout(&report::yaml(&objects, &findings)?)?;
+        general::lines(general::OF_ROUTES).for_each(|line| output::stderr(&line));
         report::lines(&findings).iter().for_each(|line| output::stderr(line));
         output::stderr(&summary.line());
     }

@@ -8,6 +8,7 @@ use postern_convert::ingress_nginx::{Converted, Finding, Skipped};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::general::Entry;
 use crate::output::conversion::{self, Counts};
 use crate::output::failure::Failure;
 
@@ -62,13 +63,18 @@ pub fn lines(findings: &[Finding]) -> Vec<String> {
 }
 
 /// Returns the result for programs.
-pub fn json(objects: &[Converted], findings: &[Finding], summary: &Summary) -> Value {
+pub(super) fn json(
+    objects: &[Converted],
+    findings: &[Finding],
+    summary: &Summary,
+    general: &[Entry],
+) -> Value {
     let verdicts = findings.iter().map(|Finding { ingress, subject, verdict }| {
         let (name, message) = conversion::fields(verdict);
         json!({ "ingress": ingress.to_string(), "subject": subject, "verdict": name, "message": message })
     });
     let objects = Vec::from_iter(objects.iter().map(|it| &it.value));
-    json!({ "objects": objects, "verdicts": Vec::from_iter(verdicts), "summary": summary })
+    json!({ "objects": objects, "verdicts": Vec::from_iter(verdicts), "summary": summary, "general": general })
 }
 
 /// Returns the manifests. What differs about an Ingress is a comment on its first HTTPRoute, or else at the end.

@@ -27,10 +27,11 @@ pub fn text(explained: &Explained) -> String {
         text += &format!("\ncandidates in precedence order:\n{}", candidate_lines(explained));
     }
     text += "\n";
-    if let Some(Winner { name, beats_the_next_on }) = &explained.winner {
+    if let Some(Winner { name, beats_the_next_on, generated_for }) = &explained.winner {
         let by = beats_the_next_on.as_ref().map(|by| format!("beats the next candidate on {by}"));
         let by = by.as_deref().unwrap_or("no other candidate matches");
         text += &format!("winner: {} ({by})\n", paint(GOOD, name));
+        text.extend(generated_for.iter().map(|origin| format!("  generated for {origin}\n")));
     }
     let (later, first): (Vec<_>, Vec<_>) =
         explained.limits.iter().partition(|it| it.limit().needs_identity());

@@ -145,3 +145,36 @@ fn mounted_configuration_of_modsecurity_counts_as_blocking() {
         assert_says(ADMIN, &[(ARGUMENTS, mounts.as_str()), ("\ndata: {", data.as_str())], &[answer]);
     }
 }
+
+#[test]
+fn redirects_of_a_server_precede_guards_and_the_body_limit_or_have_a_verdict() {
+    let request = "route --ingress-drop-in POST http://shop.test/admin/0 -H content-length:2000000";
+    for (count, answer, verdict) in
+        [(2, "answer: 302", "server-snippet: kept"), (70, "answer: 403", "server-snippet: changed")]
+    {
+        let steps =
+            String::from_iter((0..count).map(|number| format!("rewrite ^/admin/{number}$ /new redirect;")));
+        let snippet = format!("annotations: {{ nginx.ingress.kubernetes.io/server-snippet: '{steps}',");
+        let edits = [
+            ("annotations: {", snippet.as_str()),
+            ("\ndata: {", "\ndata: { allow-snippet-annotations: 'true',"),
+        ];
+        assert_says(&format!("{request} --client 198.51.100.1"), &edits, &[answer]);
+        assert_says("from-ingress --ingress-drop-in", &edits, &[verdict]);
+        let other = request.replace("/0", "/other");
+        assert_says(&format!("{other} --client 198.51.100.1"), &edits, &["answer: 403"]);
+        assert_says(&format!("{other} --client 192.0.2.1"), &edits, &["answer: 413"]);
+    }
+}
+
+#[test]
+fn route_says_what_a_rule_was_generated_for() {
+    for (url, origin) in [
+        ("shop.test/admin/users", "path /admin of Ingress team/admin"),
+        ("shop.test/none", "paths that no Ingress has"),
+        ("other.test/healthz", "the controller's own responses"),
+    ] {
+        let line = format!("route --ingress-drop-in GET http://{url}");
+        assert_says(&line, &[("path: /,", "path: /web,")], &[&format!("generated for {origin}")]);
+    }
+}

@@ -158,7 +158,8 @@ fn invalid_input_is_not_blamed_on_the_class() {
 fn report_of_many_ingresses_has_only_their_holes_and_a_summary() {
     let whole = (0..84).map(|number| ingress(&format!("app-{number}"), &[("proxy-body-size", "8m")]));
     let printed = convert(WITH_HTTPS, &Vec::from_iter(whole.chain([unsupported()])));
-    let [hole, summary] = Vec::from_iter(printed.err.lines())[..] else { panic!("{}", printed.err) };
+    let own = printed.err.lines().filter(|line| !line.starts_with("all Ingresses"));
+    let [hole, summary] = Vec::from_iter(own)[..] else { panic!("{}", printed.err) };
     assert_has(hole, &["shop/app: ", "configuration-snippet: not supported"]);
     assert_has(summary, &["whole: 84 of 85", "responds with 500: 1", "84 kept", "1 not supported"]);
 }
@@ -196,4 +197,15 @@ fn portable_output_without_defaults_has_only_standard_objects() {
 fn output_for_one_namespace_has_the_tls_of_its_backends_in_others() {
     let app = ingress("app", &[("auth-url", "https://sso.login.svc/check")]);
     assert_has(&convert("-n shop", &[app]).out, &["kind: BackendPolicy", "name: sso-443"]);
+}
+
+#[test]
+fn differences_that_can_break_a_whole_application_have_a_verdict_in_each_mode() {
+    let app = [ingress("app", &[])];
+    for flags in ["", "--live", "--ingress-drop-in"] {
+        let report = convert(flags, &app).err;
+        assert_has(&report, &["all Ingresses: X-Accel-Redirect: changed"]);
+        assert_eq!(report.contains("all Ingresses: server names: changed"), flags.is_empty(), "{report}");
+    }
+    assert_eq!(result("", &app)["general"][0]["subject"], "server names");
 }

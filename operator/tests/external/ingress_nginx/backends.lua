@@ -37,7 +37,9 @@ local function respond()
   if asked["x-delay"] then ngx.sleep(tonumber(asked["x-delay"])) end
 end
 
-ngx.req.read_body()
+-- nginx announces a body that it never sends to a mirror with `mirror-request-body: off`, which has this host, and to the page for
+-- 413 if it has not yet discarded the whole body.
+if var.host ~= "copy.test" and asked["x-code"] ~= "413" then ngx.req.read_body() end
 record()
 local network = var.server_addr:match("^198%.19%.(%d+)")
 if network == "0" then

@@ -48,9 +48,10 @@ def general_outcomes(theirs: Exchange, ours: Exchange) -> Iterator[str]:
     if theirs.is_unmatched and theirs.status == 204 and 300 < ours.status < 400:
         # Nor does it get that Ingress's response to a preflight.
         yield "unmatched paths"
-    if not theirs.ingress and is_redirect(theirs) and request.method == "OPTIONS" and ours.status == 204 and not ours.calls:
-        # A preflight gets its response before a server-snippet can redirect it.
-        yield "preflights"
+    is_preflight = request.method == "OPTIONS" and ours.status == 204
+    if not theirs.ingress and is_redirect(theirs) and (is_preflight or ours.status == 413) and not ours.is_served:
+        # Without the switch, these come before a server-snippet can redirect the request.
+        yield "redirects of servers"
     path = request.target.partition("?")[0]
     if "%2F" in path and ours.status in (400, 404) and not ours.is_served:
         # nginx reads %2F as a slash. Postern does not, and refuses the request if that would choose another rule.

@@ -48,7 +48,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>) {
     redirects::to_https(draft);
     let is_early = draft.case.as_ref().is_some_and(|case| case.is_early);
     headers::of_responses(draft, &scope.of_responses(), !is_early);
-    traffic::apply(draft);
+    traffic::apply(draft, is_early);
     scope.add_compression(draft);
     error_pages::apply(draft, &scope);
     // nginx redirects and returns before it checks anything.

@@ -33,6 +33,14 @@ pub(super) fn of_location<'a>(
     location: Option<&'a Snippet>,
 ) {
     let own = draft.location;
+    if draft.options.replaces_nginx()
+        && draft.case.is_none()
+        && server.is_some_and(|snippet| !snippet.steps.is_empty())
+    {
+        let what = "the body limit and the response to a preflight come before its `rewrite` and `return`";
+        let origin = Origin { source: draft.server.snippet_of, name: "server-snippet" };
+        draft.judge_at(origin, Verdict::Changed(what.into()));
+    }
     let mut steps = of_snippets(draft, server, draft.origin("configuration-snippet"), location);
     let goes_on = draft.case.as_ref().is_none_or(|case| !case.is_ended);
     if let Some(redirect) = redirects::fixed_redirect(&own.source.annotations).filter(|_| goes_on) {

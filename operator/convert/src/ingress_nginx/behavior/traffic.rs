@@ -20,11 +20,12 @@ const COMPRESSED_TYPES: &str = "application/atom+xml application/javascript appl
     application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain \
     text/x-component";
 
-/// Adds the settings.
-pub(super) fn apply(draft: &mut Draft<'_>) {
+/// Adds the settings. With `is_early`, nginx responds before it has chosen a location, and so before it knows a body limit.
+pub(super) fn apply(draft: &mut Draft<'_>, is_early: bool) {
     let limit = draft.parsed("proxy-body-size", size).or_else(|| default_limit(draft));
+    let is_limited = !(is_early && draft.options.replaces_nginx());
     let settings = [
-        ("requestBody", limit.as_ref().map(request_body)),
+        ("requestBody", limit.as_ref().filter(|_| is_limited).map(request_body)),
         ("requestBuffer", request_buffer(draft, limit.as_ref())),
         ("timeouts", timeouts(draft)),
         ("retry", retries::settings(draft)),

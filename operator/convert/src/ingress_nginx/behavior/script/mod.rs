@@ -62,6 +62,13 @@ pub(in crate::ingress_nginx) struct Case<'a> {
     denies_line_feeds: bool,
 }
 
+impl Case<'_> {
+    /// Returns whether one of its steps is changed or not converted.
+    pub(in crate::ingress_nginx) fn has_verdicts(&self) -> bool {
+        !self.verdicts.is_empty()
+    }
+}
+
 impl Requests {
     /// Limits the actions of a location to these requests.
     pub(in crate::ingress_nginx) fn limit(&self, actions: Vec<Action>) -> Vec<Action> {

@@ -100,13 +100,15 @@ fn has_script(location: &Location<'_>) -> bool {
     })
 }
 
-/// Replaces each location that has a script with its cases, in order.
+/// Replaces each location that has a script with its cases, in order. With `follows_server`, any steps of the server are one.
 pub(in crate::ingress_nginx) fn divide<'a>(
     server: &'a Server<'a>,
     options: &Options,
     entries: Vec<Entry<'a>>,
+    follows_server: bool,
 ) -> Vec<Entry<'a>> {
-    let is_for_all = server.snippet().iter().any(|snippet| snippet.is_script(Level::Server));
+    let is_for_all =
+        follows_server || server.snippet().iter().any(|snippet| snippet.is_script(Level::Server));
     let is_scripted = |entry: &Entry<'_>| {
         is_for_all
             || entry.block.map_or_else(

@@ -1,0 +1,18 @@
+//! Says what a rule of the drop-in switch stands for. Nobody has written such a rule, so its name and its number tell little.
+
+use postern_config::monitoring::IngressPath;
+use postern_config::{Config, RouteName};
+
+/// Describes where a rule comes from; `None` unless the switch has generated it.
+pub fn generated_for(config: &Config, route: &RouteName, rule: usize) -> Option<String> {
+    let origin = config.route_origins.get(route)?;
+    let IngressPath { namespace, ingress, path, service, .. } = origin.rules.get(rule)?;
+    Some(match (ingress.is_empty(), service.is_empty()) {
+        (true, _) if origin.host == "_" => "the controller's own responses for unknown hosts".into(),
+        (true, _) => format!("all paths of host {}", origin.host),
+        (false, true) => {
+            format!("paths that no Ingress has, with the annotations of Ingress {namespace}/{ingress}")
+        }
+        (false, false) => format!("path {path} of Ingress {namespace}/{ingress}"),
+    })
+}
