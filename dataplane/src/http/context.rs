@@ -1,5 +1,6 @@
 //! What the requests of a client's connection have in common.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -11,7 +12,7 @@ use crate::backend::{Caller, Logins, OwnConnections};
 use crate::codec::client_address;
 use crate::codec::forwarding::Forwarding;
 use crate::filters::FilterContext;
-use crate::net::{Drain, Inbound, Owner, Party, Step};
+use crate::net::{Drain, Inbound, Owner, Party, Step, TlsSession};
 use crate::pipeline::ConnectionIdentity;
 use crate::settings::Limits;
 use crate::state::{Shared, State};
@@ -56,6 +57,17 @@ impl ConnectionContext {
             own_connections: OwnConnections::default(),
             logins,
         }
+    }
+
+    /// Returns the context for further requests of a QUIC connection whose client has a new validated address.
+    pub(super) fn moved_to(&self, client: SocketAddr) -> Self {
+        // Clients of QUIC have no certificates.
+        let copy =
+            |tls: &TlsSession| TlsSession { server_name: tls.server_name.clone(), certificate: None, ..*tls };
+        let is_trusted_proxy = self.shared.settings.trusts_peer(client.ip());
+        let inbound =
+            Inbound { client, is_trusted_proxy, tls: self.inbound.tls.as_ref().map(copy), ..self.inbound };
+        Self { expires: self.expires, ..Self::new(Arc::clone(&self.shared), inbound, self.drain.clone()) }
     }
 
     #[inline]

@@ -193,5 +193,12 @@ fn session(
         _ => "1.2",
     };
     let http2 = session.alpn_protocol() == Some(b"h2");
-    Ok(TlsSession { server_name, version, http2, certificate, algorithms: negotiated(session, allowed) })
+    Ok(TlsSession {
+        server_name,
+        version,
+        http2,
+        http3: false,
+        certificate,
+        algorithms: negotiated(session, allowed),
+    })
 }

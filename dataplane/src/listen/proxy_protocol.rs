@@ -66,7 +66,7 @@ pub(super) async fn origin(
     let direct = Origin {
         client: peer,
         local,
-        is_trusted_proxy: is_trusted_proxy && shared.settings.trusts_headers_of(peer.ip()),
+        is_trusted_proxy: shared.settings.trusts_peer(peer.ip()),
         permit: None,
     };
     if !shared.settings.proxy_protocol.contains(port) {

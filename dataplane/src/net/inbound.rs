@@ -41,6 +41,8 @@ pub(crate) struct TlsSession {
     pub(crate) version: &'static str,
     /// Whether HTTP/2 was negotiated.
     pub(crate) http2: bool,
+    /// Whether it is part of a QUIC connection.
+    pub(crate) http3: bool,
     /// The certificate of the client, if the listener validated it.
     pub(crate) certificate: Option<Box<ClientCertificate>>,
     /// The cipher suite and the group of the key exchange.

@@ -131,7 +131,7 @@ impl Connections {
 
 /// Returns the address that connections are counted by. An IPv6 client usually controls a /64, so that counts
 /// as one client.
-pub(super) fn client_key(address: IpAddr) -> IpAddr {
+pub(crate) fn client_key(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(address) => address.into(),
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() & (u128::MAX << 64)).into(),

@@ -12,6 +12,7 @@ mod limits;
 mod log_limit;
 mod overload;
 pub(crate) mod postgresql;
+pub(crate) mod quic;
 mod socket;
 mod spare;
 mod stream;
@@ -30,7 +31,7 @@ pub(crate) use self::drain::{Drain, Drainer};
 pub(crate) use self::inbound::{
     Algorithms, Client, ClientCertificate, Inbound, TlsSession, VerifiedCertificate,
 };
-pub(crate) use self::limits::{ClientPermit, Connections, Permit, Refused};
+pub(crate) use self::limits::{ClientPermit, Connections, Permit, Refused, client_key};
 pub(crate) use self::log_limit::{LogLimit, LogLimits};
 pub use self::overload::own_cgroups;
 pub(crate) use self::overload::{Overload, Step, memory_limit};

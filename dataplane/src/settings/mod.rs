@@ -238,6 +238,11 @@ const MAX_PER_ENDPOINT: usize = 20_000;
 const MAX_FILES: u64 = 1 << 20;
 
 impl Settings {
+    /// Returns whether the forwarding headers of a peer that has sent no PROXY header are trusted.
+    pub(crate) fn trusts_peer(&self, peer: IpAddr) -> bool {
+        self.trusts(peer) && self.trusts_headers_of(peer)
+    }
+
     /// Returns whether an address is that of a trusted proxy.
     pub(crate) fn trusts(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();

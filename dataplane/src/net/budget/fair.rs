@@ -41,7 +41,7 @@ impl<K: Eq + Hash> Sums<K> {
     }
 
     /// Returns the sum of all holders.
-    pub(super) fn all(&self) -> usize {
+    pub(crate) fn all(&self) -> usize {
         self.all
     }
 

@@ -99,6 +99,17 @@ impl ReceiveBudget {
         self.limited.load(Relaxed)
     }
 
+    /// Claims bytes for the window of a QUIC connection, if there is room. Returns whether there is.
+    pub(in crate::net) fn try_take(&self, bytes: usize) -> bool {
+        let add = |used: usize| used.checked_add(bytes).filter(|sum| *sum <= self.total());
+        self.used.fetch_update(Relaxed, Relaxed, add).is_ok()
+    }
+
+    /// Returns bytes that [`Self::try_take`] has claimed.
+    pub(in crate::net) fn give_back(&self, bytes: usize) {
+        self.used.fetch_sub(bytes, Relaxed);
+    }
+
     fn is_full(&self) -> bool {
         self.used() >= self.total()
     }

@@ -1,0 +1,112 @@
+//! A QUIC connection, as the task that serves it sees it.
+
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, MutexGuard};
+use std::task::{Context, Poll, ready};
+
+use bytes::Bytes;
+use postern_common::lock;
+use quinn_proto::{ConnectionError, Dir, StreamId};
+
+use super::{Machine, RecvStream, SendStream};
+
+/// A handle of a connection. Only one task can wait in each method.
+#[derive(Clone)]
+pub(crate) struct Connection(Arc<Mutex<Machine>>);
+
+/// Why a connection has ended.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
+pub(crate) enum Closed {
+    #[error("the client has closed the connection with the code {0:#x}")]
+    Application(u64),
+    #[error("the client has stopped responding")]
+    TimedOut,
+    #[error("the QUIC connection has failed")]
+    Transport,
+    #[error("the gateway has closed the connection")]
+    Locally,
+}
+
+impl Connection {
+    pub(crate) fn new(machine: Machine) -> Self {
+        Self(Arc::new(Mutex::new(machine)))
+    }
+
+    /// Locks the state. All its users run on one thread, so none waits.
+    pub(crate) fn machine(&self) -> MutexGuard<'_, Machine> {
+        lock(&self.0)
+    }
+
+    /// Accepts the stream of a request. While the client moves to another IP address, new streams wait for its validation.
+    pub(crate) fn poll_accept_bidi(
+        &self,
+        cx: &mut Context<'_>,
+    ) -> Poll<Result<(SendStream, RecvStream), Closed>> {
+        let id = ready!(self.poll_accept(Dir::Bi, cx))?;
+        Poll::Ready(Ok((SendStream::new(self.clone(), id), RecvStream::new(self.clone(), id))))
+    }
+
+    /// Accepts a unidirectional stream.
+    pub(crate) fn poll_accept_uni(&self, cx: &mut Context<'_>) -> Poll<Result<RecvStream, Closed>> {
+        self.poll_accept(Dir::Uni, cx).map_ok(|id| RecvStream::new(self.clone(), id))
+    }
+
+    fn poll_accept(&self, direction: Dir, cx: &Context<'_>) -> Poll<Result<StreamId, Closed>> {
+        let machine = &mut *self.machine();
+        machine.check_open()?;
+        if !machine.path.is_moving(&machine.quinn)
+            && let Some(id) = machine.quinn.streams().accept(direction)
+        {
+            if direction == Dir::Bi {
+                machine.add_writer(id);
+            }
+            return Poll::Ready(Ok(id));
+        }
+        machine.acceptors[direction as usize].wait(cx)
+    }
+
+    /// Opens a unidirectional stream, as soon as the client allows one more.
+    pub(crate) fn poll_open_uni(&self, cx: &mut Context<'_>) -> Poll<Result<SendStream, Closed>> {
+        let machine = &mut *self.machine();
+        machine.check_open()?;
+        let Some(id) = machine.quinn.streams().open(Dir::Uni) else { return machine.opener.wait(cx) };
+        machine.add_writer(id);
+        Poll::Ready(Ok(SendStream::new(self.clone(), id)))
+    }
+
+    /// Waits until the client has acknowledged the end of all responses, or the connection has ended.
+    pub(crate) fn poll_delivered(&self, cx: &mut Context<'_>) -> Poll<()> {
+        let machine = &mut *self.machine();
+        if machine.closed.is_some() || machine.is_delivered() {
+            Poll::Ready(())
+        } else {
+            machine.closer.wait(cx)
+        }
+    }
+
+    /// Closes the connection. What was written is sent once if congestion control allows it, and never again.
+    pub(crate) fn close(&self, code: u64, reason: &[u8]) {
+        self.machine().close(code, Bytes::copy_from_slice(reason));
+    }
+
+    /// Returns why the connection has ended, if it has.
+    pub(crate) fn closed(&self) -> Option<Closed> {
+        self.machine().closed
+    }
+
+    /// Returns the last IP address at which the client has proved to receive packets, with the port that it had then.
+    pub(crate) fn client(&self) -> SocketAddr {
+        self.machine().path.validated
+    }
+}
+
+impl From<&ConnectionError> for Closed {
+    fn from(error: &ConnectionError) -> Self {
+        match error {
+            ConnectionError::ApplicationClosed(close) => Self::Application(close.error_code.into_inner()),
+            ConnectionError::TimedOut => Self::TimedOut,
+            ConnectionError::LocallyClosed => Self::Locally,
+            _ => Self::Transport,
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! The state of a QUIC connection: quinn's state machine, and the tasks that wait for its events.
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::task::{Context, Poll, Waker};
+use std::time::Instant;
+
+use bytes::Bytes;
+use foldhash::fast::RandomState;
+use quinn_proto::{
+    ConnectionError, ConnectionEvent, ConnectionHandle, Dir, Event, StreamEvent, StreamId, Transmit,
+};
+
+use super::path::Path;
+use super::{Agenda, Closed, Windows, var_int};
+use crate::net::Permit;
+
+/// What the endpoint and the handles of a connection share.
+pub(crate) struct Machine {
+    pub(crate) quinn: quinn_proto::Connection,
+    /// Why the connection has ended, unless the gateway has closed it.
+    pub(crate) error: Option<ConnectionError>,
+    pub(super) closed: Option<Closed>,
+    /// The code and the reason of a close that waits for the last writes to be sent.
+    farewell: Option<(u64, Bytes)>,
+    pub(super) path: Path,
+    pub(super) windows: Windows,
+    /// By direction.
+    pub(super) acceptors: [Waiter; 2],
+    pub(super) opener: Waiter,
+    pub(super) closer: Waiter,
+    pub(super) readers: HashMap<StreamId, Waiter, RandomState>,
+    /// One for each `SendStream`.
+    pub(super) writers: HashMap<StreamId, Writer, RandomState>,
+    /// How many writes have made progress.
+    pub(super) turns: u64,
+    /// How many bidirectional streams were accepted.
+    accepted: u64,
+    /// How many of our unidirectional streams have not ended.
+    pub(super) own_streams: usize,
+    agenda: Arc<Agenda>,
+    handle: ConnectionHandle,
+    is_queued: bool,
+    _permit: Permit,
+}
+
+/// A task that waits, if there is one.
+#[derive(Default)]
+pub(super) struct Waiter(Option<Waker>);
+
+/// The sender of a stream.
+#[derive(Default)]
+pub(super) struct Writer {
+    pub(super) waiter: Waiter,
+    /// The code of the client's STOP_SENDING.
+    pub(super) stopped: Option<u64>,
+    /// The turn in which it has written last.
+    pub(super) turn: u64,
+}
+
+impl Machine {
+    /// Wraps a new connection, which holds `permit` for as long as it has memory.
+    pub(crate) fn new(
+        (handle, quinn): (ConnectionHandle, quinn_proto::Connection),
+        agenda: Arc<Agenda>,
+        windows: Windows,
+        permit: Permit,
+    ) -> Self {
+        agenda.add(handle);
+        Self {
+            path: Path { validated: quinn.remote_address() },
+            quinn,
+            error: None,
+            closed: None,
+            farewell: None,
+            windows,
+            acceptors: Default::default(),
+            opener: Waiter::default(),
+            closer: Waiter::default(),
+            readers: HashMap::default(),
+            writers: HashMap::default(),
+            turns: 0,
+            accepted: 0,
+            own_streams: 0,
+            agenda,
+            handle,
+            is_queued: true,
+            _permit: permit,
+        }
+    }
+
+    /// See [`super::Connection::client`].
+    pub(crate) fn client(&self) -> SocketAddr {
+        self.path.validated
+    }
+
+    /// Has the endpoint send what the connection has to send.
+    pub(crate) fn queue(&mut self) {
+        if !std::mem::replace(&mut self.is_queued, true) {
+            self.agenda.add(self.handle);
+        }
+    }
+
+    /// Processes a datagram of `size` bytes.
+    pub(crate) fn receive(&mut self, datagram: ConnectionEvent, size: usize) {
+        self.windows.record_datagram(size);
+        self.change(|quinn| quinn.handle_event(datagram));
+    }
+
+    /// Processes the timers that have expired.
+    pub(crate) fn expire(&mut self, now: Instant) {
+        self.change(|quinn| quinn.handle_timeout(now));
+    }
+
+    fn change(&mut self, change: impl FnOnce(&mut quinn_proto::Connection)) {
+        let was_moving = self.path.is_moving(&self.quinn);
+        change(&mut self.quinn);
+        if self.path.is_moving(&self.quinn) {
+            // Only a packet of ours shows whether the validation has ended.
+            self.quinn.ping();
+        } else if was_moving {
+            self.acceptors.iter_mut().for_each(Waiter::wake);
+        }
+        self.wake_tasks();
+        self.queue();
+    }
+
+    /// Begins the turn that [`Self::queue`] has asked for.
+    pub(crate) fn begin_turn(&mut self) {
+        self.is_queued = false;
+        let is_delivered = self.is_delivered();
+        self.windows.adjust(&mut self.quinn, is_delivered);
+        // A larger window and a reset both make room for writers.
+        self.wake_tasks();
+    }
+
+    /// Builds up to `segments` datagrams in the empty `buffer`, if any may be sent now.
+    pub(crate) fn transmit(
+        &mut self,
+        now: Instant,
+        segments: usize,
+        buffer: &mut Vec<u8>,
+    ) -> Option<Transmit> {
+        let transmit = if self.path.is_moving(&self.quinn) {
+            self.acceptors.iter_mut().for_each(Waiter::wake);
+            self.path.transmit(&mut self.quinn, now, buffer)
+        } else {
+            self.quinn.poll_transmit(now, segments, buffer)
+        };
+        transmit.or_else(|| {
+            let (code, reason) = self.farewell.take()?;
+            self.quinn.close(now, var_int(code), reason);
+            self.quinn.poll_transmit(now, 1, buffer)
+        })
+    }
+
+    /// See [`super::Connection::close`].
+    pub(crate) fn close(&mut self, code: u64, reason: Bytes) {
+        if self.closed.is_none() {
+            self.farewell = Some((code, reason));
+            self.queue();
+            self.end(Closed::Locally);
+        }
+    }
+
+    /// Makes all operations fail, without telling the client.
+    pub(crate) fn end(&mut self, cause: Closed) {
+        self.closed.get_or_insert(cause);
+        let writers = self.writers.values_mut().map(|writer| &mut writer.waiter);
+        let others = self.acceptors.iter_mut().chain([&mut self.opener, &mut self.closer]);
+        self.readers.values_mut().chain(writers).chain(others).for_each(Waiter::wake);
+    }
+
+    pub(super) fn check_open(&self) -> Result<(), Closed> {
+        self.closed.map_or(Ok(()), Err)
+    }
+
+    pub(super) fn is_delivered(&mut self) -> bool {
+        self.quinn.streams().send_streams() <= self.own_streams
+    }
+
+    /// Registers a stream that was just accepted or opened.
+    pub(super) fn add_writer(&mut self, id: StreamId) {
+        match id.dir() {
+            Dir::Bi => self.accepted += 1,
+            Dir::Uni => self.own_streams += 1,
+        }
+        let stopped = self.quinn.send_stream(id).stopped().ok().flatten().map(u64::from);
+        self.writers.insert(id, Writer { stopped, ..Writer::default() });
+    }
+
+    fn wake_tasks(&mut self) {
+        let mut writable = Vec::new();
+        while let Some(event) = self.quinn.poll() {
+            match event {
+                Event::Stream(StreamEvent::Opened { dir }) => self.acceptors[dir as usize].wake(),
+                Event::Stream(StreamEvent::Available { .. }) => self.opener.wake(),
+                Event::Stream(StreamEvent::Readable { id }) => {
+                    self.readers.remove(&id).unwrap_or_default().wake()
+                }
+                Event::Stream(StreamEvent::Writable { id }) => {
+                    let writer = self.writers.get_mut(&id);
+                    writable.extend(writer.and_then(|writer| Some((writer.turn, writer.waiter.0.take()?))));
+                }
+                Event::Stream(StreamEvent::Stopped { id, error_code }) => self.stop(id, error_code.into()),
+                Event::ConnectionLost { reason } => {
+                    self.end(Closed::from(&reason));
+                    self.error = Some(reason);
+                }
+                _ => {}
+            }
+        }
+        // The first writer may take all the room. In quinn's order, two streams would take turns and the others would starve.
+        writable.sort_unstable_by_key(|(turn, _)| *turn);
+        writable.into_iter().for_each(|(_, task)| task.wake());
+        if self.is_delivered() {
+            self.closer.wake();
+        }
+    }
+
+    /// Responds to STOP_SENDING, also for a response whose task has ended.
+    fn stop(&mut self, id: StreamId, code: u64) {
+        if let Some(writer) = self.writers.get_mut(&id) {
+            writer.stopped = Some(code);
+            writer.waiter.wake();
+        }
+        // quinn miscounts a stream that ends before it is accepted.
+        if id.dir() == Dir::Bi && id.index() < self.accepted {
+            // It may have been reset already.
+            let _ = self.quinn.send_stream(id).reset(var_int(code));
+        }
+    }
+}
+
+impl Waiter {
+    pub(super) fn wait<T>(&mut self, cx: &Context<'_>) -> Poll<T> {
+        if !self.0.as_ref().is_some_and(|task| task.will_wake(cx.waker())) {
+            self.0 = Some(cx.waker().clone());
+        }
+        Poll::Pending
+    }
+
+    fn wake(&mut self) {
+        if let Some(task) = self.0.take() {
+            task.wake();
+        }
+    }
+}

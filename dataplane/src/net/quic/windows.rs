@@ -1,0 +1,116 @@
+//! Sizes the windows of a QUIC connection within the memory budgets. Unlike those of TCP, its buffers are in this process.
+
+use std::sync::Arc;
+
+use quinn_proto::{Connection, Dir, TransportConfig};
+
+use super::var_int;
+use crate::net::{BodyBudget, Claim, Owner};
+
+/// How many unread bytes a stream may have. quinn cannot change it after the handshake.
+const STREAM_WINDOW: usize = 512 * 1024;
+/// The same for a connection without a claim. One stalled upload leaves room for other requests.
+const RECEIVE_WINDOW: usize = receive_window(1);
+/// How many bytes of responses may be unsent or unacknowledged without a claim.
+const SEND_WINDOW: usize = 256 * 1024;
+/// The same with the largest claim.
+const MAX_SEND_WINDOW: usize = 8 * 1024 * 1024;
+/// A send window that permits so many bytes per second does not grow. So those of nearby clients never do.
+const ENOUGH_PER_SECOND: f64 = 200e6;
+/// About so many bytes of a datagram are headers and acknowledgements.
+const OVERHEAD: usize = 60;
+
+/// The windows of one connection, in bytes, and their claims.
+pub(crate) struct Windows {
+    budget: Arc<BodyBudget>,
+    owner: Owner,
+    /// It never shrinks, since credit cannot be taken back.
+    receive: usize,
+    /// An estimate: quinn does not tell. It decides only when the window grows.
+    unread: usize,
+    send: usize,
+    send_claim: Option<Claim>,
+    has_blocked: bool,
+}
+
+/// Returns the window that so many stalled streams cannot use up. quinn announces credit only in eighths of it.
+const fn receive_window(streams: usize) -> usize {
+    streams.saturating_mul(STREAM_WINDOW / 4 * 5).saturating_add(STREAM_WINDOW / 4)
+}
+
+impl Windows {
+    /// Sets the windows that connections begin with.
+    pub(crate) fn configure(transport: &mut TransportConfig) {
+        transport
+            .stream_receive_window(var_int(STREAM_WINDOW as u64))
+            .receive_window(var_int(RECEIVE_WINDOW as u64))
+            .send_window(SEND_WINDOW as u64);
+    }
+
+    pub(crate) fn new(budget: Arc<BodyBudget>, owner: Owner) -> Self {
+        Self {
+            budget,
+            owner,
+            receive: RECEIVE_WINDOW,
+            unread: 0,
+            send: SEND_WINDOW,
+            send_claim: None,
+            has_blocked: false,
+        }
+    }
+
+    pub(super) fn record_datagram(&mut self, size: usize) {
+        self.unread = (self.unread + size.saturating_sub(OVERHEAD)).min(self.receive);
+    }
+
+    pub(super) fn record_read(&mut self, size: usize) {
+        self.unread = self.unread.saturating_sub(size);
+    }
+
+    /// Records that a writer has to wait.
+    pub(super) fn record_blocked(&mut self) {
+        self.has_blocked = true;
+    }
+
+    /// Enlarges the windows that hold the client back. `is_delivered` says that no response is under way.
+    pub(super) fn adjust(&mut self, quinn: &mut Connection, is_delivered: bool) {
+        match quinn.streams().remote_open_streams(Dir::Bi) {
+            0 => self.unread = 0,
+            streams if self.unread > self.receive / 2 => self.grow_receive(quinn, streams as usize),
+            _ => {}
+        }
+        if std::mem::take(&mut self.has_blocked) {
+            self.grow_send(quinn);
+        }
+        if is_delivered && self.send_claim.take().is_some() {
+            self.send = SEND_WINDOW;
+            quinn.set_send_window(SEND_WINDOW as u64);
+        }
+    }
+
+    fn grow_receive(&mut self, quinn: &mut Connection, streams: usize) {
+        let wanted = receive_window(streams).min(2 * self.receive);
+        if wanted > self.receive && self.budget.from_clients.try_take(wanted - self.receive) {
+            self.receive = wanted;
+            quinn.set_receive_window(var_int(wanted as u64));
+        }
+    }
+
+    fn grow_send(&mut self, quinn: &mut Connection) {
+        let is_too_small = self.send < MAX_SEND_WINDOW
+            && quinn.congestion_state().window() > self.send as u64 / 2
+            && (self.send as f64) < ENOUGH_PER_SECOND * quinn.min_rtt().as_secs_f64();
+        if is_too_small
+            && self.send_claim.get_or_insert_with(|| self.budget.for_windows(self.owner)).try_grow(self.send)
+        {
+            self.send *= 2;
+            quinn.set_send_window(self.send as u64);
+        }
+    }
+}
+
+impl Drop for Windows {
+    fn drop(&mut self) {
+        self.budget.from_clients.give_back(self.receive - RECEIVE_WINDOW);
+    }
+}
