@@ -20,12 +20,12 @@ def folder() -> Path:
 
 
 def program(name: str) -> str:
-    """The path of nginx, nginx-layer4, haproxy, openssl or python3."""
+    """The path of nginx, nginx-debian, haproxy, caddy, gtlsclient, openssl or python3."""
     return str(folder() / name)
 
 
 def stream_module() -> Path:
-    """The module with which nginx-layer4 forwards connections."""
+    """The module with which nginx-debian forwards connections."""
     return folder().parent / "debian/usr/lib/nginx/modules/ngx_stream_module.so"
 
 
@@ -41,13 +41,15 @@ def crates(postern: str) -> str:
     return ", ".join(sorted({b" ".join(it).decode() for it in found}, reverse=True)) or "unknown"
 
 
-def versions(posterns: dict[str, str], envoy: str | None, layer4: bool) -> str:
+def versions(posterns: dict[str, str], envoy: str | None, plan: str | None) -> str:
     """A Markdown table of the proxies that are there."""
     number, openssl = r"\d+\.\d+\.\d+", r"OpenSSL \d+\.\d+\.\d+"
     rows = [(name, said(number, path, "--version"), crates(path)) for name, path in posterns.items() if shutil.which(path)]
-    nginx, haproxy = (program("nginx-layer4" if layer4 else "nginx"), "-V"), (program("haproxy"), "-vv")
+    nginx, haproxy = (program("nginx-debian" if plan in ("layer4", "http3") else "nginx"), "-V"), (program("haproxy"), "-vv")
     rows.append(("nginx", said(rf"nginx/({number})", *nginx), said(openssl, *nginx)))
     rows.append(("haproxy", said(r"HAProxy version (\S+)", *haproxy), said(openssl, *haproxy)))
-    if envoy and shutil.which(envoy):
+    if plan == "http3":
+        rows.append(("caddy", said(number, program("caddy"), "version"), said(r"\bgo1\.[\d.]+", program("caddy"), "build-info")))
+    elif envoy and shutil.which(envoy):
         rows.append(("envoy", said(number, envoy, "--version"), said(r"/([\w-]*(?:SSL|LC)[\w-]*)", envoy, "--version")))
     return "\n".join(f"| {' | '.join(row)} |" for row in [("proxy", "version", "TLS library"), ("---",) * 3, *rows])

@@ -95,25 +95,28 @@ class Started:
     def command(self, name, plain, tls, parts, infrastructure):
         ports = dict(plain=plain, tls=tls, workers=self.args.workers)
         ports |= {part: string.Template(parts.get(part, "")).safe_substitute(ports) for part in PARTS}
-        templates = "layer4/" if self.args.only == "layer4" else ""
+        templates = f"{self.args.only}/" if self.args.only in ("layer4", "http3") else ""
         if name.startswith("nginx"):
             module = f"load_module {peers.stream_module()};"
             log = f"include {os.path.join(HERE, 'nginx-log.conf')};" if name == "nginx-log" else "access_log off;"
             level = name.partition("-gzip-")[2]
             gzip = f"gzip on; gzip_types *; gzip_vary on; gzip_comp_level {level};" if level else ""
             config = self.written(templates + "nginx.conf", module=module, access_log=log, gzip=gzip, **ports)
-            return [peers.program("nginx-layer4" if templates else "nginx"), "-p", self.folder, "-c", config]
+            return [peers.program("nginx-debian" if templates else "nginx"), "-p", self.folder, "-c", config]
         if name in ("haproxy", "haproxy-splice"):
             splice = "option splice-auto" if name == "haproxy-splice" else ""
             return [peers.program("haproxy"), "-db", "-f", self.written(templates + "haproxy.cfg", splice=splice, **ports)]
+        if name == "caddy":
+            return [peers.program("caddy"), "run", "--adapter", "caddyfile", "--config", self.written("http3/Caddyfile", **ports)]
         if name == "envoy":
             config = self.written("envoy.yaml", **ports)
             return [self.args.envoy or "envoy", "-c", config, "--concurrency", str(self.args.workers), "-l", "error", "--disable-hot-restart"]
         pair = dict(certificate=self.encoded("server.pem"), key=self.encoded("server.key"))
-        manifests = self.written(templates + "postern.yaml", infrastructure=json.dumps(infrastructure), **pair)
+        is_layer4 = self.args.only == "layer4"
+        manifests = self.written("layer4/postern.yaml" if is_layer4 else "postern.yaml", infrastructure=json.dumps(infrastructure), **pair)
         binary = dict(self.args.binary).get(name, self.args.dataplane or self.args.postern)
         others = [f"--backend=bench/web:{to}:{self.backend}" for to in ("81=h2c://127.0.0.6", "82=http://127.0.0.7")]
-        more = ["--bind", f"53/udp=127.0.0.1:{plain}"] if templates else others
+        more = ["--bind", f"53/udp=127.0.0.1:{plain}"] if is_layer4 else others
         return [
             binary, "serve", "-f", manifests, "--backend", f"bench/web:80=http://127.0.0.1:{self.backend}",
             "--bind", f"80=127.0.0.1:{plain}", "--bind", f"443=127.0.0.1:{tls}",
