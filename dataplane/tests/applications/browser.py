@@ -10,20 +10,19 @@ from stage import Failure
 FLAGS = [
     "--headless",
     "--disable-gpu",
-    "--disable-quic",
     "--no-first-run",
     "--disable-background-networking",
     "--disable-sync",
     "--disable-component-update",
-    "--ignore-certificate-errors",
     "--enable-logging=stderr",
 ]
+OVER_TCP = ("--disable-quic", "--ignore-certificate-errors")
 
 
-def command(stage):
+def command(stage, flags=OVER_TCP):
     # Chromium does not start as root otherwise.
     as_root = ["--no-sandbox"] if os.geteuid() == 0 else []
-    return ["chromium", *FLAGS, *as_root, f"--user-data-dir={stage.folder}/profile"]
+    return ["chromium", *FLAGS, *flags, *as_root, f"--user-data-dir={stage.folder}/profile"]
 
 
 def open_page(stage, url):
@@ -38,14 +37,14 @@ class Refused(Failure):
 class Browser:
     """Chromium with a new profile. It runs until the stage ends."""
 
-    def __init__(self, stage):
+    def __init__(self, stage, flags=OVER_TCP):
         self.ids, self.unread, self.events = itertools.count(1), b"", []
         pipes = [stage.folder / name for name in ("commands", "replies")]
         for pipe in pipes:
             os.mkfifo(pipe)
         # Opened for both directions, a pipe does not wait for its other end.
         self.commands, self.replies = (stage.enter_context(pipe.open("r+b", buffering=0)) for pipe in pipes)
-        stage.start("chromium", "sh", "-c", 'exec "$@" 3<commands 4>replies', "sh", *command(stage), "--remote-debugging-pipe")
+        stage.start("chromium", "sh", "-c", 'exec "$@" 3<commands 4>replies', "sh", *command(stage, flags), "--remote-debugging-pipe")
 
     def send(self, method, session=None, **parameters):
         """Sends a command, and returns its ID without waiting for the result."""

@@ -66,8 +66,8 @@ class Site:
 
     client = CLIENT
 
-    def __init__(self, stage):
-        self.stage, self.port = stage, stage.port()
+    def __init__(self, stage, data_plane=None):
+        self.stage, self.port, self.data_plane = stage, stage.port(), data_plane
         self.origin = f"https://{HOST}:{self.port}"
         self.callback, self.after_logout = f"{self.origin}/oauth2/callback", f"{self.origin}/goodbye"
         # These characters must be encoded in Basic credentials (RFC 6749, section 2.3.1).
@@ -78,12 +78,20 @@ class Site:
         self.issuer, self.revision, self.running, self.logs, self.requests = None, 0, {}, [], []
         self.application = stage.port()
 
-    def start(self, issuer):
+    def start_application(self, issuer):
         self.issuer = issuer
         application = Server(("127.0.0.1", self.application), Application)
         application.requests = self.requests
         threading.Thread(target=application.serve_forever, daemon=True).start()
         self.stage.callback(application.shutdown)
+
+    def start_alone(self, issuer: str) -> None:
+        """Starts one replica, which browsers reach without nginx."""
+        self.start_application(issuer)
+        self.replace(self.port)
+
+    def start(self, issuer):
+        self.start_application(issuer)
         for replica in self.replicas:
             self.replace(replica)
         servers = " ".join(f"server 127.0.0.1:{replica} max_fails=0;" for replica in self.replicas)
@@ -116,6 +124,7 @@ class Site:
             manifest("ConfigMap", "ca", "v1", data={"ca.crt": self.stage.ca.read_text()}),
             manifest("Secret", "client", "v1", stringData={"client-secret": self.client_secret}),
             manifest("Secret", "sessions", "v1", stringData=self.keys),
+            data_plane=self.data_plane,
         )
 
     def stop(self, replica):

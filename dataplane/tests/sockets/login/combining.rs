@@ -5,7 +5,7 @@ use postern_dataplane_support::blocking::{Backend, Gateway};
 use serde_json::json;
 
 use super::provider::ISSUER;
-use super::{Browser, World, location, policy};
+use super::{Browser, World, location, policy, url};
 
 #[test]
 fn logins_of_a_listener_and_a_rule_share_their_paths() {
@@ -14,7 +14,7 @@ fn logins_of_a_listener_and_a_rule_share_their_paths() {
     let gateway = Gateway::with(|_| (), config);
     for parts in [&["0", "live"][..], &["0", "live", "0", "live"]] {
         let callback = world.begin(&mut browser, &gateway, "/b");
-        assert_eq!(location(&browser.open(&gateway, &callback)), "http://shop.example/b");
+        assert_eq!(location(&browser.open(&gateway, &callback)), url("/b"));
         assert_eq!(browser.parts(), parts);
     }
     assert_eq!((browser.open(&gateway, "/b").status, world.got("cookie")), (200, vec!["a=b".into()]));

@@ -4,7 +4,7 @@ use postern_dataplane_support::blocking::Gateway;
 use serde_json::json;
 
 use super::provider::ISSUER;
-use super::{Browser, NAVIGATION, World, location, until};
+use super::{Browser, NAVIGATION, World, location, until, url};
 
 #[test]
 fn navigation_logs_in_again_if_the_refresh_fails() {
@@ -15,7 +15,7 @@ fn navigation_logs_in_again_if_the_refresh_fails() {
     until(|| browser.fetch(&gateway).status == 503);
     let refused = world.begin(&mut browser, &gateway, "/a").replace("code=", "code=x");
     assert_eq!(browser.open(&gateway, &refused).status, 403, "a login that fails does not loop");
-    assert_eq!(location(&world.attempt(&mut browser, &gateway)), "http://shop.example/a");
+    assert_eq!(location(&world.attempt(&mut browser, &gateway)), url("/a"));
     assert_eq!(browser.fetch(&gateway).status, 200);
 }
 

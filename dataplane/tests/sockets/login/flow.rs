@@ -2,10 +2,11 @@
 
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::Gateway;
+use postern_dataplane_support::http3::relay::scheme;
 use serde_json::{Value, json};
 
 use super::provider::{ISSUER, parameters};
-use super::{Browser, NAVIGATION, World, location};
+use super::{Browser, NAVIGATION, World, location, url};
 
 #[test]
 fn login_may_take_each_step_on_another_data_plane() {
@@ -16,7 +17,7 @@ fn login_may_take_each_step_on_another_data_plane() {
     for (name, value) in [
         ("response_type", "code"),
         ("client_id", "shop"),
-        ("redirect_uri", "http://shop.example/oauth2/callback"),
+        ("redirect_uri", &*url("/oauth2/callback")),
         ("scope", "openid email"),
         ("code_challenge_method", "S256"),
         ("prompt", "a b"),
@@ -24,8 +25,13 @@ fn login_may_take_each_step_on_another_data_plane() {
         assert_eq!(asked[name], value);
     }
     let back = browser.open(&other, &world.provider.authorize(location(&redirect)));
-    assert_eq!((location(&back), browser.parts()), ("http://shop.example/a/b?c=d%20e&f", vec!["0", "live"]));
-    assert!(back.head.contains("; Path=/; Max-Age=3600; HttpOnly; SameSite=Lax\r\n"), "{}", back.head);
+    assert_eq!((location(&back), browser.parts()), (&*url("/a/b?c=d%20e&f"), vec!["0", "live"]));
+    let secure = if scheme() == "https" { "; Secure" } else { "" };
+    assert!(
+        back.head.contains(&format!("; Path=/; Max-Age=3600; HttpOnly; SameSite=Lax{secure}\r\n")),
+        "{}",
+        back.head
+    );
     assert_eq!([redirect, back].map(|it| it.headers("cache-control").join(",")), ["no-store"; 2]);
 
     let page = browser.send(one.address(80), "GET /a", "X-User: bob\r\n");
@@ -65,7 +71,7 @@ fn browser_returns_to_its_target_on_the_same_host() {
         let mut browser = Browser::default();
         let callback = world.begin(&mut browser, &gateway, target);
         assert!(callback.len() < 600);
-        assert_eq!(location(&browser.open(&gateway, &callback)), format!("http://shop.example{back}"));
+        assert_eq!(location(&browser.open(&gateway, &callback)), url(back));
     }
     assert_eq!(Browser::default().open(&gateway, "/\\other.example").status, 400);
 }
@@ -108,10 +114,7 @@ fn tabs_that_start_together_all_arrive() {
     redirects.iter().for_each(|it| browser.keep(it));
     for (tab, redirect) in redirects.iter().enumerate() {
         let back = browser.open(&gateway, &world.provider.authorize(location(redirect)));
-        assert_eq!(
-            (location(&back), back.headers("set-cookie").len()),
-            (&*format!("http://shop.example/{tab}"), 3)
-        );
+        assert_eq!((location(&back), back.headers("set-cookie").len()), (&*url(&format!("/{tab}")), 3));
     }
     assert_eq!(browser.parts(), ["0", "live"]);
 }
@@ -126,7 +129,7 @@ fn flows_are_bounded_and_a_tab_without_one_goes_on_with_the_session() {
     let page = browser.open(&gateway, &callbacks[0]);
     assert!(page.status == 400 && page.body.contains("cookies"), "{page:?}");
     for tab in [19, 19, 0] {
-        assert_eq!(location(&browser.open(&gateway, &callbacks[tab])), format!("http://shop.example/{tab}"));
+        assert_eq!(location(&browser.open(&gateway, &callbacks[tab])), url(&format!("/{tab}")));
     }
 }
 
@@ -215,7 +218,7 @@ fn callback_can_be_loaded_again_after_an_outage() {
         assert_eq!(browser.open(&gateway, &callback).status, 503, "{garbage:?}");
     }
     world.provider.state().garbage = None;
-    assert_eq!(location(&browser.open(&gateway, &callback)), "http://shop.example/a");
+    assert_eq!(location(&browser.open(&gateway, &callback)), url("/a"));
 }
 
 #[test]
@@ -238,10 +241,7 @@ fn logout_ends_the_session_here_and_at_the_provider() {
     assert!(
         location(&answer).starts_with(&format!("{ISSUER}/end?")) && asked["id_token_hint"].starts_with("ey")
     );
-    assert_eq!(
-        [&asked["client_id"], &asked["post_logout_redirect_uri"]],
-        ["shop", "http://shop.example/bye"]
-    );
+    assert_eq!([&asked["client_id"], &asked["post_logout_redirect_uri"]], ["shop", &*url("/bye")]);
     assert!(browser.cookies.is_empty());
 
     world.provider.state().configuration = json!({ "end_session_endpoint": null });

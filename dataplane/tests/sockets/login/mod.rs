@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use postern_dataplane_support::TIMEOUT;
 use postern_dataplane_support::blocking::guards::on_listener;
 use postern_dataplane_support::blocking::{Answer, Backend, Client, Gateway, config, rule};
+use postern_dataplane_support::http3::relay::scheme;
 use serde_json::{Value, json};
 
 use self::provider::{ISSUER, Provider, SECRET};
@@ -57,6 +58,11 @@ fn keys(bytes: &[u8]) -> Value {
     let key =
         |byte: &u8| (byte.to_string(), json!({ "secret": vec![byte; 32], "isCurrent": *byte == bytes[0] }));
     Value::Object(bytes.iter().map(key).collect())
+}
+
+/// Returns the URL at which browsers find a target.
+fn url(target: &str) -> String {
+    format!("{}://shop.example{target}", scheme())
 }
 
 fn location(answer: &Answer) -> &str {
@@ -108,7 +114,7 @@ impl World {
 
     fn logged_in(&self, gateway: &Gateway) -> Browser {
         let mut browser = Browser::default();
-        assert_eq!(location(&self.attempt(&mut browser, gateway)), "http://shop.example/a");
+        assert_eq!(location(&self.attempt(&mut browser, gateway)), url("/a"));
         browser
     }
 

@@ -7,7 +7,7 @@ use postern_dataplane_support::blocking::guards::on_listener;
 use postern_dataplane_support::blocking::{Gateway, config, filtered, rule};
 use serde_json::{Value, json};
 
-use super::{Browser, WEB, World, location, policy};
+use super::{Browser, WEB, World, location, policy, url};
 
 /// Returns a browser whose tokens have expired. Later ones last.
 fn expired(world: &World, gateway: &Gateway) -> Browser {
@@ -137,7 +137,7 @@ fn session_ends_without_a_refresh_token_or_with_another_subject() {
         let mut browser = expired(&world, &gateway);
         world.provider.state().claims = json!({ "sub": "bob" });
         assert_eq!((browser.fetch(&gateway).status, world.provider.state().refreshes), (401, refreshes));
-        assert_eq!(location(&world.attempt(&mut browser, &gateway)), "http://shop.example/a");
+        assert_eq!(location(&world.attempt(&mut browser, &gateway)), url("/a"));
     }
 }
 

@@ -10,7 +10,7 @@ use postern_dataplane_support::blocking::traces::traced;
 use postern_dataplane_support::blocking::{Gateway, h2c};
 use serde_json::json;
 
-use super::{Browser, NAVIGATION, World, keys, location, policy};
+use super::{Browser, NAVIGATION, World, keys, location, policy, url};
 use crate::guards::program::Program;
 
 #[test]
@@ -78,7 +78,7 @@ fn damaged_cookie_is_no_session() {
             assert_eq!(browser.fetch(&gateway).status, 401, "byte {at}");
         }
     }
-    assert_eq!(location(&world.attempt(&mut browser, &gateway)), "http://shop.example/a");
+    assert_eq!(location(&world.attempt(&mut browser, &gateway)), url("/a"));
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn pieces_of_a_session_may_come_in_several_fields_of_http2() {
     let world = World::new();
     world.provider.state().padding = 9 * 1024;
     let gateway = world.gateway(json!({ "forwards": "access" }));
-    let mut request = Request::get("http://shop.example/a").header("cookie", "a=b");
+    let mut request = Request::get(&*url("/a")).header("cookie", "a=b");
     for (name, value) in world.logged_in(&gateway).cookies.iter().rev() {
         request = request.header("cookie", format!("{name}={value}"));
     }

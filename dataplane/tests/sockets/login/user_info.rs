@@ -4,7 +4,7 @@ use postern_dataplane_support::blocking::Gateway;
 use postern_dataplane_support::blocking::guards::{limiting_listener, on_rule};
 use serde_json::{Value, json};
 
-use super::{World, location, until};
+use super::{World, location, until, url};
 
 /// Returns a world whose ID tokens have no groups.
 fn with_user_info(claims: Value) -> World {
@@ -137,7 +137,7 @@ fn rule_that_a_team_adds_later_does_not_judge_a_session_without_its_claim() {
         assert_eq!([browser.fetch(&gateway).status, browser.open(&gateway, "/b").status], [401, 200]);
         let refused = world.begin(&mut browser, &gateway, "/a").replace("code=", "code=x");
         assert_eq!(browser.open(&gateway, &refused).status, 403, "a login that fails does not loop");
-        assert_eq!(location(&world.attempt(&mut browser, &gateway)), "http://shop.example/a");
+        assert_eq!(location(&world.attempt(&mut browser, &gateway)), url("/a"));
         assert_eq!(browser.open(&gateway, "/a").status, 403);
     }
 }
