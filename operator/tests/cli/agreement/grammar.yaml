@@ -64,8 +64,9 @@ gateway:
 
 dataPlane:
   oneOf:
-    - {workers: 1, grpcWeb?: true, requestId?: {}, clientAddress??: {from: Hops, hops: 1}}
+    - {workers: 1, http3: {}, grpcWeb?: true, requestId?: {}, clientAddress??: {from: Hops, hops: 1}}
     - workers: 1
+      http3: {advertisedPort: 8443}
       trustedProxies: [{oneOf: [127.0.0.0/8, 127.0.0.0/8, 127.0.0.0/8, 10.0.0.0/8]}]
       clientAddress?: {oneOf: [{from: TrustedProxies}, {from: Header, header: X-Visitor}]}
       requestId?: {header: x-request-id}

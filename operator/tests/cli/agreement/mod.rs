@@ -121,13 +121,12 @@ fn compare(world: &World, seed: u64, is_http3: bool) -> Vec<Outcome> {
     outcomes.collect()
 }
 
-/// Changes the generated Gateway to HTTPS with HTTP/3. Returns a further YAML document with its Secret.
+/// Changes the generated Gateway to HTTPS, for which its parameters have HTTP/3. Returns a further YAML document with its Secret.
 fn turn_http3_on(objects: &mut Value) -> String {
     let listener = &mut objects[0]["spec"]["listeners"][0];
     listener["port"] = json!(443);
     listener["protocol"] = json!("HTTPS");
     listener["tls"] = json!({ "certificateRefs": [{ "name": "tls" }] });
-    objects[1]["spec"]["dataPlane"]["http3"] = json!({});
     let pair = certificate(&[SERVER_NAME]);
     let secret = json!({
         "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "tls", "namespace": "shop" }, "type": "kubernetes.io/tls",
