@@ -138,7 +138,7 @@ impl Question<'_> {
             server_name: Some(self.server_name.into()),
             version: "1.3",
             http2: self.is_http2,
-            http3: false,
+            http3: self.is_http3,
             certificate: None,
             algorithms: Algorithms(0),
         });
