@@ -11,6 +11,7 @@ use http::HeaderMap;
 use super::deadlines::Deadlines;
 use super::headers::{is_trailer, write_header};
 use super::http1::header_case;
+use super::http3::writer::Http3Writer;
 use crate::net::{Conn, WriteBuffer};
 
 /// How the end of an HTTP/1 body is marked.
@@ -51,6 +52,7 @@ pub(crate) enum BodyWriter {
         chunk: Bytes,
         end: EndStream,
     },
+    H3(Http3Writer),
 }
 
 /// The state of END_STREAM.
@@ -86,6 +88,7 @@ impl BodyWriter {
             },
             Self::H2 { end: EndStream::Sent, .. } => {}
             Self::H2 { chunk: buffered, .. } => *buffered = chunk,
+            Self::H3(writer) => writer.write(chunk),
         }
         Ok(())
     }
@@ -106,6 +109,7 @@ impl BodyWriter {
             },
             Self::H2 { end: EndStream::Sent, .. } => {}
             Self::H2 { end, .. } => *end = EndStream::Pending(trailers.map(Box::new)),
+            Self::H3(writer) => writer.finish(trailers.as_ref()),
         }
         Ok(())
     }
@@ -129,6 +133,7 @@ impl BodyWriter {
         match self {
             Self::H1 { conn, .. } => conn.pending() >= HIGH_WATER_MARK,
             Self::H2 { chunk, .. } => !chunk.is_empty(),
+            Self::H3(writer) => writer.is_full(),
         }
     }
 
@@ -139,6 +144,7 @@ impl BodyWriter {
             Self::H2 { stream, chunk, end } => {
                 poll_flush_h2(stream, chunk, end, cx).map_err(|_| BodyError::Disconnected)
             }
+            Self::H3(writer) => writer.poll_flush(cx).map_err(|_| BodyError::Disconnected),
         }
     }
 
@@ -161,6 +167,7 @@ impl BodyWriter {
         match self {
             Self::H1 { conn, .. } => conn.bytes_sent(),
             Self::H2 { chunk, .. } => chunk.len() as u64,
+            Self::H3(writer) => writer.pending() as u64,
         }
     }
 
@@ -169,6 +176,7 @@ impl BodyWriter {
         match self {
             Self::H1 { conn, .. } => conn.is_flushed(),
             Self::H2 { chunk, .. } => chunk.is_empty(),
+            Self::H3(writer) => writer.pending() == 0,
         }
     }
 
@@ -183,6 +191,7 @@ impl BodyWriter {
             Self::H1 { conn, .. } => conn.poll_closed(cx),
             Self::H2 { stream, end: EndStream::Open, .. } => stream.poll_reset(cx).map(drop),
             Self::H2 { .. } => Poll::Pending,
+            Self::H3(writer) => writer.poll_closed(cx),
         }
     }
 }

@@ -1,4 +1,6 @@
-//! The client's side of an exchange, for both protocols.
+//! The client's side of an exchange, for all versions of HTTP.
+
+use std::future::poll_fn;
 
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, Method, StatusCode, Version, header};
@@ -9,15 +11,17 @@ use super::fault::Fault;
 use super::headers::{ResponseHead, expects_continue};
 use super::http1::downstream::Http1Downstream;
 use super::http2::downstream::Http2Downstream;
+use super::http3::downstream::Http3Downstream;
 use super::transform::BodyTransform;
 use crate::net::Conn;
 use crate::telemetry::grpc::is_grpc;
 use crate::telemetry::observation::Observation;
 
-/// A request whose head was read, and the way to respond to it. Boxed, because both are large and are moved often.
+/// A request whose head was read, and the way to respond to it. Boxed, because all are large and are moved often.
 pub(crate) enum Downstream {
     H1(Box<Http1Downstream>),
     H2(Box<Http2Downstream>),
+    H3(Box<Http3Downstream>),
 }
 
 impl Downstream {
@@ -25,6 +29,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => &downstream.request,
             Self::H2(downstream) => &downstream.request,
+            Self::H3(downstream) => &downstream.request,
         }
     }
 
@@ -32,6 +37,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => &mut downstream.request,
             Self::H2(downstream) => &mut downstream.request,
+            Self::H3(downstream) => &mut downstream.request,
         }
     }
 
@@ -62,6 +68,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.framing != Framing::None,
             Self::H2(downstream) => downstream.has_body,
+            Self::H3(downstream) => downstream.has_body,
         }
     }
 
@@ -80,10 +87,10 @@ impl Downstream {
         }
     }
 
-    /// Returns whether the request is a gRPC call. gRPC needs HTTP/2 and POST.
+    /// Returns whether the request is a gRPC call. gRPC needs HTTP/2 or HTTP/3, and POST.
     pub(crate) fn is_grpc_call(&self) -> bool {
         let request = self.request();
-        request.version == Version::HTTP_2 && request.method == Method::POST && is_grpc(&request.headers)
+        request.version >= Version::HTTP_2 && request.method == Method::POST && is_grpc(&request.headers)
     }
 
     /// Returns whether the client waits for a 100 (Continue) before it sends its body.
@@ -102,7 +109,7 @@ impl Downstream {
     /// Returns whether a client that leaves has said that it wants no response. One that closes an HTTP/1 connection may just not wait
     /// for it.
     pub(crate) fn can_cancel(&self) -> bool {
-        matches!(self, Self::H2(_))
+        matches!(self, Self::H2(_) | Self::H3(_))
     }
 
     /// Returns whether 1xx responses can be sent. HTTP/1.0 does not have them.
@@ -114,7 +121,7 @@ impl Downstream {
     pub(crate) fn upgradable(&self) -> Option<&Conn> {
         match self {
             Self::H1(downstream) if !downstream.pipelined => Some(&downstream.conn),
-            Self::H1(_) | Self::H2(_) => None,
+            Self::H1(_) | Self::H2(_) | Self::H3(_) => None,
         }
     }
 
@@ -148,7 +155,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.framing = Framing::Length(length),
             // Inserting fails only for invalid names and values.
-            Self::H2(downstream) => _ = downstream.request.insert_header(header::CONTENT_LENGTH, length),
+            Self::H2(_) | Self::H3(_) => _ = self.request_mut().insert_header(header::CONTENT_LENGTH, length),
         }
     }
 
@@ -156,6 +163,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => &mut downstream.transform,
             Self::H2(downstream) => &mut downstream.transform,
+            Self::H3(downstream) => &mut downstream.transform,
         }
     }
 
@@ -181,6 +189,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.read_body().await,
             Self::H2(downstream) => downstream.read_body().await,
+            Self::H3(downstream) => poll_fn(|cx| downstream.poll_body(cx)).await,
         }
     }
 
@@ -189,6 +198,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.conn.closed().await,
             Self::H2(downstream) => downstream.closed().await,
+            Self::H3(downstream) => poll_fn(|cx| downstream.poll_closed(cx)).await,
         }
     }
 
@@ -197,6 +207,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.conn.abandoned().await,
             Self::H2(downstream) => downstream.closed().await,
+            Self::H3(downstream) => poll_fn(|cx| downstream.poll_closed(cx)).await,
         }
     }
 
@@ -213,6 +224,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.interim(interim).await,
             Self::H2(downstream) => downstream.interim(interim),
+            Self::H3(downstream) => Box::pin(downstream.interim(interim)).await,
         }
     }
 
@@ -231,6 +243,7 @@ impl Downstream {
         match self {
             Self::H1(downstream) => Ok(downstream.respond(response, head_only, ended, closing)),
             Self::H2(downstream) => downstream.respond(response, head_only, ended),
+            Self::H3(downstream) => Ok(downstream.respond(response, head_only, ended)),
         }
     }
 
@@ -238,7 +251,7 @@ impl Downstream {
     pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) -> BytesMut {
         match self {
             Self::H1(downstream) => downstream.switch_protocols(response),
-            Self::H2(_) => BytesMut::new(),
+            Self::H2(_) | Self::H3(_) => BytesMut::new(),
         }
     }
 
@@ -247,15 +260,17 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.response_started,
             Self::H2(downstream) => downstream.response_started,
+            Self::H3(downstream) => downstream.response_started,
         }
     }
 
-    /// Ends a response that cannot be completed, so that the client does not mistake it for a whole one. An HTTP/2 stream is
-    /// reset with `code`.
+    /// Ends a response that cannot be completed, so that the client does not mistake it for a whole one. A stream is reset
+    /// with `code`, or with its counterpart in HTTP/3.
     pub(crate) fn abort(&mut self, code: h2::Reason) {
         match self {
             Self::H1(downstream) => downstream.abort(),
             Self::H2(downstream) => downstream.reset(code),
+            Self::H3(downstream) => downstream.reset(code),
         }
     }
 

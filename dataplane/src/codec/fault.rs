@@ -74,7 +74,7 @@ pub(crate) enum Fault {
     RetryBudget,
     /// 503: there are too many connections to this endpoint, or to all of them.
     ConnectionLimit,
-    /// An HTTP/2 stream was refused before it was served. It gets no response of ours.
+    /// A stream of HTTP/2 or HTTP/3 was refused before it was served. It gets no response of ours.
     StreamRefused,
     /// 503: the backend is at the `limits` of its BackendPolicy, and no more requests may wait.
     BackendLimit,

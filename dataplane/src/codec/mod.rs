@@ -1,6 +1,6 @@
 //! Reads, checks and writes HTTP messages. It knows nothing of routes and backends.
 //!
-//! [`http1`] and [`http2`] have what is specific to a version, and the other files hold for all versions. No other module names the
+//! [`http1`], [`http2`] and [`http3`] have what is specific to a version, and the other files hold for all. No other module names the
 //! crate `pingora`: the types of it that they need are re-exported here and in [`http2`].
 
 pub(crate) mod arrival;
@@ -15,6 +15,7 @@ pub(crate) mod forwarding;
 pub(crate) mod headers;
 pub(crate) mod http1;
 pub(crate) mod http2;
+pub(crate) mod http3;
 pub(crate) mod identity;
 pub(crate) mod local_reply;
 pub(crate) mod max_forwards;

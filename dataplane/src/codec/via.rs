@@ -16,6 +16,7 @@ pub(crate) fn entry(received: Version) -> &'static str {
     match received {
         Version::HTTP_10 => "1.0 postern",
         Version::HTTP_2 => "2.0 postern",
+        Version::HTTP_3 => "3.0 postern",
         _ => "1.1 postern",
     }
 }

@@ -5,5 +5,5 @@ mod conn;
 mod context;
 mod proxy;
 
-pub(crate) use self::conn::{serve_http1, serve_http2};
+pub(crate) use self::conn::{serve_http1, serve_http2, serve_http3};
 pub(crate) use self::context::ConnectionContext;

@@ -189,7 +189,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
             && !matched.is_grpc_route
             && filters.grpc_web.is_none();
         applies.then(|| match self.effects.head().version {
-            Version::HTTP_2 => AppProtocol::H2c,
+            Version::HTTP_2 | Version::HTTP_3 => AppProtocol::H2c,
             _ => AppProtocol::Http1,
         })
     }

@@ -92,6 +92,12 @@ impl HeaderLines {
         self.lines.iter().filter(|line| line.is_forwarded).for_each(|line| self.append(line, map));
     }
 
+    /// Returns the headers that the client gets, with their names as they were received.
+    pub(super) fn forwarded(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
+        let lines = self.lines.iter().filter(|line| line.is_forwarded);
+        lines.map(|line| (&self.bytes[line.name.clone()], &self.bytes[line.value.clone()]))
+    }
+
     /// Writes the headers that the client gets, with their names in lower case.
     pub(super) fn write_forwarded(&self, out: &mut Vec<u8>) {
         for Line { name, value, .. } in self.lines.iter().filter(|line| line.is_forwarded) {

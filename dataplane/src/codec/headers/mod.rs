@@ -2,6 +2,7 @@
 
 mod lines;
 mod response;
+pub(super) mod section;
 
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Version, header, uri};
 use postern_config::{AppProtocol, Scheme};
@@ -218,9 +219,9 @@ impl<'a> RequestHead<'a> {
         write_header(out, "host", host);
         let headers = &self.request.headers;
         let mut has_length = false;
-        let mut cookies = self.request.version == Version::HTTP_2;
+        let mut cookies = self.request.version >= Version::HTTP_2;
         for (name, value) in headers {
-            if *name == header::COOKIE && self.request.version == Version::HTTP_2 {
+            if *name == header::COOKIE && self.request.version >= Version::HTTP_2 {
                 // RFC 9113 section 8.2.3: "these MUST be concatenated into a single octet string using the two-octet delimiter [; ]"
                 if std::mem::take(&mut cookies) {
                     write_cookies(out, headers);

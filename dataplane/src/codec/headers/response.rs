@@ -194,6 +194,28 @@ impl<'a> ResponseHead<'a> {
         out.extend_from_slice(b"\r\n");
     }
 
+    /// Calls `visit` with the name and value of each header for HTTP/3. Names may be in any case.
+    pub(in crate::codec) fn for_each_field(&self, head_only: bool, mut visit: impl FnMut(&[u8], &[u8])) {
+        match self.headers {
+            ResponseHeaders::Map(map) => {
+                forwarded(map).for_each(|(name, value)| visit(name.as_str().as_bytes(), value.as_bytes()));
+            }
+            ResponseHeaders::Lines(lines) => lines.forwarded().for_each(|(name, value)| visit(name, value)),
+        }
+        for (name, value) in self.added {
+            visit(name.as_str().as_bytes(), value.as_bytes());
+        }
+        if let Some(length) = self.content_length(self.framing(head_only, false, false)) {
+            visit(b"content-length", itoa::Buffer::new().format(length).as_bytes());
+        }
+        if !self.headers.has_date() && !self.status.is_informational() {
+            visit(b"date", pingora::protocols::http::date::get_cached_date().as_bytes());
+        }
+        if let Some(route) = self.route {
+            visit(b"x-postern-route", route.as_bytes());
+        }
+    }
+
     /// Returns the head for HTTP/2.
     pub(crate) fn to_http2(&self, head_only: bool) -> http::Response<()> {
         // With room for the length and the date.

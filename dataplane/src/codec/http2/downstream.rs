@@ -7,8 +7,7 @@ use std::task::{Context, Waker};
 use bytes::Bytes;
 use h2::server::SendResponse;
 use h2::{Reason, RecvStream};
-use http::request::Parts;
-use http::{HeaderValue, Request, Version, header};
+use http::{Request, header};
 use pingora::protocols::http::date::get_cached_date;
 
 use super::body::{OpenBodies, ReceivedBody};
@@ -16,7 +15,7 @@ use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
-use crate::codec::refused::Remains;
+use crate::codec::headers::section::{FIELD_OVERHEAD, check, stand_in};
 use crate::codec::transform::BodyTransform;
 
 /// A request whose head was read, and the way to respond to it.
@@ -36,9 +35,6 @@ pub(crate) struct Http2Downstream {
 
 /// The limit on that size. Flow control does not apply to heads, so they would pile up for a client that does not read.
 const MAX_INTERIM_SIZE: usize = 32 * 1024;
-
-/// What each field adds to the size of a head beyond its name and value, in bytes (RFC 9113 section 6.5.2).
-const FIELD_OVERHEAD: usize = 32;
 
 impl Http2Downstream {
     /// Accepts a request. Its head is a [stand-in](crate::codec::refused) if it has more than `head_limit` bytes, has an empty length
@@ -131,64 +127,5 @@ impl Http2Downstream {
         if !self.ended {
             self.response.send_reset(reason);
         }
-    }
-}
-
-/// Checks a head, and trims its values.
-#[inline]
-fn check(head: &mut Parts, limit: u32) -> Result<(), Fault> {
-    let mut size =
-        ":method:schemehttp:authority:path".len() + 4 * FIELD_OVERHEAD + head.method.as_str().len();
-    size += head.uri.authority().map_or(0, |authority| authority.as_str().len());
-    size += head.uri.path_and_query().map_or(0, |target| target.as_str().len());
-    for (name, value) in &mut head.headers {
-        size += name.as_str().len() + value.len() + FIELD_OVERHEAD;
-        trim(value);
-    }
-    if size > limit as usize {
-        return Err(Fault::HeadTooLarge);
-    }
-    if !has_one_host(head) {
-        return Err(Fault::Malformed("the request does not name exactly one host"));
-    }
-    if head.headers.get_all(header::CONTENT_LENGTH).iter().any(HeaderValue::is_empty) {
-        return Err(Fault::Malformed("Content-Length is not a number"));
-    }
-    Ok(())
-}
-
-#[cold]
-fn stand_in(head: &Parts, fault: Fault) -> RequestHeader {
-    let remains = Remains {
-        method: head.method.as_str().as_bytes(),
-        target: head.uri.path_and_query().map_or("", |target| target.as_str()).as_bytes(),
-        version: Version::HTTP_2,
-        host: head.uri.authority().map(|authority| authority.as_str()),
-        is_whole: true,
-    };
-    // As in other requests, `:authority` wins over `Host`.
-    let headers =
-        head.headers.iter().filter(|(name, _)| head.uri.authority().is_none() || **name != header::HOST);
-    remains.stand_in(headers.map(|(name, value)| (name.as_str().as_bytes(), value.as_bytes())), fault)
-}
-
-/// Removes whitespace around a value, which RFC 9113 section 8.2.1 forbids. An HTTP/1 backend would not see it, and so would read
-/// another value than rules and filters.
-fn trim(value: &mut HeaderValue) {
-    if matches!(value.as_bytes(), [b' ' | b'\t', ..] | [.., b' ' | b'\t'])
-        && let Ok(trimmed) = HeaderValue::from_bytes(value.as_bytes().trim_ascii())
-    {
-        *value = trimmed;
-    }
-}
-
-fn has_one_host(head: &Parts) -> bool {
-    let mut hosts = head.headers.get_all(header::HOST).iter();
-    match (head.uri.authority(), hosts.next(), hosts.next()) {
-        (_, _, Some(_)) | (None, None, _) => false,
-        (Some(authority), Some(host), _) => {
-            host.as_bytes().eq_ignore_ascii_case(authority.as_str().as_bytes())
-        }
-        _ => true,
     }
 }

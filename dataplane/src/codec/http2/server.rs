@@ -13,6 +13,7 @@ use super::body::OpenBodies;
 use super::conn::Http2Conn;
 use super::connection_window;
 use super::frame_limit::ClientFrames;
+use crate::codec::headers::section::HEAD_ROOM;
 use crate::net::Conn;
 use crate::settings::Limits;
 
@@ -30,9 +31,6 @@ const SEND_BUFFER: usize = 32 * 1024;
 /// default. A late frame of an upload that was answered early is enough for one. The limit bounds the resets that wait for a
 /// client that does not read.
 const MAX_LIBRARY_RESETS: usize = 10_000;
-
-/// How many times the limit on heads h2 decodes. It refuses larger heads by itself, without our headers and error pages.
-const HEAD_ROOM: u32 = 2;
 
 /// Returns how many streams a client may reset at once: 500, or five times as many as it may have open if that is more.
 pub(crate) fn max_resets(limits: &Limits) -> u32 {

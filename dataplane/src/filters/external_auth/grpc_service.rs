@@ -98,6 +98,7 @@ impl GrpcService {
             size,
             protocol: match head.version {
                 Version::HTTP_2 => "HTTP/2",
+                Version::HTTP_3 => "HTTP/3",
                 Version::HTTP_10 => "HTTP/1.0",
                 _ => "HTTP/1.1",
             }
@@ -145,7 +146,7 @@ fn size(head: &RequestHeader, sent: &SentBody) -> i64 {
     }
     match head.headers.get(header::CONTENT_LENGTH) {
         Some(length) => length.to_str().ok().and_then(|length| length.parse().ok()).unwrap_or(-1),
-        None if head.version == Version::HTTP_2 || head.headers.contains_key(header::TRANSFER_ENCODING) => -1,
+        None if head.version >= Version::HTTP_2 || head.headers.contains_key(header::TRANSFER_ENCODING) => -1,
         None => 0,
     }
 }

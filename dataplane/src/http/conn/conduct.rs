@@ -1,4 +1,5 @@
-//! What counts against the client of an HTTP/2 connection: rapid resets, and malformed or oversized heads.
+//! What counts against the client of an HTTP/2 connection: rapid resets, and malformed or oversized heads. HTTP/3 has the same
+//! limits.
 //!
 //! The streams that are not served get their log lines here.
 
@@ -19,9 +20,10 @@ use crate::codec::refused;
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::{Ended, report_unserved};
 use crate::net::AbuseLimit;
+use crate::settings::Limits;
 
 /// Malformed requests that a connection survives. Valid requests in between do not reset the count.
-const MAX_MALFORMED: u32 = 32;
+pub(super) const MAX_MALFORMED: u32 = 32;
 /// A client has [`max_resets`] rapid resets (CVE-2023-44487): each costs a backend a request. Streams that end orderly make up for
 /// others, and each second for this many. A client that cancels every second request, or a hundred at once and then some more, is
 /// fine.
@@ -59,7 +61,22 @@ pub(super) struct Conduct<'a> {
     pub(super) excess: Option<Excess>,
 }
 
+/// Returns the limit on the rapid resets of a new connection.
+pub(super) fn reset_limit(limits: &Limits) -> AbuseLimit {
+    AbuseLimit::new(max_resets(limits), RESETS_PER_SECOND)
+}
+
 impl StreamEnd {
+    /// Returns whether it counts as a rapid reset, on a connection that has so many other `tasks`.
+    pub(super) fn is_abuse(&self, tasks: usize, limits: &Limits) -> bool {
+        match self {
+            Self::Orderly => false,
+            // With more tasks than that, the streams were reset long before their tasks noticed.
+            Self::Cancelled => tasks / 2 > limits.streams as usize,
+            Self::RapidReset => true,
+        }
+    }
+
     /// Judges a request. `is_answered` says that its response had begun.
     #[inline]
     pub(super) fn of(ended: &Ended, is_answered: bool) -> Self {
@@ -73,7 +90,7 @@ impl StreamEnd {
 
 impl<'a> Conduct<'a> {
     pub(super) fn new(context: &'a ConnectionContext, frames: &'a ClientFrames) -> Self {
-        let resets = AbuseLimit::new(max_resets(context.limits()), RESETS_PER_SECOND);
+        let resets = reset_limit(context.limits());
         Self { context, frames, known: 0, malformed: 0, resets, is_dismissed: false, excess: None }
     }
 
@@ -123,10 +140,9 @@ impl<'a> Conduct<'a> {
         let mut next = Some(first);
         while let Some(ended) = next {
             match ended {
-                // With more tasks than that, the streams were reset long before their tasks noticed.
-                Ok(StreamEnd::Cancelled) if streams.len() / 2 <= self.context.limits().streams as usize => {}
-                Ok(StreamEnd::Cancelled | StreamEnd::RapidReset) => self.count_reset(),
                 Ok(StreamEnd::Orderly) | Err(_) => self.resets.earn(1),
+                Ok(end) if end.is_abuse(streams.len(), self.context.limits()) => self.count_reset(),
+                Ok(_) => {}
             }
             next = streams.try_join_next();
         }

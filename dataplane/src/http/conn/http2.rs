@@ -10,8 +10,8 @@ use tokio::time::{Instant, Sleep, sleep, timeout};
 
 use super::close::{close_idle, close_when_sent};
 use super::conduct::{Conduct, Excess, StreamEnd};
-use super::request_limit;
 use super::upload_window::UploadWindow;
+use super::{GOAWAY_TIMEOUT, UPLOAD_LINGER, request_limit};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::http2::body::OpenBodies;
@@ -22,14 +22,9 @@ use crate::http::context::ConnectionContext;
 use crate::http::proxy::serve;
 use crate::net::{Conn, Step};
 
-/// How long a client may take to react to GOAWAY.
-const GOAWAY_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a client that is sent away may take to read why. Closing with unread frames resets the connection, and the kernel
 /// drops what it has not sent yet.
 const LINGER: Duration = Duration::from_millis(500);
-/// How long the rest of a request is discarded after its response, before the stream is reset (RFC 9113 section 8.1). curl 7.88
-/// drops a response that arrives together with the reset.
-const UPLOAD_LINGER: Duration = Duration::from_secs(1);
 
 /// How a connection ends.
 enum End {

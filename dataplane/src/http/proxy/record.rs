@@ -77,7 +77,7 @@ impl OpenRequest<'_, '_> {
 impl Drop for OpenRequest<'_, '_> {
     #[cold]
     fn drop(&mut self) {
-        // An orderly close would complete a response that ends with its connection. h2 resets a dropped stream by itself.
+        // An orderly close would complete a response that ends with its connection. Dropping a stream resets it.
         if let Downstream::H1(downstream) = &mut *self.downstream {
             downstream.abort();
         }
@@ -88,7 +88,7 @@ impl Drop for OpenRequest<'_, '_> {
     }
 }
 
-/// Reports an HTTP/2 stream that is not served, with its method and target if h2 has passed them on. `status` is 0 if it has got no
+/// Reports a stream that is not served, with its method and target if they have been decoded. `status` is 0 if it has got no
 /// response, or none that we know of.
 #[cold]
 pub(in crate::http) fn report_unserved(
@@ -97,10 +97,11 @@ pub(in crate::http) fn report_unserved(
     status: u16,
     fault: Fault,
 ) {
+    let is_http3 = context.inbound.tls.as_ref().is_some_and(|tls| tls.http3);
     let remains = Remains {
         method: line.map_or("", |(method, _)| method.as_str()).as_bytes(),
         target: line.map_or("", |(_, uri)| uri.path()).as_bytes(),
-        version: Version::HTTP_2,
+        version: if is_http3 { Version::HTTP_3 } else { Version::HTTP_2 },
         host: line.and_then(|(_, uri)| uri.host()).or(context.inbound.server_name()),
         is_whole: false,
     };

@@ -393,6 +393,7 @@ pub(crate) fn method(method: &Method) -> &'static str {
 pub(crate) fn version(version: Version) -> &'static str {
     match version {
         Version::HTTP_2 => "2",
+        Version::HTTP_3 => "3",
         Version::HTTP_10 => "1.0",
         _ => "1.1",
     }

@@ -38,6 +38,7 @@ fn of_message(out: &mut Out, variable: Variable, request: &Observed<'_>) -> Opti
     let Observed { report, details, .. } = *request;
     let protocol = match report.version {
         Version::HTTP_2 => "HTTP/2.0",
+        Version::HTTP_3 => "HTTP/3.0",
         Version::HTTP_10 => "HTTP/1.0",
         _ => "HTTP/1.1",
     };
