@@ -2,6 +2,7 @@
 
 mod connections;
 mod credentials;
+mod http3;
 mod logins;
 mod logs;
 mod messages;
@@ -11,7 +12,7 @@ mod tokens;
 pub type Target = fn(&[u8]);
 
 /// The targets by name.
-pub const TARGETS: [(&str, Target); 14] = [
+pub const TARGETS: [(&str, Target); 15] = [
     ("chunk", messages::chunk),
     ("credential", credentials::credential),
     ("discovery", tokens::discovery),
@@ -19,6 +20,7 @@ pub const TARGETS: [(&str, Target); 14] = [
     ("head", messages::head),
     ("host", messages::host),
     ("htpasswd", credentials::htpasswd),
+    ("http3", http3::stream),
     ("key-set", tokens::key_set),
     ("log", logs::file),
     ("log-format", logs::format),

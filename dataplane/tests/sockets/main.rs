@@ -11,6 +11,7 @@ mod forwarding;
 mod generated;
 mod guards;
 mod http;
+mod http3_streams;
 mod identity;
 mod last_good;
 mod limits;
