@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll, ready};
+use std::time::Duration;
 
 use bytes::Bytes;
 use postern_common::lock;
@@ -92,6 +93,11 @@ impl Connection {
     /// Returns why the connection has ended, if it has.
     pub(crate) fn closed(&self) -> Option<Closed> {
         self.machine().closed
+    }
+
+    /// Returns the estimated time of a round trip.
+    pub(crate) fn rtt(&self) -> Duration {
+        self.machine().quinn.rtt()
     }
 
     /// Returns the last IP address at which the client has proved to receive packets, with the port that it had then.

@@ -46,10 +46,6 @@ impl RecvStream {
         Self { connection, id, end: None }
     }
 
-    pub(crate) fn id(&self) -> u64 {
-        self.id.into()
-    }
-
     /// Reads what has arrived, up to `max` bytes, which must not be 0. Returns `None` at the end.
     pub(crate) fn poll_read(
         &mut self,
