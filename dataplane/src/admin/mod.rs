@@ -7,7 +7,7 @@ mod shutdown;
 use std::convert::Infallible;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::sync::Weak;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -24,6 +24,7 @@ pub use self::debug::LOOPBACK_HOSTS;
 use self::scrapes::Scrapes;
 pub use self::shutdown::delay_shutdown;
 use crate::control::Plane;
+use crate::state::Shared;
 use crate::telemetry::metrics::Format;
 
 /// Whether the data plane should get new connections.
@@ -75,6 +76,8 @@ pub async fn start(
 /// Accepts connections. Anybody in the cluster can open some and hold them, so they have to make room for the latest one.
 async fn accept(listener: TcpListener, plane: Weak<Plane>, readiness: watch::Receiver<Readiness>) {
     let scrapes = Scrapes::default();
+    // The plane is out of reach during its drain.
+    let shared = plane.upgrade().map(|plane| Arc::downgrade(&plane.shared)).unwrap_or_default();
     let mut open: Vec<(IpAddr, AbortHandle)> = Vec::new();
     loop {
         let Ok((stream, client)) = listener.accept().await else {
@@ -86,7 +89,8 @@ async fn accept(listener: TcpListener, plane: Weak<Plane>, readiness: watch::Rec
         if open.len() >= MAX_CONNECTIONS {
             make_room(&mut open);
         }
-        let connection = serve(stream, Weak::clone(&plane), readiness.clone(), scrapes.clone());
+        let connection =
+            serve(stream, Weak::clone(&plane), Weak::clone(&shared), readiness.clone(), scrapes.clone());
         open.push((client.ip(), tokio::spawn(connection).abort_handle()));
     }
 }
@@ -103,15 +107,22 @@ fn make_room(open: &mut Vec<(IpAddr, AbortHandle)>) {
 async fn serve(
     stream: TcpStream,
     plane: Weak<Plane>,
+    shared: Weak<Shared>,
     readiness: watch::Receiver<Readiness>,
     scrapes: Scrapes,
 ) {
     let is_local = debug::is_local(&stream);
     let service = service_fn(|request: Request<Incoming>| {
-        let (plane, readiness, scrapes) = (&plane, readiness.clone(), &scrapes);
+        let (plane, shared, readiness, scrapes) = (&plane, &shared, readiness.clone(), &scrapes);
         async move {
             let readiness = match request.uri().path() {
-                READY | READYZ => await_readiness(readiness).await,
+                READY | READYZ => match await_readiness(readiness).await {
+                    // kube-proxy drops the UDP flows of a pod whose probe fails.
+                    Readiness::Leaving if shared.upgrade().is_some_and(|shared| shared.needs_udp_flows()) => {
+                        Readiness::Delaying
+                    }
+                    other => other,
+                },
                 _ => *readiness.borrow(),
             };
             Ok::<_, Infallible>(respond(&request.map(drop), plane, readiness, scrapes, is_local).await)

@@ -16,7 +16,7 @@ use super::retire::Reclaimer;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
 use crate::guards::counters::Counters;
 use crate::guards::provider::{Arbiters, Providers};
-use crate::listen::{ConnectionTask, Ports, Workers};
+use crate::listen::{ConnectionTask, Ports, QuicPorts, Workers};
 use crate::net::AbortOnDrop;
 use crate::settings::{self, Binds, BoundPorts, Settings};
 use crate::state::Shared;
@@ -40,6 +40,8 @@ pub struct Plane {
 pub struct Applied {
     /// Open ports: the listener port and the address bound for it.
     pub open: BTreeMap<Port, SocketAddr>,
+    /// The listener ports with HTTP/3, and the addresses of their UDP sockets. One that cannot be opened is in `failed` as a UDP port.
+    pub http3: BTreeMap<u16, SocketAddr>,
     /// Ports that could not be opened, each with a message that says what to do. Applying again retries them.
     pub failed: BTreeMap<Port, String>,
     /// Certificates that do not load, and why. A listener left without any certificate rejects all
@@ -51,6 +53,7 @@ pub struct Applied {
 struct Control {
     binds: Binds,
     ports: Ports,
+    quic: QuicPorts,
     compiler: Compiler,
     reclaimer: Reclaimer,
     workers: Workers,
@@ -81,6 +84,7 @@ impl Plane {
         let control = Control {
             binds,
             ports: Ports::default(),
+            quic: QuicPorts::new(Arc::clone(&shared)),
             compiler,
             reclaimer,
             workers,
@@ -106,7 +110,8 @@ impl Plane {
     pub async fn apply(&self, config: Arc<Config>) -> Applied {
         let mut control = self.control.lock().await;
         let hosts = self.resolve_hosts(&mut control, &config).await;
-        let Control { binds, ports, compiler, reclaimer, workers, checks, exporters, .. } = &mut *control;
+        let Control { binds, ports, quic, compiler, reclaimer, workers, checks, exporters, .. } =
+            &mut *control;
         let (state, refused) = compiler.compile(&config, hosts);
         exporters.start(&state, &self.shared);
         self.shared.access_log.configure(config.access_log.values().next().cloned());
@@ -114,6 +119,9 @@ impl Plane {
         self.shared.metrics.keep_only(compiler.served());
         checks.follow(compiler.take_checked_backends(), &self.shared);
         let wanted = state.ports();
+        let with_http3 = state.http3_ports();
+        quic.close_unwanted(&with_http3, self.shared.settings.drain);
+        quic.free(|port| with_http3.contains(&port) || wanted.contains(&Port::udp(port))).await;
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
         let has_new_tls = !Arc::ptr_eq(&state.tls, &self.shared.state.load().tls);
@@ -126,11 +134,13 @@ impl Plane {
             compiler.providers.start(runtime);
         }
         // New ports open after the swap, so that their first connection finds its routes.
-        let (open, failed) = ports.open_wanted(&wanted, binds, workers);
+        let (open, mut failed) = ports.open_wanted(&wanted, binds, workers);
         self.shared.bound_ports.store(Arc::new(BoundPorts(open.clone())));
+        let advertised_port = config.http3.values().find_map(|settings| settings.advertised_port);
+        failed.extend(quic.open_wanted(&with_http3, advertised_port, binds, workers));
         workers.sweep();
         self.shared.metrics.applied(&config, failed.is_empty() && refused.is_empty());
-        Applied { open, failed, refused }
+        Applied { open, http3: quic.addresses(), failed, refused }
     }
 
     /// Has the external hostnames of a configuration resolved from now on. Returns their addresses, as far as they are known.
@@ -169,7 +179,8 @@ impl Plane {
 
     /// Closes all ports, and returns when their addresses are free. Open connections are drained; [`Plane::drain`] waits for them.
     pub async fn close_ports(&self) {
-        let Control { ports, workers, .. } = &mut *self.control.lock().await;
+        let Control { ports, quic, workers, .. } = &mut *self.control.lock().await;
+        quic.free_all().await;
         ports.close_unwanted(&BTreeSet::new(), workers, self.shared.settings.drain).await;
     }
 
@@ -177,7 +188,8 @@ impl Plane {
     /// one, and none is refused. Open connections stay here and are drained; [`Plane::drain`] waits for them.
     pub async fn hand_over(&self, successor: &mut Self) {
         let (mut own, mut next) = (self.control.lock().await, successor.control.lock().await);
-        let Control { ports, workers, compiler, .. } = &mut *own;
+        let Control { ports, quic, workers, compiler, .. } = &mut *own;
+        quic.free_all().await;
         next.compiler.inherit_session_keys(compiler);
         next.compiler.counters = Arc::clone(&self.counters);
         successor.counters = Arc::clone(&self.counters);
@@ -212,9 +224,10 @@ impl Plane {
     /// Keeps serving, but adds `Connection: close` to every HTTP/1 response from now on (RFC 9112 section
     /// 9.6), so that clients reconnect, to other replicas if there are any. New connections are still
     /// accepted. HTTP/2 has no such signal for a single response; its connections get GOAWAY when
-    /// [`Plane::drain`] starts.
+    /// [`Plane::drain`] starts. Those of HTTP/3 get it now.
     pub fn leave(&self) {
         self.shared.is_leaving.store(true, Ordering::Relaxed);
+        self.shared.leaving.start(self.shared.settings.drain);
     }
 
     /// Stops accepting connections and waits for open ones to finish, at most for `timeout`. Aborts the rest.
@@ -222,6 +235,7 @@ impl Plane {
         let mut control = self.control.lock().await;
         let (mut ports, workers) = (std::mem::take(&mut control.ports), std::mem::take(&mut control.workers));
         let exporters = std::mem::take(&mut control.exporters);
+        control.quic.close_unwanted(&BTreeSet::new(), timeout);
         drop(control);
         ports.close_all(&workers, timeout).await;
         // Connections watch the deadline themselves; the extra time lets them close cleanly.

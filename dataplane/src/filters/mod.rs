@@ -224,7 +224,7 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) grpc_web: Option<Box<Call>>,
     /// The compression of the response, which comes after all filters.
     pub(crate) compression: Option<Box<Compression>>,
-    /// What RateLimitPolicies tell the client. It is added after all filters, beside the backend's own headers of these names.
+    /// `Alt-Svc`, and what RateLimitPolicies tell the client. They are added after all filters, beside other headers of these names.
     pub(crate) limit_headers: Vec<(HeaderName, HeaderValue)>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,

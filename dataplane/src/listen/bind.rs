@@ -174,7 +174,7 @@ fn share(socket: &Socket, workers: usize) -> io::Result<(SocketAddr, Vec<Socket>
 
 /// Returns the address that is bound, and a socket of its own for each worker. The kernel gives all datagrams of a client to the
 /// same one.
-fn bind_udp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Vec<Socket>)> {
+pub(super) fn bind_udp(address: SocketAddr, workers: usize) -> io::Result<(SocketAddr, Vec<Socket>)> {
     let udp = || socket(address, Type::DGRAM, Protocol::UDP);
     // SO_REUSEPORT would hide that another process of this user has the port, so it is tried without first.
     let alone = udp()?;
@@ -205,7 +205,7 @@ fn local_address(socket: &Socket) -> io::Result<SocketAddr> {
 }
 
 /// Returns a message with the cause and what to do about it.
-fn explain(port: Port, address: SocketAddr, error: &io::Error) -> String {
+pub(super) fn explain(port: Port, address: SocketAddr, error: &io::Error) -> String {
     let hint = match error.kind() {
         io::ErrorKind::AddrInUse => {
             "stop the process that listens there, or bind the port to another address"

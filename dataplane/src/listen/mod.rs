@@ -4,8 +4,10 @@ mod accept;
 mod bind;
 mod handshake;
 mod proxy_protocol;
+mod quic;
 mod starttls;
 mod worker;
 
 pub(crate) use self::bind::Ports;
+pub(crate) use self::quic::QuicPorts;
 pub(crate) use self::worker::{ConnectionTask, Workers};

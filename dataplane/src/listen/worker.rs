@@ -8,6 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
+use futures::future::BoxFuture;
 use pingora_runtime::NoStealRuntime;
 use postern_common::lock;
 use postern_config::{Port, Transport};
@@ -19,7 +20,7 @@ use tokio::{runtime, task};
 use super::accept::{Accepted, Acceptor, serve};
 use crate::backend;
 use crate::layer4::udp;
-use crate::net::{Drain, Drainer, Permit};
+use crate::net::{Drain, Drainer};
 use crate::state::{Shared, local};
 use crate::telemetry::flush;
 
@@ -112,6 +113,14 @@ impl Workers {
     /// Returns the runtime of a worker, for tasks that send requests to backends and belong to no connection.
     pub(crate) fn runtime(&self) -> Option<&runtime::Handle> {
         self.threads.as_ref().map(|threads| threads.get_runtime_at(self.count() - 1))
+    }
+
+    /// Returns the runtime and the context of each worker.
+    pub(super) fn each(&self, shared: &Arc<Shared>) -> Vec<(&runtime::Handle, WorkerContext)> {
+        let Some(threads) = &self.threads else { return Vec::new() };
+        let context =
+            |index| WorkerContext { shared: Arc::clone(shared), handles: Arc::clone(&self.handles), index };
+        (0..self.count()).map(|index| (threads.get_runtime_at(index), context(index))).collect()
     }
 
     /// Returns the open connections of clients.
@@ -224,28 +233,41 @@ impl WorkerContext {
             self.handle().load.fetch_sub(1, Relaxed);
             return;
         };
+        self.register(client, port, drain.clone(), |guard| {
+            task::spawn(async move {
+                serve(Arc::clone(guard.context.shared()), tcp, client, port, drain).await;
+                drop((guard, permit));
+            })
+        });
+    }
+
+    /// Spawns the task of a QUIC connection, which stays with the worker of its endpoint.
+    pub(super) fn adopt(&self, peer: SocketAddr, port: u16, drain: Drain, serving: BoxFuture<'static, ()>) {
+        self.handle().load.fetch_add(1, Relaxed);
+        self.register(peer, port, drain, |guard| {
+            task::spawn(async move {
+                serving.await;
+                drop(guard);
+            })
+        });
+    }
+
+    /// Enters the task that `spawn` starts into this worker's books.
+    fn register(
+        &self,
+        peer: SocketAddr,
+        port: u16,
+        drain: Drain,
+        spawn: impl FnOnce(ConnectionGuard) -> task::JoinHandle<()>,
+    ) {
         let id = self.handle().next_id.fetch_add(1, Relaxed);
-        let guard = ConnectionGuard { context: self.clone(), id, _permit: permit };
-        let own = drain.clone();
         if !self.handle().is_sweeping.load(Relaxed) {
             self.handle().is_sweeping.store(true, Relaxed);
             self.handle().sweeps_needed.notify_one();
         }
-        let task = task::spawn(async move {
-            serve(Arc::clone(guard.context.shared()), tcp, client, port, drain).await;
-            drop(guard);
-        });
+        let task = spawn(ConnectionGuard { context: self.clone(), id }).abort_handle();
         // The task runs on this thread, so it cannot have ended yet.
-        self.handle().tasks().insert(
-            id,
-            ConnectionTask {
-                peer: client,
-                port,
-                since: Instant::now(),
-                drain: own,
-                task: task.abort_handle(),
-            },
-        );
+        self.handle().tasks().insert(id, ConnectionTask { peer, port, since: Instant::now(), drain, task });
     }
 }
 
@@ -253,7 +275,6 @@ impl WorkerContext {
 struct ConnectionGuard {
     context: WorkerContext,
     id: u64,
-    _permit: Permit,
 }
 
 impl Drop for ConnectionGuard {

@@ -44,7 +44,7 @@ struct Hello {
 
 /// The largest ClientHello that is accepted, in bytes, with its records. Anybody can send one, and it waits in memory until it is
 /// complete. Those of browsers have two thousand.
-const MAX_HELLO: usize = 16 * 1024;
+pub(crate) const MAX_HELLO: usize = 16 * 1024;
 /// What fits into the receive buffer of any peer, though it reads nothing, in bytes.
 pub(super) const MAX_UNREAD: u64 = 16 * 1024;
 /// How many bytes may wait in a socket before they are sent, beside those that are under way.

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use http::HeaderValue;
+use http::header::ALT_SVC;
 use postern_config::routing::{self, ListenerTable};
 use postern_config::{RouteKind, Timeouts};
 
@@ -9,9 +11,10 @@ use super::{Effects, Pipeline, Step};
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::target;
 use crate::guards::Chain;
+use crate::net::Inbound;
 use crate::settings::Settings;
 use crate::state::local::{self, Local};
-use crate::state::{Action, Behavior, Forward, NoListener, State};
+use crate::state::{Action, Behavior, Forward, NoListener, Shared, State};
 
 /// The listener of a request. It is looked up once, by the first step that needs it, and is `None` until then.
 pub(super) type Entered<'s> = Option<Result<&'s ListenerTable<Arc<Action>>, NoListener>>;
@@ -57,6 +60,10 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
             Err(NoListener::NotFound) => return Err(Fault::NoRoute),
             Err(NoListener::Misdirected) => return Err(Fault::Misdirected),
         };
+        if state.has_http3 {
+            let value = alt_svc(self.shared, state, self.inbound, listener.name());
+            self.passage.filters.limit_headers.extend(value.map(|value| (ALT_SVC, value)));
+        }
         let target = self.passage.rewrites.path_and_query(head);
         let (path, query) =
             target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
@@ -97,6 +104,13 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         self.passage.listener = Some(Arc::clone(name));
         Some(chain)
     }
+}
+
+/// Returns what tells a client over TCP that its listener offers HTTP/3, while the socket for that is open.
+#[inline(never)]
+fn alt_svc(shared: &Shared, state: &State, inbound: &Inbound, listener: &str) -> Option<HeaderValue> {
+    inbound.tls.as_ref().filter(|tls| !tls.http3 && state.offers_http3(inbound.port, listener))?;
+    shared.alt_svc.load().get(&inbound.port).cloned()
 }
 
 impl MatchedRoute {

@@ -43,6 +43,8 @@ pub struct Settings {
     pub name_hosts: bool,
     /// Lets redirects name the ports that are bound on loopback. See [`BoundPorts::relocate`].
     pub redirect_to_bound_ports: bool,
+    /// Lets `Alt-Svc` name the port that is bound instead of the listener port, because no Service maps one to the other.
+    pub advertise_bound_ports: bool,
     /// Proxies that are trusted to say who the client is, in `X-Forwarded-*`, `Forwarded` and PROXY protocol headers.
     pub trusted_proxies: Vec<IpNet>,
     /// The listener ports that require the PROXY protocol.
@@ -301,6 +303,7 @@ impl Default for Settings {
             route_header: false,
             name_hosts: false,
             redirect_to_bound_ports: false,
+            advertise_bound_ports: false,
             trusted_proxies: Vec::new(),
             proxy_protocol: ProxyProtocolPorts::default(),
             proxy_protocol_optional: false,

@@ -30,7 +30,7 @@ use crate::settings::Settings;
 use crate::telemetry::observation::Observer;
 use crate::telemetry::report::RuleName;
 use crate::telemetry::traces::Tracer;
-use crate::tls::{ListenerTls, TlsId, TlsPort, Validation, Vouched};
+use crate::tls::{ListenerTls, Termination, TlsId, TlsPort, Validation, Vouched};
 
 /// A compiled configuration. A request loads it once and keeps it until it has passed all steps, so that nothing changes
 /// underneath them.
@@ -48,6 +48,8 @@ pub(crate) struct State {
     /// The routes of connections that are forwarded as they are.
     pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
     pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
+    /// Whether any listener offers HTTP/3.
+    pub(crate) has_http3: bool,
     /// The ports whose connections are forwarded whatever they carry, each with its listener.
     pub(crate) tcp: Arc<HashMap<u16, Arc<str>>>,
     pub(crate) backends: Box<[Arc<Backend>]>,
@@ -241,6 +243,24 @@ impl State {
         let (name, tls) = (listener.name(), self.tls.get(&port)?);
         let of_wildcard = tls.wildcards(name).and_then(|all| all.get(listener.hostname_for(host)?));
         Some((name, of_wildcard.unwrap_or(tls.listener(name)?)))
+    }
+
+    /// Returns how TLS is terminated for a client of QUIC that asks for `host`; `None` unless its listener offers HTTP/3.
+    pub(crate) fn http3_tls(&self, port: u16, host: &str) -> Option<&Termination> {
+        match self.listener_tls(port, host)? {
+            (name, ListenerTls::Terminate(termination)) if self.offers_http3(port, name) => Some(termination),
+            _ => None,
+        }
+    }
+
+    /// Returns whether a listener of the port offers HTTP/3.
+    pub(crate) fn offers_http3(&self, port: u16, listener: &str) -> bool {
+        self.tls.get(&port).is_some_and(|tls| tls.offers_http3(listener))
+    }
+
+    /// Returns the ports on which any listener offers HTTP/3.
+    pub(crate) fn http3_ports(&self) -> BTreeSet<u16> {
+        self.tls.iter().filter(|(_, tls)| tls.has_http3()).map(|(port, _)| *port).collect()
     }
 
     /// Returns the listener of a UDP port. Nothing tells datagrams apart, so there is only one.

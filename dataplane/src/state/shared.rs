@@ -1,18 +1,21 @@
 //! What the tasks of all workers share: the settings, the current state, the limits and the telemetry.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use arc_swap::ArcSwap;
+use http::HeaderValue;
+use postern_config::Transport;
 use tokio::sync::watch;
 
 use super::State;
 use crate::backend::resolver::Lookup;
 use crate::backend::{Backend, ConnectionLimit, Dialer};
 use crate::guards::provider::Host;
-use crate::net::{BodyBudget, Connections, Overload, memory_limit};
+use crate::net::{BodyBudget, Connections, Drainer, Overload, memory_limit};
 use crate::settings::{BoundPorts, Settings};
 use crate::telemetry::access_log::AccessLog;
 use crate::telemetry::metrics::Metrics;
@@ -24,6 +27,8 @@ pub(crate) struct Shared {
     pub(crate) settings: Settings,
     pub(crate) state: ArcSwap<State>,
     pub(crate) bound_ports: ArcSwap<BoundPorts>,
+    /// The value of `Alt-Svc` for each listener port whose socket for HTTP/3 is open.
+    pub(crate) alt_svc: ArcSwap<BTreeMap<u16, HeaderValue>>,
     /// Tells requests of clients with certificates that the state has other TLS settings.
     pub(crate) new_tls: watch::Sender<()>,
     pub(crate) metrics: Metrics,
@@ -38,6 +43,10 @@ pub(crate) struct Shared {
     pub(crate) bodies: Arc<BodyBudget>,
     /// Whether clients are told to reconnect, because the plane is about to shut down.
     pub(crate) is_leaving: AtomicBool,
+    /// Tells QUIC connections when that begins.
+    pub(crate) leaving: Drainer,
+    /// How many of `connections` are established QUIC connections.
+    pub(crate) quic_connections: AtomicUsize,
     /// Resolves the hosts of identity providers. Made when the first one is asked for.
     lookup: OnceLock<Lookup>,
 }
@@ -75,8 +84,18 @@ impl Shared {
             overload,
             bodies,
             is_leaving,
+            leaving: Drainer::new(),
+            quic_connections: AtomicUsize::new(0),
+            alt_svc: ArcSwap::default(),
             lookup: OnceLock::new(),
         }))
+    }
+
+    /// Returns whether nodes should go on sending this pod its UDP flows while it shuts down. QUIC connections would break
+    /// otherwise. The flows of UDP listeners take precedence: they have to move before their port closes.
+    pub(crate) fn needs_udp_flows(&self) -> bool {
+        self.quic_connections.load(Ordering::Relaxed) > 0
+            && self.bound_ports.load().0.keys().all(|port| port.transport == Transport::Tcp)
     }
 
     /// Records a finished request in the metrics and the access log. Never blocks and takes no lock shared by

@@ -15,6 +15,7 @@ pub(crate) fn connection(metrics: &Metrics, reason: &'static str, port: u16, cli
     let cause = match reason {
         "connections" => "the data plane has reached its connection limit",
         "connections_per_client" => "the client has reached the connectionsPerClient limit",
+        "handshakes" => "too many QUIC handshakes are unfinished",
         "overload" => "the data plane is short of memory",
         "resets" => "the client resets too many HTTP/2 streams",
         "malformed" => "the client sends too many malformed HTTP/2 requests",

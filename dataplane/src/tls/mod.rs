@@ -27,5 +27,5 @@ pub(crate) use self::endpoint::{EndpointTls, EndpointTlsSettings, HandshakeError
 pub(crate) use self::failure::Failure;
 pub(crate) use self::host::HostTls;
 pub(crate) use self::parameters::negotiated;
-pub(crate) use self::server::{Carries, ListenerTls, ServerConfigs, TlsPort};
+pub(crate) use self::server::{Carries, ListenerTls, ServerConfigs, Termination, TlsPort};
 pub(crate) use self::tickets::SharedTicketKeys;

@@ -34,6 +34,8 @@ pub(crate) struct TlsPort {
     has_passthrough: bool,
     /// Those whose clients may begin with the SSLRequest of PostgreSQL.
     postgresql: BTreeSet<ListenerName>,
+    /// Those that offer HTTP/3.
+    http3: BTreeSet<ListenerName>,
 }
 
 /// What a listener does with a TLS connection.
@@ -125,6 +127,21 @@ impl TlsPort {
         self.postgresql.contains(name)
     }
 
+    /// Lets a listener offer HTTP/3.
+    pub(crate) fn add_http3(&mut self, name: &ListenerName) {
+        self.http3.insert(name.clone());
+    }
+
+    /// Returns whether a listener offers HTTP/3.
+    pub(crate) fn offers_http3(&self, name: &str) -> bool {
+        self.http3.contains(name)
+    }
+
+    /// Returns whether any listener offers HTTP/3.
+    pub(crate) fn has_http3(&self) -> bool {
+        !self.http3.is_empty()
+    }
+
     /// Returns whether any listener leaves TLS to its backends.
     pub(crate) fn has_passthrough(&self) -> bool {
         self.has_passthrough
@@ -138,6 +155,10 @@ impl TlsPort {
     /// Returns whether a client on an open connection may use a listener, whose validation and parameters may have
     /// changed since the handshake.
     pub(crate) fn admits(&self, client: &TlsSession, listener: &str) -> bool {
+        // A port on which none is left is draining. Requests that have crossed its GOAWAY are checked like those over TCP.
+        if client.http3 && self.has_http3() && !self.offers_http3(listener) {
+            return false;
+        }
         if self.has_parameters
             && let Some(ListenerTls::Terminate(termination)) = self.listener(listener)
             && !termination.allowed.contains(client.algorithms)

@@ -153,6 +153,7 @@ impl DataPlanes {
         let mut settings = Settings {
             route_header: self.is_dev,
             name_hosts: self.is_dev,
+            advertise_bound_ports: true,
             redirect_to_bound_ports: !self.addresses.is_production,
             location: self.location.clone(),
             challenges: self.challenges.clone(),

@@ -111,8 +111,10 @@ impl Compiler {
             || before.listeners != config.listeners
             || before.listener_groups != config.listener_groups
             || before.wildcard_certificates != config.wildcard_certificates
+            || before.http3 != config.http3
         {
             self.kept.tls = Arc::new(self.tls(config));
+            self.kept.has_http3 = self.kept.tls.values().any(TlsPort::has_http3);
             self.kept.tcp = Arc::new(tcp(config));
         }
         self.backends.update(config, (&self.credentials, new_credentials), hosts, self.location.zone(config));
@@ -258,6 +260,7 @@ impl Compiler {
 
     fn tls(&mut self, config: &Config) -> HashMap<u16, TlsPort> {
         let mut ports: HashMap<u16, TlsPort> = HashMap::new();
+        let http3 = config.http3_offers();
         let mut wildcards = HashMap::<&str, Vec<_>>::new();
         for (name, certificates) in &config.wildcard_certificates {
             let Some((listener, hostname)) = name.split_once(':') else { continue };
@@ -288,6 +291,9 @@ impl Compiler {
             let tls = self.server_configs.get(certificates, validation, carries, offer, &self.credentials);
             let port = ports.entry(listener.port.number).or_default();
             port.terminate(name, tls, validation.is_some());
+            if http3.of(listener).is_ok() {
+                port.add_http3(name);
+            }
             for (hostname, own) in wildcards.remove(name.as_str()).unwrap_or_default() {
                 let all = [own.as_slice(), certificates].concat();
                 if let Some(tls) =

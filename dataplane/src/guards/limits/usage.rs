@@ -176,12 +176,15 @@ impl<'t> Usage<'t> {
 
     /// Brings the headers that the response gets up to date.
     pub(crate) fn tell(&mut self, response: &mut Vec<(HeaderName, HeaderValue)>) {
-        if let Some(headers) = self.refused.take() {
-            *response = headers;
+        let mut headers = if let Some(headers) = self.refused.take() {
+            headers
         } else if std::mem::replace(&mut self.told, self.taken.len()) < self.taken.len() {
-            *response =
-                headers::of_admission(self.taken.iter().filter(|it| it.has_headers).map(|it| &it.standing));
-        }
+            headers::of_admission(self.taken.iter().filter(|it| it.has_headers).map(|it| &it.standing))
+        } else {
+            return;
+        };
+        headers.extend(response.pop_if(|(name, _)| *name == http::header::ALT_SVC));
+        *response = headers;
     }
 
     /// Counts the request in the local counter of a limit.

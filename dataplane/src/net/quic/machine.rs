@@ -172,6 +172,11 @@ impl Machine {
         self.readers.values_mut().chain(writers).chain(others).for_each(Waiter::wake);
     }
 
+    /// Returns whether either side has closed the connection.
+    pub(crate) fn has_ended(&self) -> bool {
+        self.closed.is_some()
+    }
+
     pub(super) fn check_open(&self) -> Result<(), Closed> {
         self.closed.map_or(Ok(()), Err)
     }

@@ -1,0 +1,11 @@
+//! HTTP/3 up to an established connection: the UDP sockets beside HTTPS ports, and their endpoints (decision 114).
+
+mod admission;
+mod endpoint;
+mod ports;
+mod routing;
+mod serve;
+mod session;
+mod transport;
+
+pub(crate) use self::ports::QuicPorts;
