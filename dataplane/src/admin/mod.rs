@@ -199,7 +199,6 @@ async fn respond(
 #[cfg(test)]
 mod tests {
     use std::net::Ipv4Addr;
-    use std::sync::Arc;
 
     use serde_json::json;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};

@@ -19,10 +19,14 @@ pub fn log_filter(config: &Config) -> EnvFilter {
 
     let filter =
         level.map_or_else(|| postern_common::log_filter(log_variable(), LevelFilter::INFO), EnvFilter::new);
-    // quinn warns of each illegal packet, so any client could fill the log.
+    without_packet_warnings(filter)
+}
+
+/// Silences quinn, except for debugging. It warns of each illegal packet, so any client could fill the log.
+pub fn without_packet_warnings(filter: EnvFilter) -> EnvFilter {
     let is_usual = matches!(filter.max_level_hint(), Some(LevelFilter::WARN | LevelFilter::INFO));
     match "quinn_proto=off".parse() {
-        Ok(quiet) if is_usual && !config.http3.is_empty() => filter.add_directive(quiet),
+        Ok(quiet) if is_usual => filter.add_directive(quiet),
         _ => filter,
     }
 }

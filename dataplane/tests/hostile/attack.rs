@@ -16,18 +16,17 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use crate::server::{Addresses, GUARDED, MAX_BODY, MIRRORED, QUEUED, UNREAD};
-use crate::{http1, http2, tls, uploads};
+use crate::{http1, http2, http3, tls, uploads};
 
 pub struct Attack {
     pub name: &'static str,
     /// The number of clients, each with one connection at a time.
     clients: usize,
-    port: Port,
-    speak: Arc<Speak>,
+    run: Arc<Run>,
 }
 
-/// What a client does with a connection, until it fails or is closed.
-type Speak = dyn Fn(Box<dyn Io>) -> BoxFuture<'static, io::Result<()>> + Send + Sync;
+/// What the client with a number does, until its connection fails or is closed.
+type Run = dyn Fn(Addresses, usize) -> BoxFuture<'static, io::Result<()>> + Send + Sync;
 
 #[derive(Clone, Copy)]
 enum Port {
@@ -54,6 +53,7 @@ pub fn all() -> Vec<Attack> {
         attack("idle connections over TLS", 500, Tls, http1::silence),
         attack("unfinished ClientHellos", 3000, BelowTls, tls::unfinished_client_hello),
         attack("abandoned handshakes", 20, BelowTls, tls::abandoned_handshake),
+        over_quic("unfinished handshakes of HTTP/3", 20, http3::unfinished_handshake),
         attack("unfinished request lines", 1000, Cleartext, http1::half_a_line),
         attack("half-closed connections", 200, Cleartext, http1::half_closed),
         attack("slow heads", 500, Cleartext, http1::slow_head),
@@ -64,9 +64,14 @@ pub fn all() -> Vec<Attack> {
         attack("slow readers", 300, Cleartext, http1::slow_reader),
         attack("slow readers over TLS", 100, Tls, http1::slow_reader),
         attack("slow readers over HTTP/2", 3, Http2, http2::slow_readers),
+        over_quic("unread responses over HTTP/3", 3, http3::unread_responses),
         attack("requests ahead, no reading", 50, Cleartext, http1::pipelining),
         attack("chunks of a byte", 4, Cleartext, http1::tiny_chunks),
         attack("uploads to authorize", 100, Cleartext, |io| uploads::over_http1(io, GUARDED)),
+        over_quic("oversized heads over HTTP/3", 2, http3::oversized_heads),
+        over_quic("oversized frames over HTTP/3", 4, http3::oversized_unknown_frames),
+        over_quic("unread uploads over HTTP/3", 1, http3::unread_uploads),
+        over_quic("rapid reset over HTTP/3", 4, http3::rapid_reset),
         attack("rapid reset", 4, Http2, http2::rapid_reset),
         attack("resets by the server (MadeYouReset)", 4, Http2, http2::made_you_reset),
         attack("malformed requests over HTTP/2", 4, Http2, http2::malformed),
@@ -100,7 +105,19 @@ fn attack<F>(
 where
     F: Future<Output = io::Result<()>> + Send + 'static,
 {
-    Attack { name, clients, port, speak: Arc::new(move |io| speak(io).boxed()) }
+    let speak = Arc::new(speak);
+    let run = move |addresses, number| {
+        let speak = Arc::clone(&speak);
+        async move { speak(connect(addresses, port, number).await?).await }.boxed()
+    };
+    Attack { name, clients, run: Arc::new(run) }
+}
+
+fn over_quic<F>(name: &'static str, clients: usize, run: fn(SocketAddr) -> F) -> Attack
+where
+    F: Future<Output = io::Result<()>> + Send + 'static,
+{
+    Attack { name, clients, run: Arc::new(move |addresses: Addresses, _| run(addresses.quic).boxed()) }
 }
 
 impl Attack {
@@ -108,13 +125,11 @@ impl Attack {
     pub fn start(&self, addresses: Addresses) -> JoinSet<()> {
         let mut clients = JoinSet::new();
         for number in 0..self.clients {
-            let (port, speak) = (self.port, Arc::clone(&self.speak));
+            let run = Arc::clone(&self.run);
             clients.spawn(async move {
                 loop {
                     // However it ends, it begins anew.
-                    if let Ok(io) = connect(addresses, port, number).await {
-                        let _ = speak(io).await;
-                    }
+                    let _ = run(addresses, number).await;
                     sleep(PAUSE).await;
                 }
             });

@@ -8,6 +8,7 @@
 mod attack;
 mod http1;
 mod http2;
+mod http3;
 mod policies;
 mod server;
 mod sockets;

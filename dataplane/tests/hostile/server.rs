@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
-use postern_config::{Filter, RouteRule, RuleAction};
+use postern_config::{Filter, Http3, RouteRule, RuleAction};
 use postern_dataplane::{Limits, Settings};
 use postern_dataplane_support::child::{self, Child};
 use postern_dataplane_support::{
@@ -61,6 +61,7 @@ struct Meter {
 pub struct Addresses {
     pub cleartext: SocketAddr,
     pub tls: SocketAddr,
+    pub quic: SocketAddr,
 }
 
 impl Server {
@@ -83,7 +84,7 @@ impl Server {
         .await;
         let export = format!("export {GROUP}='{}' {STUCK}={}", group.path().display(), stuck.address);
         let child = Child::start("server::serve_in_a_child", &export, origin).await;
-        let sockets = Sockets::new(&child.addresses, &[origin.address, stuck.address]);
+        let sockets = Sockets::new(&child.addresses[..2], &[origin.address, stuck.address]);
         let (peak, peak_of_sockets) = Default::default();
         let meter = Arc::new(Meter { process: child.id(), sockets, peak, peak_of_sockets });
         let watched = Arc::clone(&meter);
@@ -98,7 +99,11 @@ impl Server {
     }
 
     pub fn addresses(&self) -> Addresses {
-        Addresses { cleartext: self.child.addresses[0], tls: self.child.addresses[1] }
+        Addresses {
+            cleartext: self.child.addresses[0],
+            tls: self.child.addresses[1],
+            quic: self.child.addresses[2],
+        }
     }
 
     pub fn open_files(&self) -> usize {
@@ -165,7 +170,7 @@ async fn serve_in_a_child() {
     let rules =
         [rule("/", "web"), rule(UNREAD, "stuck"), filtered(GUARDED, auth), filtered(MIRRORED, mirror)];
     let stuck = std::env::var(STUCK).expect("run by another test").parse().expect("an address");
-    let config = ConfigBuilder::new()
+    let mut config = ConfigBuilder::new()
         .http("web", 80)
         .https("secure", 443, "", &["any"])
         .certificate("any", CertificateAuthority::new().certificate(&["a.test"]))
@@ -175,6 +180,7 @@ async fn serve_in_a_child() {
         .backend("web", [child::origin()])
         .backend("stuck", [stuck])
         .build();
+    Arc::make_mut(&mut config).set_http3(Http3::default());
     let limits = Limits::default();
     // Nobody can take all connections, as where no proxy stands before the Gateway.
     let connections_per_client = limits.connections / 2;
@@ -182,5 +188,5 @@ async fn serve_in_a_child() {
     let group = std::env::var_os(GROUP).expect("run by another test").into();
     let settings = Settings { limits, cgroups: vec![group], ..settings([80, 443]) };
     let (plane, applied) = serve(settings, policies::added_to(&config)).await;
-    child::serve(plane, &[80, 443].map(|port: u16| applied.open[&port.into()])).await;
+    child::serve(plane, &[applied.open[&80.into()], applied.open[&443.into()], applied.http3[&443]]).await;
 }

@@ -21,6 +21,8 @@ mod multiplexing;
 mod observability;
 mod own_filters;
 mod plane;
+#[cfg(target_os = "linux")]
+mod quic;
 mod repeated;
 mod tls_settings;
 mod traffic;

@@ -264,6 +264,7 @@ fn require_ports(Reloaded { served, open, failed }: &Reloaded, is_production: bo
 /// Starts logging to standard error, at level `warn` unless `POSTERN_LOG` says otherwise.
 fn log() {
     let filter = postern_common::log_filter("POSTERN_LOG", tracing_subscriber::filter::LevelFilter::WARN);
+    let filter = postern_dataplane::without_packet_warnings(filter);
     let is_terminal = std::io::stderr().is_terminal();
     tracing_subscriber::fmt()
         .with_env_filter(filter)

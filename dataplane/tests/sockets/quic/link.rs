@@ -1,0 +1,65 @@
+//! A network between one client socket and the gateway, which loses datagrams or changes their source.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+
+use tokio::net::UdpSocket;
+use tokio::task::JoinSet;
+
+pub struct Link {
+    /// Where the client sends to.
+    pub address: SocketAddr,
+    pub state: Arc<State>,
+    _task: JoinSet<()>,
+}
+
+#[derive(Default)]
+pub struct State {
+    /// Sends from 127.0.0.3, where nothing reaches the client, as with a forged source.
+    pub is_one_way: AtomicBool,
+    /// How many datagrams the gateway has sent there.
+    pub unanswered: AtomicUsize,
+    /// How many Retry packets the client has got.
+    pub retries: AtomicUsize,
+    pub lost: AtomicUsize,
+}
+
+impl Link {
+    /// Starts a link that loses `loss` percent of the datagrams in each direction.
+    pub async fn to(gateway: SocketAddr, loss: u8) -> Self {
+        let bind = async |address: &str| UdpSocket::bind(address).await.expect("a free port");
+        let (socket, one_way) = (bind("127.0.0.1:0").await, bind("127.0.0.3:0").await);
+        let (address, shared) = (socket.local_addr().expect("bound"), Arc::new(State::default()));
+        let (state, mut task) = (Arc::clone(&shared), JoinSet::new());
+        task.spawn(async move {
+            let (mut random, mut client) = (fastrand::Rng::with_seed(61), None);
+            let (mut buffer, mut ignored) = ([0; 2048], [0; 1]);
+            loop {
+                let (size, from) = tokio::select! {
+                    received = socket.recv_from(&mut buffer) => received.expect("a datagram"),
+                    _ = one_way.recv_from(&mut ignored) => {
+                        state.unanswered.fetch_add(1, SeqCst);
+                        continue;
+                    }
+                };
+                if from != gateway {
+                    client = Some(from);
+                } else if buffer[0] & 0xf0 == 0xf0 {
+                    state.retries.fetch_add(1, SeqCst);
+                }
+                let (via, to) = match client {
+                    Some(client) if from == gateway => (&socket, client),
+                    _ if state.is_one_way.load(SeqCst) => (&one_way, gateway),
+                    _ => (&socket, gateway),
+                };
+                if random.u8(..100) < loss {
+                    state.lost.fetch_add(1, SeqCst);
+                } else {
+                    via.send_to(&buffer[..size], to).await.expect("sent");
+                }
+            }
+        });
+        Self { address, state: shared, _task: task }
+    }
+}
