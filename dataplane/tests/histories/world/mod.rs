@@ -26,7 +26,7 @@ use self::journal::{Journal, Shared};
 use self::pod::Pod;
 use self::rest::Threads;
 use self::setup::{PODS, Setup};
-use crate::steps::{Order, Parameters, PodEvent, Service};
+use crate::steps::{Order, Parameters, PodEvent, Service, Via};
 
 /// A timeout that no history reaches.
 pub const NEVER: Duration = Duration::from_secs(3600);
@@ -53,6 +53,7 @@ pub struct World {
     plane: Option<Plane>,
     config: Config,
     gateway: Option<SocketAddr>,
+    http3_gateway: Option<SocketAddr>,
     pods: Vec<Pod>,
     threads: Threads,
 }
@@ -76,6 +77,7 @@ impl World {
             replaced: Vec::new(),
             config: Config::default(),
             gateway: None,
+            http3_gateway: None,
             pods,
             threads: Threads::default(),
         }
@@ -104,6 +106,7 @@ impl World {
         self.add_version();
         let applied = self.plane().apply(Arc::new(self.config.clone())).await;
         self.gateway = applied.open.into_values().next();
+        self.http3_gateway = applied.http3.into_values().next();
         self.threads.update();
     }
 
@@ -130,7 +133,9 @@ impl World {
             // A request could cross the GOAWAY of an old connection, and these clients do not retry.
             self.clients.retire_connection();
         }
-        self.clients.open(self.gateway.expect("an open port"), order).await
+        let is_http3 = self.parameters.has_http3 && order.via == Via::Http2;
+        let gateway = if is_http3 { self.http3_gateway } else { self.gateway };
+        self.clients.open(gateway.expect("an open port"), order).await
     }
 
     pub async fn change_pod(&mut self, service: Service, index: usize, event: PodEvent) {

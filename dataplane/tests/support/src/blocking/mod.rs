@@ -68,7 +68,7 @@ impl Gateway {
         assert!(self.applied.failed.is_empty(), "{:?}", self.applied);
         assert!(self.applied.refused.is_empty(), "{:?}", self.applied);
         if is_relayed {
-            let bound = self.address_of(port);
+            let bound = *self.applied.http3.get(&80).expect("port 80 can have HTTP/3");
             let running = self.relay.take().filter(|relay| relay.gateway == bound);
             let relay = running.unwrap_or_else(|| self.runtime.block_on(Relay::start(bound)));
             self.applied.open.insert(port, relay.address);
