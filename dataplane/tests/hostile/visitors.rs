@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 
 use postern_dataplane_support::any_certificate;
-use postern_dataplane_support::{Answer, Connection, Http1, Http2, TIMEOUT, client};
+use postern_dataplane_support::{Answer, Connection, Http1, Http2, Http3, TIMEOUT, client};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -23,7 +23,7 @@ pub struct Seen {
     /// How long each took that was answered, and the connection if it needed one.
     times: Vec<Duration>,
     /// How many were answered, by [`Protocol`].
-    answered: [usize; 4],
+    answered: [usize; 5],
     /// What went wrong with the others, and how often.
     pub failures: BTreeMap<String, usize>,
 }
@@ -33,6 +33,7 @@ enum Protocol {
     Http1,
     Http1OverTls,
     Http2,
+    Http3,
     /// HTTP/1.1, with a body that needs room in the budget for bodies.
     Upload,
 }
@@ -57,6 +58,7 @@ impl Visitors {
             }
         }
         clients.spawn(visit(addresses, Protocol::Upload, Arc::clone(&seen)));
+        clients.spawn(visit(addresses, Protocol::Http3, Arc::clone(&seen)));
         Self { seen, _clients: clients }
     }
 
@@ -112,6 +114,7 @@ async fn ask(
         };
         let (answer, path) = match (&mut open, protocol) {
             (Connection::Http1(http1), Protocol::Upload) => (upload(http1).await?, GUARDED),
+            (open, Protocol::Http3) => (open.get("https://a.test/", &[]).await?, "/"),
             (open, _) => (open.get("http://a.test/", &[]).await?, "/"),
         };
         let Some(answer) = answer else { continue };
@@ -143,6 +146,10 @@ async fn connect(addresses: Addresses, protocol: Protocol) -> Result<Connection,
             Connection::Http1(Http1::connect(addresses.cleartext).await.map_err(failed)?)
         }
         Protocol::Http1OverTls => Connection::Http1(Http1::over(over_tls("http/1.1").await?)),
+        Protocol::Http3 => {
+            let opened = Http3::connect(addresses.quic, &any_certificate::client(&[]), "a.test").await;
+            Connection::Http3(opened.map_err(failed)?)
+        }
         Protocol::Http2 => {
             let opened = Http2::over(over_tls("h2").await?).await;
             Connection::Http2(opened.map_err(|error| error.to_string())?)

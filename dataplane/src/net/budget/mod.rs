@@ -32,7 +32,7 @@ pub(crate) struct BodyBudget {
     filters: Arc<Mutex<Share>>,
     retries: Arc<Mutex<Share>>,
     mirrors: Arc<Mutex<Share>>,
-    /// For the growth of HTTP/2 windows. It is in addition to the total, as the windows themselves are.
+    /// For the growth of HTTP/2 and QUIC windows. It is in addition to the total, as the windows themselves are.
     windows: Arc<Mutex<Share>>,
     limits: Limits,
     /// The size of the filters' share, in bytes.
@@ -160,7 +160,7 @@ impl BodyBudget {
         Claim { share: Arc::clone(&self.mirrors), id, signal }
     }
 
-    /// Opens an empty claim for the growth of the upload windows of an HTTP/2 connection. It is never revoked.
+    /// Opens an empty claim for the growth of the windows of an HTTP/2 or QUIC connection. It is never revoked.
     pub(crate) fn for_windows(&self, owner: Owner) -> Claim {
         let (id, signal) = lock(&self.windows).open(owner, 0, Instant::now());
         Claim { share: Arc::clone(&self.windows), id, signal }

@@ -295,6 +295,8 @@ pub enum Connection {
     Http1(Http1),
     /// HTTP/2.
     Http2(Http2),
+    /// HTTP/3.
+    Http3(crate::Http3),
 }
 
 impl Connection {
@@ -309,6 +311,10 @@ impl Connection {
         match self {
             Self::Http1(http1) if http1.closing => Ok(None),
             Self::Http1(http1) => http1.ask(&request).await.map(Some).map_err(|error| error.to_string()),
+            Self::Http3(http3) => match http3.ask(request).await {
+                Err(error) if crate::http3::is_unprocessed(&error) => Ok(None),
+                answered => answered.map(Some).map_err(|error| error.to_string()),
+            },
             Self::Http2(http2) => match http2.ask(request).await {
                 Ok(answer) => Ok(Some(answer)),
                 // RFC 9113 section 6.8.

@@ -30,7 +30,7 @@ pub enum NoHttp3 {
     UdpListener,
     /// Datagrams have no PROXY header, so address lists and limits would see the load balancer.
     ProxyProtocol,
-    /// QUIC has one TLS configuration for a port, which asks no client for a certificate.
+    /// Clients of QUIC are not asked for certificates.
     ClientCertificates,
     /// QUIC needs TLS 1.3.
     NoTls13,
