@@ -5,11 +5,12 @@
 //! finish on the configuration they started with. [`Plane::drain`] shuts down gracefully.
 //!
 //! The modules are layers, and each imports only from earlier ones: `settings`, `net`, `telemetry`, `codec`, `tls`, `backend`,
-//! `filters`, `guards`, `state`, `pipeline`, `http` and `layer4`, `listen`, `control`, `explain`, `admin`. `fuzz` is for tests
-//! only. `logs` imports none of them.
+//! `filters`, `guards`, `cache`, `state`, `pipeline`, `http` and `layer4`, `listen`, `control`, `explain`, `admin`. `fuzz` is for
+//! tests only. `logs` imports none of them.
 
 pub mod admin;
 mod backend;
+mod cache;
 mod codec;
 mod control;
 pub mod explain;

@@ -4035,6 +4035,8 @@ spec:
                           - bytes.sent
                           - http.request.header
                           - request_id
+                          - cache
+                          - cache_reason
                           - trace_id
                           - duration.connect
                           - duration.first_byte

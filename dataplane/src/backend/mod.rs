@@ -14,7 +14,7 @@ mod version;
 pub(crate) use self::admission::{Admission, Admitted, Choice, NotAdmitted};
 pub(crate) use self::connections::dial::{Caller, Connection, connect, connect_unpooled, record_failure};
 pub(crate) use self::connections::dial_layer4::{Opening, connect_layer4};
-pub(crate) use self::connections::login::{LoginRequest, Logins, Purpose, User};
+pub(crate) use self::connections::login::{LoginRequest, Logins, Purpose, User, begins_login};
 pub(crate) use self::connections::pool::{OwnConnections, clear, close_unused, sweep};
 pub(crate) use self::connections::upstream;
 pub(crate) use self::endpoints::connection_limit::ConnectionLimit;

@@ -1,5 +1,6 @@
 //! One version of a backend: its endpoints and settings in one configuration, and what each layer keeps for it.
 
+use std::hash::BuildHasher as _;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 
@@ -97,6 +98,13 @@ impl Backend {
     pub(crate) fn with_settings(mut self, settings: Option<&Arc<BackendSettings>>) -> Self {
         self.settings = settings.cloned();
         self
+    }
+
+    /// Returns a digest of the settings that decide which server responds, and what a connection tells it about the client.
+    pub(crate) fn origin(&self) -> u64 {
+        let external = self.external_hostname.as_ref().map(|external| (&external.hostname, external.port));
+        let settings = (external, self.tls.as_ref().map(|tls| tls.id), self.proxy_protocol.is_some());
+        foldhash::quality::FixedState::default().hash_one(settings)
     }
 
     /// Returns whether some of its endpoints may be preferred to others.

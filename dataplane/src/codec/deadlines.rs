@@ -250,6 +250,12 @@ impl Deadlines {
         self.restart_attempt();
     }
 
+    /// Returns how much time the attempt has left, if it has a timeout.
+    pub(crate) fn attempt_left(&self) -> Option<Duration> {
+        let until = self.attempt.load(Relaxed);
+        (until != NEVER).then(|| self.instant(until) - Instant::now())
+    }
+
     /// Stops the clock of the attempt while the client has to send more of the request.
     pub(crate) fn suspend_attempt(&self) {
         self.set_awaits_sender(true);

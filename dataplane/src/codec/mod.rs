@@ -1,7 +1,7 @@
 //! Reads, checks and writes HTTP messages. It knows nothing of routes and backends.
 //!
-//! [`http1`], [`http2`] and [`http3`] have what is specific to a version, and the other files hold for all. No other module names the
-//! crate `pingora`: the types of it that they need are re-exported here and in [`http2`].
+//! [`http1`], [`http2`] and [`http3`] have what is specific to a version, and the other files hold for all. Besides it, only `cache`
+//! names the crate `pingora`: the types of it that other modules need are re-exported here and in [`http2`].
 
 pub(crate) mod arrival;
 pub(crate) mod attributes;

@@ -125,6 +125,10 @@ impl Plane {
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
         let has_new_tls = !Arc::ptr_eq(&state.tls, &self.shared.state.load().tls);
+        self.shared
+            .cache
+            .store
+            .keep_only(state.traffic.iter().flat_map(|table| table.cache_editions()).collect());
         compiler.publish_backends();
         reclaimer.retire(self.shared.state.swap(Arc::new(state)));
         if has_new_tls {

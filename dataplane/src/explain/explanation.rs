@@ -7,7 +7,7 @@ use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::{AppProtocol, BackendKey, ErrorAction, RouteName, Scheme};
 use serde::Serialize;
 
-use super::{Judgment, Step};
+use super::{CacheUse, Judgment, Step};
 use crate::codec::fault::Fault;
 use crate::codec::headers::RequestHead;
 use crate::codec::local_reply::LocalReply;
@@ -42,6 +42,8 @@ pub struct Explanation {
     pub failover: Option<usize>,
     /// The head that the backend gets.
     pub backend_request: Option<BackendRequest>,
+    /// How it uses the response cache, if a policy turns that on.
+    pub cache: Option<CacheUse>,
     /// The response of the gateway.
     pub reply: Option<Reply>,
     /// The names and values of the headers that the gateway gives the response.
@@ -177,7 +179,8 @@ impl Explanation {
     /// Replaces a random request ID, also where filters have copied it, so that the same request has the same explanation.
     pub(super) fn hide_id(&mut self, id: &HeaderValue) {
         let forwarded = self.backend_request.iter_mut().flat_map(|request| &mut request.headers);
-        for (_, value) in forwarded.chain(&mut self.response_headers) {
+        let keyed = self.cache.iter_mut().flat_map(|cache| &mut cache.key);
+        for (_, value) in forwarded.chain(keyed).chain(&mut self.response_headers) {
             *value = value.replace(&text(id), "<generated>");
         }
     }

@@ -1,12 +1,14 @@
 //! Explains a request that is not sent, by running the steps that serve traffic with assumptions in place of I/O.
 
 mod assumed;
+mod cache;
 mod conflicts;
 mod explanation;
 mod question;
 pub mod replay;
 mod verdicts;
 
+use std::collections::BTreeSet;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -16,12 +18,14 @@ use http::{HeaderMap, HeaderName, StatusCode};
 use postern_config::{Backend, BackendSettings, BackendTls, Config};
 
 use self::assumed::Assumed;
+pub use self::cache::CacheUse;
 pub use self::explanation::{
     Assumption, BackendRequest, ClientSide, CountingLimit, Explanation, Reply, Rewritten, Routed, StepTrace,
 };
 pub use self::question::{Identity, Question, normalized_path};
 use self::verdicts::Verdicts;
 pub use self::verdicts::{Judgment, Verdict};
+use crate::codec::body::Framing;
 use crate::codec::fault::Fault;
 use crate::codec::forwarding::{FOR, Forwarding};
 use crate::codec::headers::{RequestHead, ResponseHead};
@@ -33,7 +37,7 @@ use crate::filters::PassedFilters;
 use crate::filters::traffic::FailedRequest;
 pub use crate::pipeline::Step;
 use crate::pipeline::response::{self, Body, Response};
-use crate::pipeline::{ConnectionIdentity, Destination, Passage, Pipeline, Stop, Waiver};
+use crate::pipeline::{CacheRequest, ConnectionIdentity, Destination, Passage, Pipeline, Stop, Waiver};
 use crate::settings::{ClientAddress, ForwardedCertificate, Settings};
 use crate::state::{Behavior, Shared, State};
 use crate::telemetry::grpc::is_grpc;
@@ -46,6 +50,8 @@ const UNKNOWN: IpAddr = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
 pub struct Explainer {
     shared: Arc<Shared>,
     config: Arc<Config>,
+    /// The backends that get the PROXY protocol.
+    with_addresses: BTreeSet<String>,
 }
 
 impl Explainer {
@@ -57,12 +63,14 @@ impl Explainer {
         let mut reduced =
             Config { certificates, authorities, backends, balancing, backend_settings, ..config.clone() };
         outline_standbys(config, &mut reduced);
+        let proxied = config.backends.iter().filter(|(_, backend)| backend.proxy_protocol.is_some());
+        let with_addresses = proxied.map(|(key, _)| key.to_string()).collect();
         let config = Arc::new(reduced);
         let (mut state, _) = Compiler::new()?.compile(&config, Arc::default());
         state.tls = Arc::new(state.tls.keys().map(|port| (*port, TlsPort::default())).collect());
         let shared = Shared::start(settings)?;
         shared.state.store(Arc::new(state));
-        Ok(Self { shared, config })
+        Ok(Self { shared, config, with_addresses })
     }
 
     /// Runs a request through the steps of a request, and its response through those of a response.
@@ -94,6 +102,16 @@ impl Explainer {
         let has_endpoint = question.has_endpoint || explanation.failover.is_some();
         let sent = match outcome {
             Ok(destination) if has_endpoint && !is_stranded(&destination, &state) => {
+                let backend = &*state.backend(destination.backend).name;
+                explanation.cache =
+                    CacheRequest::new(&head, &passage, &destination, inbound).map(|request| {
+                        CacheUse::new(
+                            &request,
+                            body != Framing::None,
+                            backend,
+                            self.with_addresses.contains(backend),
+                        )
+                    });
                 let protocol = upgrade::first_protocol(destination.protocol, &head);
                 let forwarded = RequestHead::forwarded(&head, &passage.rewrites, forwarding, protocol, body);
                 BackendRequest::new(&forwarded, protocol).map_err(Stop::Fault)

@@ -11,6 +11,7 @@ mod external_auth;
 mod fail;
 pub(crate) mod grpc_web;
 mod header_modifier;
+mod influence;
 mod own;
 mod path;
 mod representation;
@@ -32,6 +33,7 @@ use self::compression::Compression;
 use self::computed_headers::ComputedValues;
 pub(crate) use self::external_auth::{FailedOpen, VerifiedClients, is_navigation};
 pub(crate) use self::fail::failing;
+use self::influence::{Computed, next_edition};
 pub(crate) use self::request_mirror::MirrorCopy;
 use self::traffic::Traffic;
 use crate::backend::{Backend, BackendIndex, Caller};
@@ -202,6 +204,9 @@ pub(crate) struct Filters {
     wait: bool,
     change_responses: bool,
     change_forwarding: bool,
+    /// Differs from that of every other list, even one with the same filters.
+    pub(crate) edition: u64,
+    pub(crate) computed: Option<Box<Computed>>,
 }
 
 /// The filters that a request has passed, and that its response passes on the way back.
@@ -224,7 +229,7 @@ pub(crate) struct PassedFilters<'a> {
     pub(crate) grpc_web: Option<Box<Call>>,
     /// The compression of the response, which comes after all filters.
     pub(crate) compression: Option<Box<Compression>>,
-    /// `Alt-Svc`, and what RateLimitPolicies tell the client. They are added after all filters, beside other headers of these names.
+    /// `Alt-Svc`, and what limits and the cache tell the client. They are added after all filters, beside others of these names.
     pub(crate) limit_headers: Vec<(HeaderName, HeaderValue)>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,
@@ -271,7 +276,7 @@ impl Filters {
             Filter::Claims(settings) => [Some(claims(settings)), None],
             _ => [compile(filter, backend), aligned::after(filter, filters)],
         });
-        Self::new(compiled.flatten().collect())
+        Self { computed: Computed::by(filters), ..Self::new(compiled.flatten().collect()) }
     }
 
     /// Compiles the filters of a backendRef, followed by the credentials of its rule and then its own. Those come last, so that no
@@ -287,7 +292,7 @@ impl Filters {
         });
         let compiled =
             filters.iter().flat_map(|filter| [compile(filter, backend), aligned::after(filter, filters)]);
-        Self::new(compiled.flatten().chain(credentials).collect())
+        Self { computed: Computed::by(filters), ..Self::new(compiled.flatten().chain(credentials).collect()) }
     }
 
     /// Compiles the `external` check of an AccessPolicy. `backend` is its service.
@@ -300,6 +305,8 @@ impl Filters {
             wait: filters.iter().any(|filter| filter.waits()),
             change_responses: filters.iter().any(|filter| filter.changes_responses()),
             change_forwarding: filters.iter().any(|filter| filter.changes_forwarding()),
+            edition: next_edition(),
+            computed: None,
             filters,
         }
     }
@@ -382,7 +389,8 @@ impl PassedFilters<'_> {
         }
     }
 
-    fn iter(&self) -> impl Iterator<Item = &Filters> {
+    /// Returns the lists in the order in which a response passes them.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Filters> {
         // In reverse, the listener has the last word.
         let policies = self.policies.iter().map(Arc::as_ref);
         self.backend_ref.into_iter().chain(self.rule).chain(policies).chain(self.listener.as_deref())

@@ -32,18 +32,20 @@ const BOUNDS: [u64; 3] = [80, 90, 95];
 const INTERVAL: Duration = Duration::from_millis(250);
 
 impl Overload {
-    /// Starts a thread that watches these control groups, and ends after this is dropped.
+    /// Starts a thread that watches these control groups, and ends after this is dropped. `on_reading` gets the percentage of
+    /// the memory limit that is in use, and that limit in bytes.
     pub(crate) fn watch(
         groups: Vec<PathBuf>,
         connections: &Arc<Connections>,
         bodies: &Arc<BodyBudget>,
+        on_reading: impl Fn(u64, u64) + Send + 'static,
     ) -> io::Result<Arc<Self>> {
         let overload = Arc::new(Self::default());
         if !groups.is_empty() {
             let (watched, connections) = (Arc::downgrade(&overload), Arc::clone(connections));
             let bodies = Arc::clone(bodies);
             let thread = std::thread::Builder::new().name("postern-memory".into());
-            thread.spawn(move || update(&watched, &groups, &connections, &bodies))?;
+            thread.spawn(move || update(&watched, &groups, &connections, &bodies, &on_reading))?;
         }
         Ok(overload)
     }
@@ -59,16 +61,23 @@ impl Overload {
     }
 }
 
-fn update(overload: &Weak<Overload>, groups: &[PathBuf], connections: &Connections, bodies: &BodyBudget) {
+fn update(
+    overload: &Weak<Overload>,
+    groups: &[PathBuf],
+    connections: &Connections,
+    bodies: &BodyBudget,
+    on_reading: &dyn Fn(u64, u64),
+) {
     let log_limit = LogLimit::default();
     loop {
         std::thread::sleep(INTERVAL);
         let Some(overload) = overload.upgrade() else { return };
+        let percent = groups.iter().filter_map(|group| used_percent(group)).max().unwrap_or(0);
         // A limit that cannot be read, as when file descriptors have run out, stays in force.
         if let Some(limit) = memory_limit(groups) {
             bodies.resize(Some(limit));
+            on_reading(percent, limit);
         }
-        let percent = groups.iter().filter_map(|group| used_percent(group)).max().unwrap_or(0);
         // Without clients, memory is used by something that refusing them does not change.
         let is_idle = connections.open() == 0;
         let step = if is_idle { 0 } else { BOUNDS.partition_point(|bound| *bound <= percent) as u8 };

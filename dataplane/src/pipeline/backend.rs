@@ -259,3 +259,36 @@ impl<'m> Destination<'m> {
         Some((index, primary.fallback()?.protocol_for(kind)?))
     }
 }
+
+/// A [`Destination`] for a task that may outlive its request. It never turns to a standby.
+pub(crate) struct OwnedDestination {
+    matched: MatchedRoute,
+    backend: BackendIndex,
+    protocol: AppProtocol,
+    hash: Option<KeyHash>,
+    session: Option<Box<Session>>,
+    replaced: Option<Box<Primary>>,
+}
+
+impl OwnedDestination {
+    /// Copies the destination of a request of the rule `matched`.
+    pub(crate) fn new(destination: &Destination<'_>, matched: &MatchedRoute) -> Self {
+        let Destination { backend, protocol, hash, .. } = *destination;
+        let (session, replaced) = (destination.session.clone(), destination.replaced.clone());
+        Self { matched: matched.clone(), backend, protocol, hash, session, replaced }
+    }
+
+    /// Returns it in the form that a call takes. Fails if the rule is invalid.
+    pub(crate) fn get(&self) -> Result<Destination<'_>, Fault> {
+        Ok(Destination {
+            matched: Some(&self.matched),
+            rule: self.matched.rule()?,
+            backend: self.backend,
+            protocol: self.protocol,
+            hash: self.hash,
+            session: self.session.clone(),
+            replaced: self.replaced.clone(),
+            standby: None,
+        })
+    }
+}

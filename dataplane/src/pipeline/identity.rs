@@ -72,7 +72,8 @@ impl ConnectionIdentity {
         };
         let id = settings.request_id.as_ref();
         let id = id.map(|name| (name.clone(), request_id::of(sent, name, inbound.is_trusted_proxy)));
-        let sender = Box::new(Sender { forwarded, request_id: id.as_ref().map(|(_, id)| id.clone()) });
+        let sender =
+            Box::new(Sender { forwarded, request_id: id.as_ref().map(|(_, id)| id.clone()), cache: None });
         let owns_client_cert = settings.client_certificate != ForwardedCertificate::None;
         let untrusted = settings.client_address.header().filter(|_| !self.believes_headers).cloned();
         (Identity { certificate, id, headers, forwarded_for, untrusted, owns_client_cert }, sender)

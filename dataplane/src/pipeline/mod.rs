@@ -8,6 +8,7 @@
 mod access;
 mod backend;
 mod balancing;
+mod cache;
 mod cleared;
 mod effects;
 mod filters;
@@ -24,7 +25,8 @@ mod traffic;
 
 use std::sync::Arc;
 
-pub(crate) use self::backend::Destination;
+pub(crate) use self::backend::{Destination, OwnedDestination};
+pub(crate) use self::cache::CacheRequest;
 pub(crate) use self::effects::{Effects, Proof};
 pub(crate) use self::identity::ConnectionIdentity;
 pub(crate) use self::limits::Counting;

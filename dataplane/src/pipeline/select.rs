@@ -20,6 +20,7 @@ use crate::state::{Action, Behavior, Forward, NoListener, Shared, State};
 pub(super) type Entered<'s> = Option<Result<&'s ListenerTable<Arc<Action>>, NoListener>>;
 
 /// The rule that takes a request.
+#[derive(Clone)]
 pub(crate) struct MatchedRoute {
     pub(crate) listener: Local<str>,
     pub(crate) action: Local<Action>,

@@ -6,6 +6,7 @@ use super::State;
 use crate::backend::{Backend, BackendIndex, Protection};
 
 /// The backend that a route has chosen. It keeps no version of that backend alive.
+#[derive(Clone)]
 pub(crate) struct Primary {
     /// Where it was then. Indices rarely change.
     index: BackendIndex,

@@ -14,6 +14,7 @@ use tokio::sync::watch;
 use super::State;
 use crate::backend::resolver::Lookup;
 use crate::backend::{Backend, ConnectionLimit, Dialer};
+use crate::cache::Cache;
 use crate::guards::provider::Host;
 use crate::net::{BodyBudget, Connections, Drainer, Overload, memory_limit};
 use crate::settings::{BoundPorts, Settings};
@@ -41,6 +42,7 @@ pub(crate) struct Shared {
     pub(crate) dialer: Dialer,
     pub(crate) overload: Arc<Overload>,
     pub(crate) bodies: Arc<BodyBudget>,
+    pub(crate) cache: Cache,
     /// Whether clients are told to reconnect, because the plane is about to shut down.
     pub(crate) is_leaving: AtomicBool,
     /// Tells QUIC connections when that begins.
@@ -59,9 +61,13 @@ impl Shared {
         let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
         let endpoint_connections = ConnectionLimit::new(limits.upstream_connections);
         let bodies = BodyBudget::new(limits, memory_limit(&settings.cgroups));
-        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections, &bodies)?;
+        let cache = Cache::new(limits.cache_memory, memory_limit(&settings.cgroups));
+        let (adapted, observed) = (Arc::clone(&cache.store), Arc::clone(&cache.store));
+        let adapt = move |percent, limit| adapted.adapt(percent, Some(limit));
+        let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections, &bodies, adapt)?;
         let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);
         let metrics = Metrics::new(Arc::clone(&overload), Arc::clone(&bodies), open);
+        metrics.observe_cache(move || observed.usage());
         let access_log = AccessLog::start(std::mem::take(&mut settings.access_log), metrics.clone())?;
         let counts = metrics.clone();
         let spans = SpanQueue::new(move |count| counts.spans_lost(count));
@@ -83,6 +89,7 @@ impl Shared {
             dialer,
             overload,
             bodies,
+            cache,
             is_leaving,
             leaving: Drainer::new(),
             quic_connections: AtomicUsize::new(0),

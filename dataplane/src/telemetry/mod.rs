@@ -4,6 +4,7 @@
 //! record it, and [`otlp`] exports spans and log records to a collector.
 
 pub(crate) mod access_log;
+pub(crate) mod cache;
 pub(crate) mod flush;
 pub(crate) mod grpc;
 pub(crate) mod log_level;

@@ -8,6 +8,7 @@ use http::{HeaderValue, Method, Version};
 use opentelemetry::trace::TraceId;
 use postern_config::{Port, RouteName};
 
+use super::cache::CacheOutcome;
 use crate::net::{Client, Inbound, VerifiedCertificate};
 
 /// The reason of a request or a connection whose task was dropped, as at the end of a drain.
@@ -67,6 +68,8 @@ pub(crate) struct Sender {
     /// The client, if proxies have named it in `X-Forwarded-For`.
     pub(crate) forwarded: Option<Client>,
     pub(crate) request_id: Option<HeaderValue>,
+    /// `None` without a cache policy.
+    pub(crate) cache: Option<CacheOutcome>,
 }
 
 /// A finished connection or UDP session that was forwarded as it is.
@@ -142,6 +145,11 @@ impl Report<'_> {
     /// Returns the ID of the request, if requests get one.
     pub(crate) fn request_id(&self) -> Option<&str> {
         self.sender?.request_id.as_ref()?.to_str().ok()
+    }
+
+    /// Returns what the cache has done with the request, if a policy turns it on.
+    pub(crate) fn cache(&self) -> Option<CacheOutcome> {
+        self.sender?.cache
     }
 
     /// Returns the trace of the request, if a collector gets it.

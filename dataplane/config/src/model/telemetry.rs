@@ -45,6 +45,8 @@ pub const ACCESS_LOG_FIELDS: &[&str] = &[
     "bytes.sent",
     "http.request.header",
     "request_id",
+    "cache",
+    "cache_reason",
     "trace_id",
     "duration.connect",
     "duration.first_byte",

@@ -110,7 +110,7 @@ impl Caller<'_> {
         user: Option<User>,
         headers: &HeaderMap,
     ) -> Option<LoginRequest> {
-        let has_credentials = headers.contains_key(header::AUTHORIZATION) && has_credentials(headers);
+        let has_credentials = headers.contains_key(header::AUTHORIZATION) && begins_login(headers);
         if !has_credentials && !self.logins.has_any() {
             return None;
         }
@@ -248,7 +248,8 @@ impl LoginRequest {
     }
 }
 
-fn has_credentials(headers: &HeaderMap) -> bool {
+/// Returns whether a request has credentials that authenticate its connection.
+pub(crate) fn begins_login(headers: &HeaderMap) -> bool {
     let values = headers.get_all(header::AUTHORIZATION);
     values.iter().map(HeaderValue::as_bytes).any(is_bound_to_connection)
 }

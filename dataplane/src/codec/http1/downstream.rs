@@ -13,6 +13,7 @@ use crate::codec::transform::BodyTransform;
 use crate::net::{Conn, recycle};
 
 /// A request on an HTTP/1 connection.
+#[repr(C)]
 pub(crate) struct Http1Downstream {
     pub(crate) request: RequestHeader,
     pub(crate) conn: Conn,

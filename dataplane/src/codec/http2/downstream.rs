@@ -19,6 +19,7 @@ use crate::codec::headers::section::{FIELD_OVERHEAD, check, stand_in};
 use crate::codec::transform::BodyTransform;
 
 /// A request whose head was read, and the way to respond to it.
+#[repr(C)]
 pub(crate) struct Http2Downstream {
     pub(crate) request: RequestHeader,
     pub(crate) has_body: bool,

@@ -31,6 +31,7 @@ use crate::settings::Limits;
 const END_WAIT: Duration = Duration::from_secs(1);
 
 /// A request whose head was read, and the way to respond to it.
+#[repr(C)]
 pub(crate) struct Http3Downstream {
     pub(crate) request: RequestHeader,
     pub(crate) has_body: bool,

@@ -4,6 +4,7 @@ mod error_responses;
 mod page_service;
 mod table;
 
+use std::hash::{DefaultHasher, Hasher as _};
 use std::num::NonZeroU64;
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,6 +21,7 @@ use super::PassedFilters;
 use super::compression::WithoutGzip;
 use super::computed_headers::ComputedHeaders;
 use super::header_modifier::ResponseHeaders;
+use super::influence::next_edition;
 use crate::backend::BackendIndex;
 use crate::codec::body::Framing;
 
@@ -36,6 +38,19 @@ pub(crate) struct Traffic {
     error_responses: Option<Arc<[Replacement]>>,
     response_headers: Option<Arc<PolicyHeaders>>,
     pub(crate) use_client_protocol: Option<bool>,
+    cache: Option<CachePolicy>,
+    /// Changes with each edit of a policy. It is 0 for inherited settings.
+    edition: u64,
+}
+
+/// The setting `cache`.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct CachePolicy {
+    pub(crate) settings: config::ResponseCache,
+    /// The edition of the policy that has the setting.
+    pub(crate) edition: u64,
+    /// A digest of the editions of all policies that cover the request.
+    pub(crate) editions_in_force: u64,
 }
 
 /// The setting `requestBuffer`.
@@ -67,7 +82,10 @@ type Leveled<'a> = (usize, &'a Traffic);
 impl Traffic {
     /// Compiles a policy. `backend` finds the services that provide its error pages.
     fn compile(policy: &TrafficPolicy, backend: &mut dyn FnMut(&config::BackendKey) -> BackendIndex) -> Self {
+        let edition = next_edition();
         Self {
+            edition,
+            cache: policy.cache.map(|settings| CachePolicy { settings, edition, editions_in_force: edition }),
             enforce: policy.enforce.clone(),
             compression: policy.compression.as_ref().map(|settings| {
                 (
@@ -104,8 +122,17 @@ impl Traffic {
             });
             found.map(|it| it.value.clone())
         }
+        let cache =
+            of(levels, TrafficField::Cache, |policy| &policy.cache).filter(|cache| cache.settings.is_on());
+        let digest = || {
+            let mut hasher = DefaultHasher::new();
+            levels.iter().for_each(|(_, policy)| hasher.write_u64(policy.edition));
+            hasher.finish()
+        };
         Self {
             enforce: Vec::new(),
+            edition: 0,
+            cache: cache.map(|cache| CachePolicy { editions_in_force: digest(), ..cache }),
             balancing: of(levels, TrafficField::Balancing, |policy| &policy.balancing),
             compression: of(levels, TrafficField::Compression, |it| &it.compression),
             timeouts: of(levels, TrafficField::Timeouts, |it| &it.timeouts),
@@ -156,6 +183,12 @@ impl Traffic {
 }
 
 impl PassedFilters<'_> {
+    /// Returns the setting `cache`, if it is on.
+    #[inline]
+    pub(crate) fn cache(&self) -> Option<&CachePolicy> {
+        self.traffic.as_ref()?.cache.as_ref()
+    }
+
     /// Returns the timeouts of a request whose rule has `own`, and the idle timeout of its policies if that applies.
     #[inline]
     pub(crate) fn timeouts<'t>(&'t self, own: &'t Timeouts) -> (&'t Timeouts, Option<Duration>) {

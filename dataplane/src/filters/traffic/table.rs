@@ -113,6 +113,11 @@ impl TrafficTable {
         listener.body_limit().and(NonZeroU64::new(self.largest_body))
     }
 
+    /// Returns the editions of the policies that have the setting `cache`.
+    pub(crate) fn cache_editions(&self) -> impl Iterator<Item = u64> {
+        self.policies.values().filter_map(|policy| Some(policy.cache?.edition))
+    }
+
     fn inherited(&self, listener: &str, rule: Option<(&RouteName, usize)>) -> Traffic {
         // A policy that this data plane has refused is missing, and the others still hold.
         let compiled = |name: &PolicyName| self.policies.get(name).map(Arc::as_ref);

@@ -135,7 +135,7 @@ pub(super) async fn respond(
 }
 
 /// Copies the response to the client, while the rest of the request body is sent.
-async fn copy_response(
+pub(super) async fn copy_response(
     downstream: &mut Downstream,
     source: &mut impl ResponseSource,
     upload: &mut Upload,

@@ -5,6 +5,7 @@
 //! [`crate::backend::upstream::Upstream`].
 
 mod body_limit;
+mod cached;
 mod certificate;
 mod conclude;
 mod effects;
@@ -15,6 +16,7 @@ mod kept_body;
 mod mirror;
 mod not_found;
 mod observe;
+mod received;
 mod record;
 mod retry;
 mod source;
@@ -31,6 +33,7 @@ use std::sync::Arc;
 use postern_config::AppProtocol;
 use tokio::time::{Instant, Sleep};
 
+use self::cached::Cached;
 use self::conclude::conclude;
 use self::effects::Live;
 pub(super) use self::record::report_unserved;
@@ -146,7 +149,16 @@ async fn forward<'m>(
     loop {
         begin_exchange(live, &destination, passage, mirrors);
         live.record.backend = Some(lineage.clone());
-        let fault = {
+        let fault = if passage.filters.cache().is_some()
+            && let Some(lookup) = cached::prepare(live, passage, &destination, &version)
+        {
+            drop(version);
+            let request = Cached { live, passage, destination: &destination, lineage: &lineage, lookup };
+            match request.serve(latest).await {
+                Ok(reply) => return stop_with(reply),
+                Err(fault) => fault,
+            }
+        } else {
             let mut call = UpstreamCall::new(live.context, live.deadlines, &lineage, &destination, passage);
             let ended = call.run(version, latest, live.downstream, live.record).await;
             call.end(ended.as_ref().err(), &mut live.record.upload);

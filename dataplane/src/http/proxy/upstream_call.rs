@@ -12,10 +12,11 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use super::error_page::{self, PageOrder};
 use super::exchange::{ResponseOptions, receive_head, respond};
 use super::health::{self, PendingAttempt};
-use super::observe;
+use super::received::{OpenAttempt, Received};
 use super::record::RequestRecord;
 use super::retry::Retries;
 use super::upload::Upload;
+use super::{cached, observe};
 use crate::backend::persistence::Session;
 use crate::backend::upstream::Upstream;
 use crate::backend::{
@@ -62,7 +63,9 @@ pub(super) struct UpstreamCall<'a> {
     session: Option<&'a Session>,
     /// The hash that decides the endpoint, unless a session or a login does.
     hash: Option<KeyHash>,
-    options: ResponseOptions<'a>,
+    pub(super) options: ResponseOptions<'a>,
+    /// The response to a [`Downstream::Detached`], which the caller has to deal with.
+    pub(super) received: Option<Box<Received>>,
 }
 
 /// How long a client may have to wait for a fault because the response of the backend is being discarded.
@@ -90,6 +93,7 @@ impl<'c> UpstreamCall<'c> {
             replaced: destination.replaced.as_deref(),
             login: None,
             admission: None,
+            received: None,
             rewrites,
             limit: timeouts.backend_request,
             retry: destination.rule.retry.as_ref().or_else(|| filters.traffic.as_ref()?.retry()),
@@ -150,6 +154,7 @@ impl<'c> UpstreamCall<'c> {
             record.pending = None;
             if downstream.may_be_observed() {
                 observe::outcome(downstream, &outcome, record);
+                cached::invalidate::after(&outcome, downstream.request(), &self.context.shared.cache);
             }
             span.answered(outcome.as_ref().map(|upstream| upstream.head().status).map_err(Fault::reason));
             if let Err(fault) = &outcome {
@@ -171,6 +176,10 @@ impl<'c> UpstreamCall<'c> {
                     Ok(upstream) => upstream,
                     Err(fault) => return retries.last_response(fault).map(Some),
                 };
+                if matches!(downstream, Downstream::Detached(_)) {
+                    self.hold(upstream, endpoint, span, verdict, is_pinned);
+                    return Ok(None);
+                }
                 let observe_end = |ended: &Result<(), Fault>, grpc_status| {
                     if let Some(verdict) = health::of_end(verdict, ended, grpc_status) {
                         observe(verdict);
@@ -190,6 +199,40 @@ impl<'c> UpstreamCall<'c> {
             Box::pin(self.pause(&mut retries, unwanted, downstream)).await?;
             backend = resends.connects.advance(&latest.get()).into();
         }
+    }
+
+    #[cold]
+    fn hold(
+        &mut self,
+        upstream: Upstream,
+        endpoint: InFlight,
+        span: ClientSpan,
+        verdict: Outcome,
+        is_pinned: bool,
+    ) {
+        let (has_login, admission) = (self.login.is_some(), self.admission.take());
+        let attempt = OpenAttempt { endpoint, span, verdict, is_pinned, has_login, admission };
+        self.received = Some(Box::new(Received { upstream, attempt }));
+    }
+
+    /// Takes the place of [`Self::run`] and [`Self::end`] for a response that another call has received.
+    pub(super) async fn resume(
+        mut self,
+        Received { upstream, attempt }: Received,
+        downstream: &mut Downstream,
+        record: &mut RequestRecord,
+    ) -> Result<Option<LocalReply>, Fault> {
+        let OpenAttempt { endpoint, mut span, verdict, is_pinned, admission, .. } = attempt;
+        self.admission = admission;
+        let observe_end = |ended: &Result<(), Fault>, grpc_status| {
+            if let Some(verdict) = health::of_end(verdict, ended, grpc_status) {
+                self.backend.observe(&endpoint, verdict.pinned_if(is_pinned), &self.context.shared.dialer);
+            }
+        };
+        let ended =
+            self.deliver(upstream, endpoint.address, &mut span, observe_end, downstream, record).await;
+        self.end(ended.as_ref().err(), &mut record.upload);
+        ended
     }
 
     /// Follows [`Self::run`], unless that was cancelled. `fault` is how it has failed.
@@ -463,7 +506,7 @@ impl<'c> UpstreamCall<'c> {
     }
 
     /// Returns the options for a response of this endpoint.
-    fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'_> {
+    pub(super) fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'_> {
         let session = self.session.filter(|session| session.needs_token(endpoint));
         ResponseOptions { session: session.map(|session| (session, endpoint)), ..self.options }
     }

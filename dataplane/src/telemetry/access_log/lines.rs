@@ -66,6 +66,10 @@ impl Lines {
             request_header(out, report.headers, name);
         }
         optional(out, key!("request_id"), report.request_id());
+        if let Some(outcome) = report.cache() {
+            text(out, key!("cache"), outcome.result());
+            optional(out, key!("cache_reason"), outcome.reason());
+        }
         if let Some(id) = report.trace_id {
             let mut quoted = [b'"'; 34];
             hexadecimal(&id.to_bytes(), &mut quoted[1..]);

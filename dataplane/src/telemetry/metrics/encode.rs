@@ -104,7 +104,9 @@ impl Metrics {
         total.tally.encode_connections(&mut out);
         total.tally.encode_refusals(&mut out);
         total.tally.encode_limits(&mut out);
+        total.tally.encode_cached(&mut out);
         drop(total);
+        self.encode_cache(&mut out);
         self.encode_gauges(&mut out);
         self.encode_counters(&mut out);
         self.encode_key_fetches(&mut out);

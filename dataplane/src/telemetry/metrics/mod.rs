@@ -5,6 +5,7 @@
 //! Gateway cannot fill the memory; requests beyond the limit count as `overflow`.
 
 mod access;
+mod cache;
 mod encode;
 mod exposition;
 mod freshness;
@@ -22,7 +23,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicI64, AtomicU64, Ordering::Relaxed};
-use std::sync::{Arc, Mutex, MutexGuard};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
 use std::time::Duration;
 
 use http::{Method, Version};
@@ -60,6 +61,7 @@ struct Counts {
     total: Mutex<Total>,
     served: Mutex<Served>,
     settings: Mutex<MetricsSettings>,
+    cache: OnceLock<cache::ReadUsage>,
     sharing: Mutex<sharing::Sharing>,
     freshness: Mutex<Option<Freshness>>,
     /// Those of the workers.

@@ -6,6 +6,7 @@ use foldhash::fast::RandomState;
 use postern_config::MetricsSettings;
 
 use super::access::RefusalKey;
+use super::cache::{CacheKey, CacheSeries};
 use super::limits::LimitKey;
 use super::{
     BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
@@ -25,6 +26,7 @@ pub(super) struct Tally {
     pub(super) connections: HashMap<Key, Series, RandomState>,
     pub(super) refusals: HashMap<RefusalKey, u64, RandomState>,
     pub(super) limits: HashMap<LimitKey, u64, RandomState>,
+    pub(super) cached: HashMap<CacheKey, CacheSeries, RandomState>,
 }
 
 impl Tally {
@@ -51,6 +53,13 @@ impl Tally {
         series.duration.observe(report.times.total, trace, settings);
         series.request_bytes += report.request_bytes;
         series.response_bytes += report.response_bytes;
+        if let (Some(outcome), Some(rule)) = (report.cache(), report.rule) {
+            self.record_cached(rule, outcome);
+            // Hits would hide the errors of a backend.
+            if outcome.is_hit() {
+                return;
+            }
+        }
         if let Some(backend) = report.backend {
             let mut room = max.saturating_sub(self.response_series);
             self.update_backend(backend, |series| series.record(report, settings, &mut room));
@@ -93,6 +102,9 @@ impl Tally {
         for (key, count) in drain_overflow_last(&mut other.limits, LimitKey::is_overflow) {
             self.add_limits(key, count);
         }
+        for (key, series) in drain_overflow_last(&mut other.cached, |key| key.rule == OVERFLOW) {
+            self.add_cached(key, (&series.route, series.rule_index), series.count);
+        }
     }
 
     /// Removes the series of rules, backends and policies that are not served.
@@ -102,6 +114,7 @@ impl Tally {
         self.limits.retain(|key, _| key.is_kept(served));
         let keep = |rule: u32| rule == NO_RULE || rule == OVERFLOW || rules.contains_key(&rule);
         self.requests.retain(|key, _| keep(key.rule));
+        self.cached.retain(|key, _| keep(key.rule));
         self.calls.retain(|key, _| keep(key.rule));
         self.connections.retain(|key, _| keep(key.rule));
         self.backends.retain(|name, _| **name == *OVERFLOW_NAME || backends.contains_key(&**name));

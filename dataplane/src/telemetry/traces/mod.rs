@@ -111,6 +111,17 @@ impl Trace {
         Some(self.tracer.begin_at(*rate, headers, queue))
     }
 
+    /// Returns a copy whose own span is never exported.
+    fn detach(&self) -> Self {
+        let span = self.span.as_ref().map(|own| {
+            let mut span = Box::new(Span::new(SpanKind::Server, &self.context, SpanId::INVALID, own.queue()));
+            span.custom.clone_from(&own.custom);
+            span.is_discarded = true;
+            span
+        });
+        Self { tracer: Arc::clone(&self.tracer), context: self.context.clone(), span }
+    }
+
     /// Begins the span of a request to a backend, if the trace is sampled. Returns it with the headers of that request.
     fn client_span(&self) -> (Option<Box<Span>>, TraceHeaders) {
         let mut context = self.context.clone();

@@ -79,6 +79,11 @@ impl RequestTrace {
         Self(Some(Traced { trace, is_grpc }))
     }
 
+    /// Returns a trace for a task that may outlive the request. Its client spans are below the span of the request.
+    pub(crate) fn detach(&self) -> Self {
+        Self(self.0.as_ref().map(|traced| Traced { trace: traced.trace.detach(), is_grpc: traced.is_grpc }))
+    }
+
     /// Returns the identifier of the trace.
     pub(crate) fn id(&self) -> Option<TraceId> {
         self.0.as_ref().map(|traced| traced.trace.context.trace)

@@ -19,6 +19,7 @@ const DATA_PLANE_LAYERS: &[&str] = &[
     "backend",
     "filters",
     "guards",
+    "cache",
     "state",
     "pipeline",
     "layer4",

@@ -35,6 +35,7 @@ pub(crate) struct Persistence {
 }
 
 /// The session of the client that sent a request.
+#[derive(Clone)]
 pub(crate) struct Session {
     persistence: Arc<Persistence>,
     keys: Arc<SessionKeys>,

@@ -75,6 +75,7 @@ fn of_message(out: &mut Out, variable: Variable, request: &Observed<'_>) -> Opti
         Variable::ServerProtocol => put(out, protocol),
         Variable::Status => show(out, request.status()),
         Variable::TraceId => show(out, report.trace_id?),
+        Variable::UpstreamCacheStatus => show(out, report.cache()?.as_in_nginx()),
         Variable::Uri => decoded(out, &merge_slashes(&normalize(request.path))),
         _ => of_client(out, variable, request),
     }

@@ -1,10 +1,13 @@
 //! The client's side of an exchange, for all versions of HTTP.
 
+mod detached;
+
 use std::future::poll_fn;
 
 use bytes::{Bytes, BytesMut};
 use http::{HeaderMap, Method, StatusCode, Version, header};
 
+pub(crate) use self::detached::{Detached, Interim};
 use super::RequestHeader;
 use super::body::{BodyWriter, Framing};
 use super::fault::Fault;
@@ -18,10 +21,13 @@ use crate::telemetry::grpc::is_grpc;
 use crate::telemetry::observation::Observation;
 
 /// A request whose head was read, and the way to respond to it. Boxed, because all are large and are moved often.
+/// Each has `repr(C)` and begins with its head, so that finding the head takes no branch.
 pub(crate) enum Downstream {
     H1(Box<Http1Downstream>),
     H2(Box<Http2Downstream>),
     H3(Box<Http3Downstream>),
+    /// A fetch of the cache.
+    Detached(Box<Detached>),
 }
 
 impl Downstream {
@@ -30,6 +36,7 @@ impl Downstream {
             Self::H1(downstream) => &downstream.request,
             Self::H2(downstream) => &downstream.request,
             Self::H3(downstream) => &downstream.request,
+            Self::Detached(downstream) => &downstream.request,
         }
     }
 
@@ -38,6 +45,7 @@ impl Downstream {
             Self::H1(downstream) => &mut downstream.request,
             Self::H2(downstream) => &mut downstream.request,
             Self::H3(downstream) => &mut downstream.request,
+            Self::Detached(downstream) => &mut downstream.request,
         }
     }
 
@@ -69,6 +77,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.framing != Framing::None,
             Self::H2(downstream) => downstream.has_body,
             Self::H3(downstream) => downstream.has_body,
+            Self::Detached(_) => false,
         }
     }
 
@@ -109,7 +118,7 @@ impl Downstream {
     /// Returns whether a client that leaves has said that it wants no response. One that closes an HTTP/1 connection may just not wait
     /// for it.
     pub(crate) fn can_cancel(&self) -> bool {
-        matches!(self, Self::H2(_) | Self::H3(_))
+        !matches!(self, Self::H1(_))
     }
 
     /// Returns whether 1xx responses can be sent. HTTP/1.0 does not have them.
@@ -121,7 +130,7 @@ impl Downstream {
     pub(crate) fn upgradable(&self) -> Option<&Conn> {
         match self {
             Self::H1(downstream) if !downstream.pipelined => Some(&downstream.conn),
-            Self::H1(_) | Self::H2(_) | Self::H3(_) => None,
+            Self::H1(_) | Self::H2(_) | Self::H3(_) | Self::Detached(_) => None,
         }
     }
 
@@ -155,7 +164,9 @@ impl Downstream {
         match self {
             Self::H1(downstream) => downstream.framing = Framing::Length(length),
             // Inserting fails only for invalid names and values.
-            Self::H2(_) | Self::H3(_) => _ = self.request_mut().insert_header(header::CONTENT_LENGTH, length),
+            Self::H2(_) | Self::H3(_) | Self::Detached(_) => {
+                _ = self.request_mut().insert_header(header::CONTENT_LENGTH, length)
+            }
         }
     }
 
@@ -164,6 +175,7 @@ impl Downstream {
             Self::H1(downstream) => &mut downstream.transform,
             Self::H2(downstream) => &mut downstream.transform,
             Self::H3(downstream) => &mut downstream.transform,
+            Self::Detached(downstream) => &mut downstream.transform,
         }
     }
 
@@ -190,6 +202,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.read_body().await,
             Self::H2(downstream) => downstream.read_body().await,
             Self::H3(downstream) => poll_fn(|cx| downstream.poll_body(cx)).await,
+            Self::Detached(_) => Ok(None),
         }
     }
 
@@ -199,6 +212,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.conn.closed().await,
             Self::H2(downstream) => downstream.closed().await,
             Self::H3(downstream) => poll_fn(|cx| downstream.poll_closed(cx)).await,
+            Self::Detached(downstream) => poll_fn(|cx| downstream.wanted.poll_closed(cx)).await,
         }
     }
 
@@ -208,6 +222,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.conn.abandoned().await,
             Self::H2(downstream) => downstream.closed().await,
             Self::H3(downstream) => poll_fn(|cx| downstream.poll_closed(cx)).await,
+            Self::Detached(downstream) => poll_fn(|cx| downstream.wanted.poll_closed(cx)).await,
         }
     }
 
@@ -225,6 +240,10 @@ impl Downstream {
             Self::H1(downstream) => downstream.interim(interim).await,
             Self::H2(downstream) => downstream.interim(interim),
             Self::H3(downstream) => Box::pin(downstream.interim(interim)).await,
+            Self::Detached(downstream) => {
+                downstream.interim(interim);
+                Ok(())
+            }
         }
     }
 
@@ -244,6 +263,7 @@ impl Downstream {
             Self::H1(downstream) => Ok(downstream.respond(response, head_only, ended, closing)),
             Self::H2(downstream) => downstream.respond(response, head_only, ended),
             Self::H3(downstream) => Ok(downstream.respond(response, head_only, ended)),
+            Self::Detached(_) => Err(Fault::ClientGone),
         }
     }
 
@@ -251,7 +271,7 @@ impl Downstream {
     pub(crate) fn switch_protocols(&mut self, response: &ResponseHead<'_>) -> BytesMut {
         match self {
             Self::H1(downstream) => downstream.switch_protocols(response),
-            Self::H2(_) | Self::H3(_) => BytesMut::new(),
+            Self::H2(_) | Self::H3(_) | Self::Detached(_) => BytesMut::new(),
         }
     }
 
@@ -261,6 +281,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.response_started,
             Self::H2(downstream) => downstream.response_started,
             Self::H3(downstream) => downstream.response_started,
+            Self::Detached(_) => false,
         }
     }
 
@@ -271,6 +292,7 @@ impl Downstream {
             Self::H1(downstream) => downstream.abort(),
             Self::H2(downstream) => downstream.reset(code),
             Self::H3(downstream) => downstream.reset(code),
+            Self::Detached(_) => {}
         }
     }
 

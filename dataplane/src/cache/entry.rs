@@ -1,0 +1,167 @@
+//! A stored response. Its head is kept as parsed lines, which a hit copies to its client like those of a backend.
+
+use bytes::Bytes;
+use http::{HeaderMap, HeaderName, StatusCode, header};
+use pingora::http::ResponseHeader;
+use tokio::time::Instant;
+
+use super::freshness::{Freshness, Terms};
+use super::memory::allocated;
+use crate::codec::RequestHeader;
+use crate::codec::headers::{ResponseHead, ResponseHeaders, list};
+use crate::codec::http1::header_case;
+use crate::codec::http1::response_head::ReceivedHead;
+use crate::telemetry::cache::Reason;
+
+/// A complete response.
+pub(crate) struct Entry {
+    head: ReceivedHead,
+    text: Bytes,
+    pub(crate) body: Bytes,
+    pub(crate) freshness: Freshness,
+    /// The request headers that select it, sorted.
+    pub(super) vary: Box<[HeaderName]>,
+    /// The allocated bytes of all but the body.
+    pub(super) head_size: usize,
+}
+
+/// The head of a response, with the verdict on storing it.
+pub(crate) struct Draft {
+    response: ResponseHeader,
+    reason: Option<Box<str>>,
+    /// See [`ResponseHead::received`].
+    received: Box<[u8]>,
+    vary: Box<[HeaderName]>,
+    pub(crate) verdict: Result<Freshness, Reason>,
+}
+
+/// The most names in `Vary`. Each hit hashes their values.
+const MAX_VARY: usize = 16;
+/// The bytes with which the codec describes one line.
+const LINE_SIZE: usize = 40;
+/// The headers that describe the stored bytes, so that a 304 cannot change them (RFC 9111 section 3.2).
+const OF_BODY: [&str; 6] =
+    ["content-digest", "content-encoding", "content-length", "content-md5", "content-range", "etag"];
+
+impl Draft {
+    /// Judges the response to a request that was `sent` earlier.
+    pub(crate) fn new(head: &ResponseHead<'_>, terms: &Terms, sent: Instant) -> Self {
+        let response = for_library(head.status, head.headers.to_map());
+        let vary = vary(&response.headers);
+        let verdict = Freshness::of(&response, terms, sent)
+            .and_then(|freshness| vary.is_some().then_some(freshness).ok_or(Reason::Vary));
+        let (reason, received) = (head.reason.map(Box::from), head.received.into());
+        Self { response, reason, received, vary: vary.unwrap_or_default(), verdict }
+    }
+
+    /// Returns the head as the backend has sent it.
+    pub(crate) fn head(&self) -> ResponseHead<'_> {
+        ResponseHead {
+            reason: self.reason.as_deref(),
+            received: &self.received,
+            ..ResponseHead::new(self.response.status, &self.response.headers)
+        }
+    }
+
+    /// Joins it with its body. Returns `None` if it has more headers than the codec takes.
+    pub(crate) fn complete(&self, body: Bytes) -> Option<Entry> {
+        let mut headers = self.response.headers.clone();
+        for name in ["age", "authentication-info", "proxy-authentication-info"] {
+            headers.remove(name);
+        }
+        headers.insert(header::CONTENT_LENGTH, body.len().into());
+        let head = ResponseHead { headers: ResponseHeaders::Map(&headers), ..self.head() };
+        let mut text = Vec::new();
+        // This drops the headers of the connection, and adds a missing `Date`.
+        head.write_http1(head.framing(false, false, false), None, &mut text);
+        header_case::restore(&mut text, &self.received);
+        let text = Bytes::copy_from_slice(&text);
+        let names = self.vary.iter().map(|name| 2 * size_of::<HeaderName>() + name.as_str().len()).sum();
+        let reason = head.reason.map_or(0, str::len);
+        let allocations =
+            [size_of::<Entry>() + 16, text.len(), (headers.len() + 1) * LINE_SIZE, names, reason];
+        Some(Entry {
+            head: ReceivedHead::parse(&text).ok()?,
+            text,
+            body,
+            freshness: self.verdict.unwrap_or_else(|_| Freshness::none()),
+            vary: self.vary.clone(),
+            head_size: allocations.into_iter().map(allocated).sum(),
+        })
+    }
+}
+
+impl Entry {
+    /// Returns the head, which has no `Age`.
+    pub(crate) fn head(&self) -> ResponseHead<'_> {
+        ResponseHead {
+            status: self.head.status,
+            reason: self.head.reason.as_deref(),
+            headers: ResponseHeaders::Lines(&self.head.headers),
+            added: &[],
+            route: None,
+            received: &self.text,
+        }
+    }
+
+    /// Replaces the validators of a request with its own. Returns `false` and changes nothing if it has none.
+    pub(crate) fn ask_if_modified(&self, request: &mut RequestHeader) -> bool {
+        let validators = [(header::IF_NONE_MATCH, "etag"), (header::IF_MODIFIED_SINCE, "last-modified")]
+            .map(|(condition, name)| (condition, self.head.headers.values(name).next()));
+        // A 304 stands for a 200, so it would not confirm an error or a redirect.
+        if !self.head.status.is_success() || validators.iter().all(|(_, value)| value.is_none()) {
+            return false;
+        }
+        for (condition, value) in validators {
+            request.remove_header(&condition);
+            if let Some(value) = value {
+                // Inserting fails only for invalid names and values.
+                let _ = request.insert_header(condition, value);
+            }
+        }
+        true
+    }
+
+    /// Returns its head with the headers of a 304, judged again.
+    pub(crate) fn updated(&self, not_modified: &ResponseHead<'_>, terms: &Terms, sent: Instant) -> Draft {
+        let (mut headers, mut news) = (self.head().headers.to_map(), not_modified.headers.to_map());
+        for name in OF_BODY {
+            news.remove(name);
+        }
+        // Some servers leave out of a 304 what their middleware adds to `Vary`, on which the body still depends.
+        if news.contains_key(header::VARY) {
+            let named = vary(&news).unwrap_or_default();
+            for name in self.vary.iter().filter(|name| !named.contains(name)) {
+                news.append(header::VARY, name.clone().into());
+            }
+        }
+        headers.remove(header::DATE);
+        headers.extend(news);
+        Draft::new(&ResponseHead { headers: ResponseHeaders::Map(&headers), ..self.head() }, terms, sent)
+    }
+}
+
+/// Returns a head in the form that pingora reads.
+pub(super) fn for_library(status: StatusCode, headers: HeaderMap) -> ResponseHeader {
+    let (mut parts, ()) = http::Response::new(()).into_parts();
+    (parts.status, parts.headers) = (status, headers);
+    parts.into()
+}
+
+/// Returns the request headers on which a response depends; `None` if no list of headers says that.
+fn vary(headers: &HeaderMap) -> Option<Box<[HeaderName]>> {
+    let listed = headers.get_all(header::VARY).iter().flat_map(list).filter(|name| !name.is_empty());
+    let mut names: Vec<_> = listed
+        .map(|name| HeaderName::from_bytes(name).ok().filter(|_| name != b"*"))
+        .collect::<Option<_>>()?;
+    // Many backends forget these two.
+    if headers.contains_key(header::CONTENT_ENCODING) {
+        names.push(header::ACCEPT_ENCODING);
+    }
+    if headers.get(header::ACCESS_CONTROL_ALLOW_ORIGIN).is_some_and(|origin| origin != "*") {
+        names.push(header::ORIGIN);
+    }
+    names.sort_unstable_by(|left, right| left.as_str().cmp(right.as_str()));
+    names.dedup();
+    (names.len() <= MAX_VARY).then(|| names.into())
+}

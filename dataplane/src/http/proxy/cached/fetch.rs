@@ -1,0 +1,275 @@
+//! The task that asks the backend for a miss, and decides what becomes of the response.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use http::{Method, StatusCode, header};
+use pingora_cache::filters::upstream::request_filter;
+use postern_config::ErrorSource;
+use tokio::sync::{mpsc, oneshot};
+use tokio::time::{Instant, timeout};
+
+use super::super::received::Received;
+use super::fill::Reader;
+use super::outbound::{Attempts, Outbound};
+use super::{Cached, Lookup};
+use crate::backend::Latest;
+use crate::backend::upstream::Upstream;
+use crate::cache::{Draft, Entry, GrowingBody, Lead, Ticket, Waited, whole_length};
+use crate::codec::downstream::{Detached, Interim};
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+use crate::codec::local_reply::LocalReply;
+use crate::pipeline::Stop;
+use crate::state::local::Local;
+use crate::telemetry::cache::{CacheOutcome, Reason};
+
+/// What the client of a miss gets.
+pub(super) enum Answer {
+    Stored(Arc<Entry>, CacheOutcome),
+    /// A response that is being stored, and whether it replaces a stale one.
+    Filling(Reader, bool),
+    /// A response that is not stored.
+    Passed(Box<Received>, CacheOutcome),
+    /// The response of an earlier attempt, after the last one has failed.
+    Replied(Box<LocalReply>),
+}
+
+type Fetched = (Attempts, Result<Answer, Fault>);
+
+/// The client's end of a fetch.
+pub(super) struct Pending {
+    pub(super) fetched: oneshot::Receiver<Fetched>,
+    /// Dropping it tells the fetch that its client needs no more.
+    pub(super) interims: mpsc::Receiver<Interim>,
+}
+
+/// A fetch in progress.
+pub(super) struct Fetch {
+    pub(super) outbound: Outbound,
+    pub(super) lookup: Lookup,
+    pub(super) ticket: Arc<Ticket>,
+    /// `None` if no other request waits for it.
+    pub(super) lead: Option<Lead>,
+    /// The stored response that it is to confirm or replace.
+    stale: Option<Arc<Entry>>,
+    /// `None` once the client has its answer.
+    client: Option<oneshot::Sender<Fetched>>,
+}
+
+/// How long a fetch goes on without its client. Its rule may have no timeout.
+const BACKGROUND_TIME: Duration = Duration::from_secs(60);
+/// How many interim responses wait for the client. Further ones are dropped.
+const MAX_INTERIMS: usize = 4;
+
+/// Starts the fetch of a client, which has time `until` then.
+pub(super) fn start(
+    request: &Cached<'_, '_, '_>,
+    latest: Local<Latest>,
+    lead: Option<Lead>,
+    stale: Option<Arc<Entry>>,
+    until: Instant,
+) -> Pending {
+    spawn(request, latest, ticket(request), lead, stale, Some(until))
+}
+
+/// Revalidates a response in the background, unless its namespace has too many such fetches.
+pub(super) fn refresh(request: &Cached<'_, '_, '_>, latest: Local<Latest>, lead: Lead, stale: Arc<Entry>) {
+    let ticket = ticket(request);
+    if ticket.enter_background() {
+        spawn(request, latest, ticket, Some(lead), Some(stale), None);
+    }
+}
+
+fn ticket(request: &Cached<'_, '_, '_>) -> Arc<Ticket> {
+    let namespace = &request.matched().action.rule.route.key.namespace;
+    Arc::new(request.live.context.shared.cache.store.ticket(
+        request.lookup.key,
+        namespace,
+        request.lookup.policy,
+    ))
+}
+
+/// `until` is `None` if no client waits.
+fn spawn(
+    request: &Cached<'_, '_, '_>,
+    latest: Local<Latest>,
+    ticket: Arc<Ticket>,
+    lead: Option<Lead>,
+    stale: Option<Arc<Entry>>,
+    until: Option<Instant>,
+) -> Pending {
+    let (client, fetched) = oneshot::channel();
+    let (to_client, interims) = mpsc::channel(MAX_INTERIMS);
+    let (detached, wanted) = Detached::new(request.live.downstream.request().clone(), to_client.clone());
+    let (is_shared, context) = (lead.is_some(), Arc::clone(request.live.context));
+    let outbound = Outbound::new(request, latest, detached);
+    let (lookup, client) = (*request.lookup, Some(client));
+    let mut fetch = Fetch { outbound, lookup, ticket: Arc::clone(&ticket), lead, stale, client };
+    let unwanted = async move {
+        to_client.closed().await;
+        if is_shared && ticket.enter_background() {
+            let _ = timeout(BACKGROUND_TIME, context.drain.deadline_elapsed()).await;
+        }
+        // The call gets one more turn, in which it ends like that of a client that has left.
+        drop(wanted);
+        tokio::task::yield_now().await;
+    };
+    tokio::spawn(async move {
+        tokio::select! {
+            biased;
+            () = fetch.run(until) => {}
+            () = unwanted => {}
+        }
+    });
+    Pending { fetched, interims }
+}
+
+impl Fetch {
+    async fn run(&mut self, mut until: Option<Instant>) {
+        loop {
+            let request = self.outbound.downstream.request_mut();
+            if until.is_none() {
+                // The cache itself asks for all of the response.
+                request_filter(request, None);
+            }
+            let asked_about = self.stale.clone().filter(|stale| stale.ask_if_modified(request));
+            let sent = Instant::now();
+            let received = match self.outbound.send(until).await {
+                Ok(received) => received,
+                Err(stop) => return self.fail(stop),
+            };
+            let status = received.upstream.head().status;
+            if let Some(stale) = asked_about.filter(|_| status == StatusCode::NOT_MODIFIED) {
+                return self.confirm(&stale, *received, sent);
+            }
+            if matches!(status.as_u16(), 500 | 502..=504) && self.answer_with_stale() {
+                return self.finish(*received, &Ok(()));
+            }
+            let stale = self.stale.take();
+            if let Some(stale) = stale.as_ref().filter(|_| !status.is_server_error()) {
+                self.ticket.discard(stale);
+            }
+            let was_stale = stale.is_some();
+            drop(stale);
+            let reason = match self.admit(&received, sent) {
+                Ok((draft, body)) => return self.fill(received, draft, body, was_stale).await,
+                Err(reason) => reason,
+            };
+            self.answer(Ok(Answer::Passed(received, CacheOutcome::Miss { was_stale, reason: Some(reason) })));
+            if reason != Reason::Partial || until.take().is_none() || self.lead.is_none() {
+                return self.release(Err(reason));
+            }
+        }
+    }
+
+    /// Decides whether a response is stored, and reserves its memory. [`Reason::Partial`] means that the whole response would be.
+    fn admit(&self, received: &Received, sent: Instant) -> Result<(Draft, GrowingBody), Reason> {
+        self.check_source(received)?;
+        let head = received.upstream.head();
+        if self.outbound.passage.filters.replacement(head.status, ErrorSource::Backend).is_some() {
+            return Err(Reason::Status);
+        }
+        let is_part = matches!(head.status, StatusCode::PARTIAL_CONTENT | StatusCode::NOT_MODIFIED);
+        let status = if is_part { StatusCode::OK } else { head.status };
+        let draft = Draft::new(&ResponseHead { status, ..head }, &self.lookup.terms, sent);
+        let (freshness, length) = (draft.verdict?, whole_length(&head));
+        if length.is_some_and(|length| length > self.lookup.terms.settings.max_object) {
+            return Err(Reason::TooLarge);
+        }
+        if is_part || self.outbound.downstream.request().method == Method::HEAD {
+            return Err(if freshness.is_usable(freshness.age()) {
+                Reason::Partial
+            } else {
+                Reason::NoLifetime
+            });
+        }
+        // A body that ends with its connection looks the same when the backend crashes.
+        let has_end = length.is_some()
+            || received.upstream.is_done()
+            || matches!(received.upstream, Upstream::H2(_))
+            || head.headers.any(&header::TRANSFER_ENCODING, |coding| coding.eq_ignore_ascii_case(b"chunked"));
+        if !has_end {
+            return Err(Reason::Incomplete);
+        }
+        Ok((draft, GrowingBody::with_capacity(length.unwrap_or(0) as usize, &self.ticket)?))
+    }
+
+    /// Fails if a response depends on something that has changed since the key was made.
+    fn check_source(&self, received: &Received) -> Result<(), Reason> {
+        if received.attempt.has_login {
+            return Err(Reason::ConnectionLogin);
+        }
+        if self.outbound.latest.get().origin() == self.lookup.origin {
+            Ok(())
+        } else {
+            Err(Reason::Invalidated)
+        }
+    }
+
+    /// Follows a 304. If its headers forbid storing, only this client gets them.
+    fn confirm(&mut self, stale: &Arc<Entry>, received: Received, sent: Instant) {
+        let draft = stale.updated(&received.upstream.head(), &self.lookup.terms, sent);
+        let verdict = self.check_source(&received).and(draft.verdict);
+        let entry = draft.complete(stale.body.clone()).map(Arc::new);
+        self.finish(received, &Ok(()));
+        let stored = verdict.and_then(|_| self.store(entry.as_ref()));
+        self.ticket.discard(stale);
+        self.release(stored);
+        let entry = entry.ok_or_else(|| Fault::Unreadable("too many response headers".into()));
+        self.answer(entry.map(|entry| Answer::Stored(entry, CacheOutcome::Revalidated)));
+    }
+
+    fn fail(&mut self, stop: Stop) {
+        if matches!(stop, Stop::Fault(Fault::ClientGone)) || self.answer_with_stale() {
+            return;
+        }
+        self.wake(Waited::Failed);
+        self.answer(match stop {
+            Stop::Fault(fault) => Err(fault),
+            Stop::Reply(reply) => Ok(Answer::Replied(Box::new(reply))),
+        });
+    }
+
+    /// Replaces an error with the stale response if `stale-if-error` permits that. Returns whether it did.
+    fn answer_with_stale(&mut self) -> bool {
+        let Some(stale) = self.stale.take_if(|stale| stale.freshness.covers_errors()) else { return false };
+        self.wake(Waited::Failed);
+        self.answer(Ok(Answer::Stored(stale, CacheOutcome::Stale)));
+        true
+    }
+
+    /// Gives the client its answer, if it still waits for one.
+    pub(super) fn answer(&mut self, answer: Result<Answer, Fault>) {
+        if let Some(client) = self.client.take() {
+            let _ = client.send((self.outbound.attempts(), answer));
+        }
+    }
+
+    /// Stores the result of [`Draft::complete`]. Returns whether other requests can use it without asking the backend.
+    pub(super) fn store(&self, entry: Option<&Arc<Entry>>) -> Result<bool, Reason> {
+        let entry = entry.ok_or(Reason::TooLarge)?;
+        self.ticket.store(entry, self.outbound.forwarded())?;
+        Ok(entry.freshness.is_usable(entry.freshness.age()))
+    }
+
+    /// Tells the requests that wait, and later ones, what [`Self::store`] has returned or would return.
+    pub(super) fn release(&mut self, stored: Result<bool, Reason>) {
+        let is_shared = match stored {
+            Err(Reason::Invalidated) => return self.wake(Waited::Done),
+            stored => stored == Ok(true),
+        };
+        self.outbound.context.shared.cache.collapser.learn(self.lookup.key, is_shared);
+        self.wake(if is_shared { Waited::Done } else { Waited::InVain });
+    }
+
+    pub(super) fn wake(&mut self, result: Waited) {
+        if let Some(lead) = self.lead.take() {
+            lead.end(result);
+        }
+    }
+
+    pub(super) fn finish(&self, received: Received, ended: &Result<(), Fault>) {
+        received.finish(ended, &self.outbound.lineage, &self.outbound.context.shared);
+    }
+}

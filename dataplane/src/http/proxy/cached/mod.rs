@@ -1,0 +1,169 @@
+//! Serves a request under a cache policy: from the store, or through a fetch that other requests may wait for.
+//!
+//! A fetch is a task of its own, so neither a slow client nor one that leaves holds up the others.
+
+mod fetch;
+mod fill;
+pub(super) mod invalidate;
+mod miss;
+mod outbound;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures::future::BoxFuture;
+use http::{HeaderMap, HeaderName, header};
+
+use super::effects::Live;
+use super::exchange::copy_response;
+use super::source::ResponseSource;
+use super::upstream_call::UpstreamCall;
+use crate::backend::{Backend, Latest, Lineage};
+use crate::cache::{Entry, Forwarded, Key, Selection, Terms};
+use crate::codec::fault::Fault;
+use crate::codec::headers::ResponseHead;
+use crate::codec::local_reply::LocalReply;
+use crate::pipeline::{CacheRequest, Destination, MatchedRoute, Passage};
+use crate::state::local::Local;
+use crate::telemetry::cache::{CacheOutcome, Reason};
+
+const CACHE_STATUS: HeaderName = HeaderName::from_static("cache-status");
+
+/// Where the response to a request is stored, and on which terms.
+#[derive(Clone, Copy)]
+pub(super) struct Lookup {
+    key: Key,
+    terms: Terms,
+    /// The edition of the policy.
+    policy: u64,
+    /// The [`Backend::origin`] that the key has.
+    origin: u64,
+}
+
+/// A request that uses the cache.
+pub(super) struct Cached<'a, 'l, 'm> {
+    pub(super) live: &'a mut Live<'l>,
+    pub(super) passage: &'a mut Passage<'m>,
+    pub(super) destination: &'a Destination<'m>,
+    pub(super) lineage: &'a Local<Lineage>,
+    pub(super) lookup: Box<Lookup>,
+}
+
+/// Returns how a request uses the cache; `None` if it is forwarded like one without a policy.
+#[inline(never)]
+pub(super) fn prepare(
+    live: &mut Live<'_>,
+    passage: &mut Passage<'_>,
+    destination: &Destination<'_>,
+    backend: &Backend,
+) -> Option<Box<Lookup>> {
+    let context = live.context;
+    let request = CacheRequest::new(live.downstream.request(), passage, destination, &context.inbound)?;
+    let reason = match request.terms(live.downstream.has_body()) {
+        // The configuration forbids all traffic, so the request has to fail.
+        Ok(_) if backend.has_fault => return None,
+        Ok(_) if context.logins.has_any() && context.logins.is_at(backend, live.record.user) => {
+            Reason::ConnectionLogin
+        }
+        Ok(terms) => {
+            let key = request.key(&terms, backend, context.shared.cache.hasher);
+            return Some(Box::new(Lookup {
+                key,
+                terms,
+                policy: request.policy.edition,
+                origin: backend.origin(),
+            }));
+        }
+        Err(reason) => reason,
+    };
+    if request.invalidates() {
+        let rule = Arc::clone(&request.matched.action.rule);
+        live.downstream.request_mut().extensions_mut().insert(invalidate::Unsafe(rule));
+    }
+    announce(passage, CacheOutcome::Bypass(reason));
+    None
+}
+
+/// Puts an outcome into the report and into `Cache-Status`, in place of an earlier one.
+fn announce(passage: &mut Passage<'_>, outcome: CacheOutcome) {
+    passage.sender.get_or_insert_default().cache = Some(outcome);
+    let added = &mut passage.filters.limit_headers;
+    added.retain(|(name, _)| *name != CACHE_STATUS);
+    added.push((CACHE_STATUS, outcome.header()));
+}
+
+impl<'a> Cached<'a, '_, '_> {
+    /// Sends the response, or returns the reply that the client has to get instead.
+    /// Boxed and opaque, so that other requests pay neither for its size nor for its code.
+    #[inline(never)]
+    pub(super) fn serve(self, latest: Local<Latest>) -> BoxFuture<'a, Result<Option<LocalReply>, Fault>> {
+        Box::pin(self.look_up(latest))
+    }
+
+    async fn look_up(mut self, latest: Local<Latest>) -> Result<Option<LocalReply>, Fault> {
+        if let Some(entry) = self.find() {
+            let age = entry.freshness.age();
+            if entry.freshness.is_fresh(age) {
+                drop(latest);
+                return self.send(entry, age, CacheOutcome::Hit).await;
+            }
+        }
+        // Boxed: its future would enlarge that of every hit.
+        Box::pin(self.miss(latest)).await
+    }
+
+    fn find(&mut self) -> Option<Arc<Entry>> {
+        let context = self.live.context;
+        let forwarding = self.passage.rewrites.forwarding(&context.forwarding);
+        let request = Forwarded { head: self.live.downstream.request(), forwarding };
+        context.shared.cache.store.find(&mut self.lookup.key, request)
+    }
+
+    fn matched(&self) -> &MatchedRoute {
+        self.destination.matched.expect("only the requests of a rule have a key")
+    }
+
+    /// Sends a stored response through the steps of a response.
+    async fn send(
+        &mut self,
+        entry: Arc<Entry>,
+        age: Duration,
+        outcome: CacheOutcome,
+    ) -> Result<Option<LocalReply>, Fault> {
+        announce(self.passage, outcome);
+        self.passage.filters.limit_headers.push((header::AGE, age.as_secs().into()));
+        let Live { downstream, context, deadlines, record, .. } = &mut *self.live;
+        let mut source = Selection::new(entry, downstream.request());
+        let call = UpstreamCall::new(context, deadlines, self.lineage, self.destination, self.passage);
+        // A hit prolongs a session, but begins none, since no endpoint has seen the client.
+        let confirming = record.endpoint.filter(|_| outcome == CacheOutcome::Revalidated);
+        let endpoint = confirming.or_else(|| self.destination.session.as_ref()?.endpoint());
+        let options = endpoint.map_or(call.options, |endpoint| call.options_for(endpoint));
+        copy_response(downstream, &mut source, &mut record.upload, &options, deadlines, &mut record.progress)
+            .await?;
+        Ok(None)
+    }
+}
+
+impl ResponseSource for Selection {
+    fn head(&self) -> ResponseHead<'_> {
+        Self::head(self)
+    }
+
+    fn is_done(&self) -> bool {
+        self.body.is_empty()
+    }
+
+    async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
+        Ok(Some(std::mem::take(&mut self.body)).filter(|body| !body.is_empty()))
+    }
+
+    async fn read_trailers(&mut self) -> Result<Option<HeaderMap>, Fault> {
+        Ok(None)
+    }
+
+    fn received_trailers(&self) -> &[u8] {
+        &[]
+    }
+}

@@ -1,0 +1,126 @@
+//! A copy of a request that is sent without its client, with the same balancing, limits, retries and timeouts.
+
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::{Instant, sleep_until};
+
+use super::super::received::Received;
+use super::super::record::RequestRecord;
+use super::super::upload::Upload;
+use super::super::upstream_call::UpstreamCall;
+use super::super::{health, overdue};
+use super::Cached;
+use crate::backend::{Latest, Lineage};
+use crate::cache::Forwarded;
+use crate::codec::deadlines::{Deadlines, IdleTimeout};
+use crate::codec::downstream::{Detached, Downstream};
+use crate::codec::fault::Fault;
+use crate::http::context::ConnectionContext;
+use crate::pipeline::{OwnedDestination, Passage, Stop};
+use crate::state::local::Local;
+use crate::telemetry::observation::Observation;
+
+/// All that it takes to send a request.
+pub(super) struct Outbound {
+    pub(super) downstream: Downstream,
+    pub(super) context: Arc<ConnectionContext>,
+    /// Has only the rewrites and the settings of TrafficPolicies.
+    pub(super) passage: Passage<'static>,
+    destination: OwnedDestination,
+    pub(super) latest: Local<Latest>,
+    pub(super) lineage: Local<Lineage>,
+    pub(super) deadlines: Deadlines,
+    record: RequestRecord,
+}
+
+/// What the client's report says about the backend.
+pub(super) struct Attempts {
+    endpoint: Option<SocketAddr>,
+    tries: u32,
+    is_sent: bool,
+    connect: Option<Duration>,
+    first_byte: Option<Instant>,
+    observation: Option<Observation>,
+    /// What the last attempt has left of `timeouts.backendRequest`.
+    pub(super) time_left: Option<Duration>,
+}
+
+impl Outbound {
+    pub(super) fn new(request: &Cached<'_, '_, '_>, latest: Local<Latest>, detached: Detached) -> Self {
+        let context = Arc::clone(request.live.context);
+        let mut passage = Passage::new(&context.inbound);
+        passage.rewrites = request.passage.rewrites.clone();
+        passage.filters.traffic = request.passage.filters.traffic.clone();
+        let record = RequestRecord {
+            upload: Upload::new(false, &context),
+            backend: Some(request.lineage.clone()),
+            trace: request.live.record.trace.detach(),
+            user: request.live.record.user,
+            ..RequestRecord::default()
+        };
+        Self {
+            downstream: Downstream::Detached(Box::new(detached)),
+            context,
+            passage,
+            destination: OwnedDestination::new(request.destination, request.matched()),
+            latest,
+            lineage: request.lineage.clone(),
+            deadlines: Deadlines::new(),
+            record,
+        }
+    }
+
+    /// Sends the request, and waits for the response head. Without `until`, it has the whole timeout of its rule.
+    pub(super) async fn send(&mut self, until: Option<Instant>) -> Result<Box<Received>, Stop> {
+        let Self { downstream, context, passage, destination, latest, lineage, deadlines, record } = self;
+        let (now, destination) = (Instant::now(), destination.get()?);
+        let (timeouts, idle) = passage.filters.timeouts(&destination.rule.timeouts);
+        let idle = IdleTimeout::of_request(context.limits(), timeouts).replaced_by(idle);
+        deadlines.start(now, until.map(|until| until - now).or(timeouts.request), idle);
+        record.tries = 0;
+        let mut call = UpstreamCall::new(context, deadlines, lineage, &destination, passage);
+        let timer = pin!(sleep_until(deadlines.request_deadline()));
+        let ended = tokio::select! {
+            biased;
+            ended = call.run(latest.get().into(), latest.clone(), downstream, record) => ended,
+            expired = deadlines.expired(timer) => {
+                health::report_cancelled(&context.shared, downstream, record);
+                return Err(overdue(expired, downstream, record).into());
+            }
+        };
+        call.end(ended.as_ref().err(), &mut record.upload);
+        if let Some(reply) = ended? {
+            return Err(Stop::Reply(reply));
+        }
+        record.progress.first_byte = Some(Instant::now());
+        Ok(call.received.take().ok_or(Fault::ClientGone)?)
+    }
+
+    /// Returns the request as the backend gets it.
+    pub(super) fn forwarded(&self) -> Forwarded<'_> {
+        let forwarding = self.passage.rewrites.forwarding(&self.context.forwarding);
+        Forwarded { head: self.downstream.request(), forwarding }
+    }
+
+    pub(super) fn attempts(&mut self) -> Attempts {
+        let RequestRecord { endpoint, tries, is_sent, connect, .. } = self.record;
+        let observation = self.downstream.request_mut().extensions_mut().remove();
+        let (first_byte, time_left) = (self.record.progress.first_byte, self.deadlines.attempt_left());
+        Attempts { endpoint, tries, is_sent, connect, first_byte, observation, time_left }
+    }
+}
+
+impl Attempts {
+    /// Adds them to the record of the client's request.
+    pub(super) fn report(self, downstream: &mut Downstream, record: &mut RequestRecord) {
+        (record.endpoint, record.is_sent, record.connect) = (self.endpoint, self.is_sent, self.connect);
+        record.tries += self.tries;
+        record.progress.first_byte = self.first_byte;
+        if let Some(observation) = self.observation {
+            downstream.request_mut().extensions_mut().insert(observation);
+        }
+    }
+}
