@@ -94,6 +94,21 @@ gateways:
         "retries to {{backend}}": sum by (backend) (rate(postern_retries_total{gateway=~"$gateway"}[$__rate_interval])) > 0
         failed connections: sum(rate(postern_endpoint_connects_failed_total{gateway=~"$gateway"}[$__rate_interval]))
         failed TLS handshakes: sum(rate(postern_endpoint_tls_handshakes_failed_total{gateway=~"$gateway"}[$__rate_interval]))
+    - title: Cache hit ratio by route
+      unit: percentunit
+      queries:
+        "{{route}}": >-
+          1 - sum by (route) (rate(postern_cache_requests_total{gateway=~"$gateway",result=~"miss|bypass"}[$__rate_interval]))
+          / sum by (route) (rate(postern_cache_requests_total{gateway=~"$gateway"}[$__rate_interval]))
+    - title: Cache results, and why responses were not stored
+      unit: reqps
+      queries:
+        "{{result}} {{reason}}": sum by (result, reason) (rate(postern_cache_requests_total{gateway=~"$gateway"}[$__rate_interval]))
+    - title: Cache memory by namespace
+      unit: bytes
+      queries:
+        "{{route_namespace}}": sum by (route_namespace) (postern_cache_bytes{gateway=~"$gateway"})
+        limit: sum(postern_cache_limit_bytes{gateway=~"$gateway"})
     - title: Body throughput
       unit: Bps
       queries:

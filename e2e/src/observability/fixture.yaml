@@ -83,6 +83,16 @@ spec:
     - backendRefs: [{ name: echo, port: 8080 }]
     - matches: [{ path: { value: /gone } }]
       backendRefs: [{ name: gone, port: 8080 }]
+    - name: cached
+      matches: [{ path: { value: /cached } }]
+      backendRefs: [{ name: echo, port: 8080 }]
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: { name: cached }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, name: web, sectionName: cached }]
+  cache: { defaultTTL: 1h }
 ---
 apiVersion: gateway.networking.k8s.io/v1
 kind: TCPRoute

@@ -66,7 +66,7 @@ const CHANGED: [(&str, &str); 13] = [
          proxy_next_upstream_tries proxy_cookie_domain proxy_cookie_path proxy_redirect",
         "use the annotation for this setting",
     ),
-    ("proxy_cache proxy_store slice", "responses are not cached"),
+    ("proxy_cache proxy_store slice", "responses are not cached unless a TrafficPolicy has `cache`"),
     ("brotli gunzip gzip_disable", "the compression of the ConfigMap applies"),
     (
         "add_trailer charset grpc_pass_header max_ranges override_charset proxy_cookie_flags proxy_force_ranges proxy_pass_header \
