@@ -6,7 +6,7 @@ use postern_dataplane_support::grammar::items;
 use serde_json::Value;
 
 use crate::FULL_SEEDS;
-use crate::generate::{GRAMMAR, history, read_yaml};
+use crate::generate::{GRAMMAR, history_with_cache, read_yaml};
 
 #[test]
 fn every_field_of_a_policy_is_generated_or_has_a_reason() {
@@ -64,7 +64,7 @@ fn policy_schemas() -> Vec<(String, Value)> {
 
 /// Returns the paths of all fields in the steps of a seed.
 fn generated_fields(seed: u64) -> BTreeSet<String> {
-    let (steps, mut paths) = (history(seed), BTreeSet::new());
+    let (steps, mut paths) = (history_with_cache(seed), BTreeSet::new());
     let mut open = Vec::from_iter(steps.iter().map(|step| (String::new(), step)));
     while let Some((prefix, value)) = open.pop() {
         open.extend(items(value).iter().map(|item| (prefix.clone(), item)));

@@ -34,6 +34,29 @@ pub fn history_with_http3(seed: u64) -> Vec<Value> {
     steps
 }
 
+/// Returns the same steps with caches in all policies, and with most requests for one of two URLs of their route.
+pub fn history_with_cache(seed: u64) -> Vec<Value> {
+    let (mut steps, mut generator) = (history(seed), Generator::new(&GRAMMAR, !seed));
+    let lifetimes = [(); 2].map(|()| generator.generate("lifetime"));
+    for step in &mut steps {
+        if let Some(traffic @ Value::Object(_)) = step.pointer_mut("/route/1/traffic") {
+            traffic["cache"] = generator.generate("cache");
+        }
+        let external = step.pointer("/route/1/access/external");
+        if external.is_some_and(|external| external["authRequest"].is_null()) {
+            step["route"][1]["access"]["externalCache"] = generator.generate("externalCache");
+        }
+        let Some(order) = step.get_mut("open") else { continue };
+        // The streams of the quiet tenant do not end, and it must never wait.
+        let is_special =
+            order["route"] == "solver" || order["route"] == "quiet" && order["reply"] == "stream";
+        if order["kind"].is_null() && !is_special && generator.below(5) > 0 {
+            order["shared"] = lifetimes[generator.below(3) / 2].clone();
+        }
+    }
+    steps
+}
+
 /// Reads a file, relative to the folder of the crate. Panics unless it is YAML.
 pub fn read_yaml(path: impl AsRef<Path>) -> Value {
     serde_saphyr::from_str(&std::fs::read_to_string(path).expect("a file")).expect("YAML")

@@ -153,6 +153,11 @@ pageService:
   service: {backend: {oneOf: ["noisy/a:80", "noisy/b:80"]}, protocol: {use: protocol}, path: /page, headers?: {use: header},
     useStatus??: true, transparent??: true}
 
+# Only `history_with_cache` uses these three. Responses have 64 bytes, and streams begin with half of that.
+cache: {maxObject: {oneOf: [40, 4096, 4096, 4096, 4096]}, defaultTTL?: {use: never}}
+externalCache: {ttl: {use: never}, ignoresPath?: true}
+lifetime: {oneOf: [fresh, fresh, stale, ifError, private]}
+
 guard: {oneOf: ["noisy/guard:80", "noisy/guard:80", "noisy/a:80"]}
 access: {oneOf: [{use: asking}, {use: asking}, {use: firewall}, {use: signInPages}, {use: tokens}]}
 asking:
@@ -290,6 +295,8 @@ names:
   AccessPolicy.authorization.deny.headers.type: route.access.authorization.deny.headers.anyOf
   AccessPolicy.exemptACMESolvers: route.access.exemptsSolvers
   AccessPolicy.external.backendRef.name: route.access.external.service.backend
+  AccessPolicy.external.cache: route.access.externalCache
+  AccessPolicy.external.cache.ignore: route.access.externalCache.ignoresPath
   AccessPolicy.external.forwardAuth.allowedHeaders: route.access.external.forwardAuth.requestHeaders
   AccessPolicy.external.forwardAuth.allowedResponseHeaders: route.access.external.forwardAuth.responseHeaders
   AccessPolicy.external.forwardAuth.authRequest: route.access.external.authRequest

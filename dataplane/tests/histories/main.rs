@@ -37,6 +37,11 @@ fn histories_with_http3_keep_the_invariants() {
     check_seeds("http3", test_size(4, 16), generate::history_with_http3);
 }
 
+#[test]
+fn histories_with_a_cache_keep_the_invariants() {
+    check_seeds("cache", test_size(12, FULL_SEEDS), generate::history_with_cache);
+}
+
 /// Plays the first `count` seeds, or those of `HISTORY_SEEDS`. `filter` selects the calling test.
 fn check_seeds(filter: &str, count: u64, steps_of: fn(u64) -> Vec<Value>) {
     let number = |text: &str| text.parse::<u64>().expect("HISTORY_SEEDS is N or FIRST..END");

@@ -65,7 +65,11 @@ async fn take(world: &mut World, step: Step) {
             let journal = world.journal.borrow();
             let is_held = |call: &&Call| call.is_held() && call.purpose == Purpose::Forward;
             let held = |request| journal.calls_of(request).find(is_held);
-            if let Some(call) = choose(number, journal.open_requests().filter(is_noisy).filter_map(held)) {
+            let lasting = journal
+                .requests
+                .iter()
+                .filter(|request| request.end.is_none() || journal.may_outlast(request));
+            if let Some(call) = choose(number, lasting.filter(is_noisy).filter_map(held)) {
                 let _ = call.commands.send(reply);
             }
         }

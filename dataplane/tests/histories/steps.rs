@@ -131,6 +131,20 @@ pub struct Order {
     pub is_forbidden: bool,
     /// How pods respond without being told.
     pub reply: Option<Reply>,
+    /// With this, it has the same URL as the other such requests of its route.
+    pub shared: Option<Lifetime>,
+}
+
+/// How long the responses for a shared URL may be reused. None of these changes within a history.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub enum Lifetime {
+    Fresh,
+    /// While it is revalidated in the background.
+    Stale,
+    /// In place of an error.
+    IfError,
+    Private,
 }
 
 /// What an AccessPolicy can take a request for.
@@ -185,6 +199,18 @@ impl Step {
             | Self::Pause
             | Self::LogIn
             | Self::Expire => false,
+        }
+    }
+}
+
+impl Lifetime {
+    /// Returns the `Cache-Control` of a response that is a minute old.
+    pub fn directives(self) -> &'static str {
+        match self {
+            Self::Fresh => "public, max-age=86400",
+            Self::Stale => "public, max-age=1, stale-while-revalidate=86400",
+            Self::IfError => "public, max-age=1, stale-if-error=86400",
+            Self::Private => "private, max-age=86400",
         }
     }
 }

@@ -83,21 +83,15 @@ fn check_admission(journal: &Journal, request: &Request, service: Service) -> Ve
     let Request { id, order, .. } = request;
     let has_left =
         request.end.is_some_and(|(outcome, at)| outcome == Outcome::Cancelled && at.step < journal.step);
-    ensure!(!has_left, "a request is forwarded after its client has left: request {id}");
+    ensure!(
+        !has_left || journal.may_outlast(request),
+        "a request is forwarded after its client has left: request {id}"
+    );
 
-    let is_authorized = !order.is_forbidden
-        && journal
-            .calls_of(request)
-            .any(|call| call.purpose == Purpose::Authorize && !call.replies.is_empty());
     let admits = |setup: &Setup| {
-        let (route, primary) = (setup.route(order.route), setup.primary_of(*order));
-        let passes = route.guard_of(*order).is_none_or(|policy| {
-            let is_refused = order.is_forbidden && (policy.authorization.is_some() || route.requires_type())
-                || policy.login().is_some() && request.session.is_none();
-            let is_skipped = policy.external_fails_open && has_cause(journal, request, "auth_failed");
-            !is_refused && (policy.external.is_none() || is_authorized || is_skipped)
-        });
-        passes && (service == primary || Some(service) == setup.service(primary).standby())
+        let primary = setup.primary_of(*order);
+        passes_guard(journal, request, setup)
+            && (service == primary || Some(service) == setup.service(primary).standby())
     };
     ensure!(
         journal.versions_of(request).iter().any(admits),
@@ -116,28 +110,52 @@ fn check_admission(journal: &Journal, request: &Request, service: Service) -> Ve
     check_rate_limits(journal, request)
 }
 
+/// Returns whether the AccessPolicy of a version lets a request pass.
+pub fn passes_guard(journal: &Journal, request: &Request, setup: &Setup) -> bool {
+    let (order, route) = (request.order, setup.route(request.order.route));
+    let Some(policy) = route.guard_of(order) else { return true };
+    let is_authorized = |request: &Request| {
+        !request.order.is_forbidden
+            && journal
+                .calls_of(request)
+                .any(|call| call.purpose == Purpose::Authorize && !call.replies.is_empty())
+    };
+    let is_cached = policy.caches_decisions()
+        && !order.is_forbidden
+        && order.shared.is_some()
+        && journal.requests.iter().any(|other| other.path() == request.path() && is_authorized(other));
+    let is_refused = order.is_forbidden && (policy.authorization.is_some() || route.requires_type())
+        || policy.login().is_some() && request.session.is_none();
+    let is_skipped = policy.external_fails_open && has_cause(journal, request, "auth_failed");
+    !is_refused && (policy.external.is_none() || is_authorized(request) || is_cached || is_skipped)
+}
+
 /// Checks that no more requests were forwarded than a RateLimitPolicy allows, since it was last edited.
 fn check_rate_limits(journal: &Journal, request: &Request) -> Verdict {
     let route = request.order.route;
     let current = &journal.versions[journal.now().version].route(route).rate_limit;
     let Some(policy) = current.as_ref().filter(|policy| !policy.audits) else { return Ok(()) };
     let edited = journal.versions.iter().rposition(|setup| setup.route(route).rate_limit != *current);
-    let count = |is_counted: fn(&Call) -> bool| {
+    let count = |is_counted: &dyn Fn(&Request, &Call) -> bool| {
         let covered = journal
             .requests
             .iter()
             .filter(|other| other.order.route == route && Some(other.began.version) > edited);
         covered
             .filter(|other| {
-                journal.calls_of(other).any(|call| call.purpose == Purpose::Forward && is_counted(call))
+                journal
+                    .calls_of(other)
+                    .any(|call| call.purpose == Purpose::Forward && is_counted(other, call))
             })
             .count()
     };
     // The quiet tenant has two addresses and no keys, and the noisy one a single address, so each limit has one counter.
     for limit in &policy.limits {
         let is_kept = match limit.quota {
-            Quota::Concurrent(most) => count(Call::is_held) <= most as usize,
-            Quota::Rate { burst, .. } => policy.service.is_some() || count(|_| true) <= burst as usize,
+            Quota::Concurrent(most) => {
+                count(&|other, call| call.is_held() && !journal.may_outlast(other)) <= most as usize
+            }
+            Quota::Rate { burst, .. } => policy.service.is_some() || count(&|_, _| true) <= burst as usize,
         };
         ensure!(is_kept, "a rate limit admits too much: request {} under `{}`", request.id, limit.name);
     }

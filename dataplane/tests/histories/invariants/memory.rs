@@ -50,9 +50,12 @@ pub fn check(journal: &Journal, world: &World) -> Verdict {
     }
     // A backend is large only with many endpoints, which would make each history slow. Its settings live as long as it does.
     for (service, version, _) in world.replaced.iter().filter(|(.., settings)| settings.strong_count() > 0) {
-        let may_hold = |request: &Request| request.head.is_none() && request.began.version < *version;
+        let may_hold = |request: &Request| {
+            (request.end.is_none() && request.head.is_none() || journal.may_outlast(request))
+                && request.began.version < *version
+        };
         ensure!(
-            journal.open_requests().any(may_hold),
+            journal.requests.iter().any(may_hold),
             "an old backend stays in memory: {service:?} of before version {version}"
         );
     }

@@ -1,4 +1,4 @@
-//! The six invariants, one in each file. None presumes the order of a queue or the choice of an endpoint.
+//! The six invariants, and what a cache adds to them. None presumes the order of a queue or the choice of an endpoint.
 
 /// Returns from a check with `RULE: DETAILS` unless a condition holds. Shrinking keeps the rule the same.
 macro_rules! ensure {
@@ -16,6 +16,7 @@ pub mod memory;
 pub mod neighbor;
 pub mod outcomes;
 mod progress;
+mod sharing;
 
 use crate::world::World;
 

@@ -4,8 +4,8 @@ use postern_config::{DefaultRetry, ErrorAction, Quota};
 use postern_dataplane::Plane;
 use serde::Deserialize;
 
-use super::gauge;
 use super::progress::lacks_memory;
+use super::{gauge, sharing};
 use crate::steps::{Kind, Reply, Service};
 use crate::world::identity::TOKEN_LIFETIME;
 use crate::world::journal::{Journal, Outcome, Purpose, Request};
@@ -107,7 +107,9 @@ fn check_content(journal: &Journal, request: &Request) -> Verdict {
     let Some((head, call)) = request.head.and_then(|head| Some((head, &journal.calls[head.call?]))) else {
         return Ok(());
     };
-    ensure!(call.request == Some(id), "a client gets the response of another: request {id}");
+    if call.request != Some(id) {
+        sharing::check(journal, request, call)?;
+    }
     if request.outcome() == Some(Outcome::Complete)
         && head.status == 200
         && matches!(call.replies[0], Reply::Ok | Reply::Stream)

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::AppProtocol;
 
+use super::sharing::{awaits_twin, twins};
 use crate::steps::{Reply, Route, Service, Via};
 use crate::world::journal::{Call, Journal, Purpose, Request};
 use crate::world::{BODY_SHARE, Verdict};
@@ -21,11 +22,16 @@ pub fn check(journal: &Journal) -> Verdict {
         let is_counted = || journal.calls.iter().any(|call| call.purpose == Purpose::Count && call.is_held());
         let may_buffer = route.access.is_some()
             || route.traffic.as_ref().is_some_and(|policy| policy.request_buffer.is_some());
-        let has_cause =
+        let is_queued = |request: &Request| {
             journal.needs_of(request).into_iter().any(|service| is_full(journal, service, request))
-                || (may_buffer && (request.is_stalled || lacks_memory(request, journal.open_requests())))
-                || (route.authenticates() && journal.provider.is_frozen)
-                || (route.rate_limit.is_some() && is_counted());
+        };
+        let has_cause = is_queued(request)
+            || awaits_twin(journal, request)
+            || twins(journal, request)
+                .any(|twin| (twin.end.is_none() || journal.may_outlast(twin)) && is_queued(twin))
+            || (may_buffer && (request.is_stalled || lacks_memory(request, journal.open_requests())))
+            || (route.authenticates() && journal.provider.is_frozen)
+            || (route.rate_limit.is_some() && is_counted());
         ensure!(has_cause, "a request waits although its backend has room: request {id}");
     }
     Ok(())

@@ -127,6 +127,10 @@ impl Clients {
             .header("authorization", bearer(order.is_forbidden))
             .header("x-role", if order.is_forbidden { "guest" } else { "staff" });
         let mut target = format!("{}?{}", entry.path(), entry.mark());
+        if order.shared.is_some() {
+            // Every service gets this header.
+            (target, head) = (entry.path(), head.header("via", format!("1.1 {}", entry.mark())));
+        }
         if let Some(browser) = browser {
             if let Some(cookies) = browser.cookies() {
                 head = head.header("cookie", cookies);

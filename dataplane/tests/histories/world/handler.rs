@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use super::body::{self, Body, Feed};
 use super::journal::{Call, Link, Purpose, Shared};
 use super::rest::spawn;
-use crate::steps::Reply;
+use crate::steps::{Order, Reply};
 
 /// The size of the body of each forwarded response, in bytes.
 pub const RESPONSE: usize = 64;
@@ -92,15 +92,20 @@ impl Handler {
     }
 
     async fn forward(self, mut request: Request<Incoming>) -> Fallible<Response<Body>> {
-        let id = id_in(request.uri().to_string().as_bytes()).expect("the target of a client");
+        let in_via = || request.headers().get_all("via").iter().find_map(|value| id_in(value.as_bytes()));
+        let id = id_in(request.uri().to_string().as_bytes()).or_else(in_via).expect("the mark of a client");
         let upgrade = request.headers().contains_key("upgrade").then(|| hyper::upgrade::on(&mut request));
-        let reply = self.journal.borrow().requests[id].order.reply;
+        let Order { reply, shared, .. } = self.journal.borrow().requests[id].order;
         let mut exchange = self.begin(Some(id), Purpose::Forward, reply);
         spawn(read_upload(request.into_body(), Rc::clone(&exchange.open)));
-        let head =
+        let mut head =
             Response::builder().header("x-call", exchange.open.index).header("content-type", "text/html");
         let (feed, body) = body::channel();
-        let status = match (exchange.next_reply().await, upgrade) {
+        let reply = exchange.next_reply().await;
+        if let Some(lifetime) = shared.filter(|_| reply != Reply::Unavailable) {
+            head = head.header("cache-control", lifetime.directives()).header("age", 60);
+        }
+        let status = match (reply, upgrade) {
             (Reply::Break, _) => return Err("told to break".into()),
             (Reply::Stream, Some(upgrade)) => {
                 spawn(exchange.tunnel(upgrade));

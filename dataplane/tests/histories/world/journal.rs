@@ -9,7 +9,7 @@ use tokio::sync::mpsc::UnboundedSender;
 
 use super::identity::{Browser, Provider};
 use super::setup::{CHALLENGE, ServiceSetup, Setup};
-use crate::steps::{Kind, Order, Reply, Route, Service};
+use crate::steps::{Kind, Lifetime, Order, Reply, Route, Service, Via};
 
 pub type Shared = Rc<RefCell<Journal>>;
 
@@ -142,7 +142,26 @@ impl Journal {
     }
 
     fn end_of(&self, request: &Request) -> Moment {
-        request.end.map_or_else(|| self.now(), |(_, moment)| moment)
+        request.end.filter(|_| !self.may_outlast(request)).map_or_else(|| self.now(), |(_, moment)| moment)
+    }
+
+    pub fn uses_cache(&self, request: &Request) -> bool {
+        let traffic = &self.versions[request.began.version].route(request.order.route).traffic;
+        traffic.as_ref().is_some_and(|policy| policy.cache.is_some())
+            && request.order.upload == 0
+            && request.order.via != Via::WebSocket
+    }
+
+    /// Returns whether the cache may go on with the call of a request that has ended.
+    pub fn may_outlast(&self, request: &Request) -> bool {
+        let has_other_response = || {
+            request.head.and_then(|head| self.calls[head.call?].request).is_some_and(|id| id != request.id)
+        };
+        self.uses_cache(request)
+            && request.outcome().is_some_and(|outcome| {
+                outcome == Outcome::Cancelled
+                    || request.order.shared == Some(Lifetime::Stale) && has_other_response()
+            })
     }
 
     /// Returns the Services that a request may have had to call.
@@ -192,6 +211,9 @@ impl Request {
     }
 
     pub fn path(&self) -> String {
+        if let Some(lifetime) = self.order.shared {
+            return format!("/{}/{lifetime:?}", self.order.route.name());
+        }
         match (self.order.route, self.order.kind) {
             (Route::Solver, _) => CHALLENGE.into(),
             (route, Kind::Callback) => format!("/{}/callback", route.name()),

@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     }
     let lifetimes = with_lifetime.iter().map(|key| {
         let fact = "every route that inherits this setting shares responses that state no lifetime, also if its backend tells \
-                    users apart by their address or by a header such as `X-API-Key`";
+                    users apart by their address or by a header such as `X-Session`";
         let hint = "move `defaultTTL` to a policy for the routes whose responses are public";
         linted.finding(TrafficPolicySpec::KIND, key, "spec.cache.defaultTTL", fact, hint)
     });

@@ -69,6 +69,7 @@ pub(super) fn explain(
         run = run_for_backends(&mut explained, explainer, request, shares).unwrap_or(run);
     }
     settings::add(&mut explained, policies, rule, &run);
+    explained.cache = run.cache.take().map(Into::into);
     if let Some(reply) = &run.reply {
         let reached = Reached { request, policies, port, rule: taken, step: run.last_step() };
         let answer = reached.answer(reply, &explained);

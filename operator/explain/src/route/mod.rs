@@ -1,6 +1,7 @@
 //! Explains how a request, a connection or a datagram is routed.
 
 mod answer;
+mod cache;
 mod connection;
 mod explain;
 mod guards;
@@ -18,6 +19,7 @@ use postern_config::{Config, ObjectKey, Port};
 use postern_dataplane::explain::Explainer;
 use postern_translate::Plan;
 
+pub use self::cache::CacheView;
 pub use self::connection::ExplainConnection;
 use self::explain::{connection_refused, explain};
 pub use self::guards::Judged;

@@ -6,6 +6,7 @@ use postern_config::routing::{Condition, Mismatch, Verdict};
 use postern_config::{Config, Hostname, Transport};
 use serde::Serialize;
 
+use super::cache::CacheView;
 use super::connection::ExplainConnection;
 use super::guards::Judged;
 use super::request::ExplainRequest;
@@ -57,6 +58,9 @@ pub struct Explained {
     /// The settings that TrafficPolicies have for the request.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<Setting>,
+    /// How it uses the cache, with the first backendRef that can be reached.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cache: Option<CacheView>,
     /// The rule's own `timeouts` and `retry`, in the form of settings.
     #[serde(skip)]
     pub own_settings: Vec<Setting>,

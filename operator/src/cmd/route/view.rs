@@ -2,7 +2,9 @@
 
 use postern_dataplane::explain::{Judgment, Verdict};
 use postern_explain::describe::Share;
-use postern_explain::route::{Asked, ExplainConnection, Explained, Judged, Replaced, RequestView, Winner};
+use postern_explain::route::{
+    Asked, CacheView, ExplainConnection, Explained, Judged, Replaced, RequestView, Winner,
+};
 
 use super::trace::list;
 use crate::output::columns::Columns;
@@ -50,6 +52,7 @@ pub fn text(explained: &Explained) -> String {
         text += &format!("retry: {retry}\n");
     }
     text += &setting_lines(explained);
+    text.extend(explained.cache.iter().map(cache_lines));
     if let Some(answer) = &explained.answer {
         let status = paint(if explained.is_served { GOOD } else { BAD }, answer.short());
         let because = match (&explained.replaced, &explained.location) {
@@ -76,6 +79,17 @@ fn setting_lines(explained: &Explained) -> String {
         values => format!("{name}: {}", values.join(", ")),
     });
     format!("{title}{}{}", columns.render(), section("response headers", &Vec::from_iter(headers)))
+}
+
+fn cache_lines(CacheView { summary, usage }: &CacheView) -> String {
+    let mut columns = Columns::new(2);
+    usage.key.iter().for_each(|(name, value)| columns.row([name, value]));
+    let title = if usage.key.is_empty() {
+        ""
+    } else {
+        "cache key, with the headers that the response names in Vary:\n"
+    };
+    format!("cache: {summary}\n{title}{}", columns.render())
 }
 
 fn candidate_lines(explained: &Explained) -> String {

@@ -48,3 +48,12 @@ fn lint_warns_of_wide_caches() {
         }
     }
 }
+
+#[test]
+fn route_shows_the_key_and_the_terms() {
+    assert_snapshot!("route", seen("route -f - GET http://a.test/cart?page=2", &generous()));
+    let cache = |request: &str, input: &str| json(&format!("route -f - {request}"), input)["cache"].take();
+    assert_eq!(cache("POST http://a.test/cart", &careful())["bypass"], "method");
+    assert_eq!(cache("GET http://a.test/api", &careful())["hasCredentials"], true);
+    assert!(cache("GET http://a.test/cart", &shop("{maxObject: 0}", "{ttl: 1s}")).is_null());
+}

@@ -1,0 +1,30 @@
+//! Describes how a request uses the response cache.
+
+use postern_dataplane::explain::CacheUse;
+use serde::Serialize;
+
+/// The key of a request, and the terms on which its response is stored.
+#[derive(Serialize)]
+pub struct CacheView {
+    /// The terms for people.
+    pub summary: String,
+    /// What the data plane has decided.
+    #[serde(flatten)]
+    pub usage: CacheUse,
+}
+
+impl From<CacheUse> for CacheView {
+    fn from(usage: CacheUse) -> Self {
+        let summary = match usage.bypass {
+            Some(reason) => format!("bypassed ({reason})"),
+            None if usage.has_credentials => {
+                "stored only with public or s-maxage, since the request counts as one with credentials".into()
+            }
+            None if usage.has_cookies => {
+                "stored only if the response states a lifetime, since the request has cookies".into()
+            }
+            None => "stored if the response allows it".into(),
+        };
+        Self { summary, usage }
+    }
+}
