@@ -215,9 +215,8 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let policy = &*chain.policies[index];
         let Some(service) = &policy.external else { return Err(self.challenge(methods)) };
         match self.ask(service, cleared, index, None, state).await {
-            // The client can still send credentials.
-            Err(Stop::Reply(reply)) if matches!(reply.status.as_u16(), 401 | 403) => {
-                return Err(self.challenge(methods));
+            Err(Stop::Reply(reply)) => {
+                return Err(Stop::Reply(methods.refuse_with(reply, &self.effects.head().headers)));
             }
             decision => decision?,
         }

@@ -1,5 +1,6 @@
 //! Finds out who sent a request, by a password, an API key, a token or a client certificate.
 
+mod alternative;
 mod api_key;
 pub(crate) mod basic;
 mod certificate;

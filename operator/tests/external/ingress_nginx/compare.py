@@ -336,6 +336,15 @@ def of_error_pages(found, messages, snippet, theirs, ours):
     return ["body", "response (cache-control|vary)$", *kept] * is_same
 
 
+def of_two_logins(theirs: Exchange, ours: Exchange) -> list[str]:
+    """Returns the aspects of a refusal that the verdict about `satisfy: any` announces. The cookie decides what the service says."""
+    cookie = dict(ours.request.headers).get("Cookie", "")
+    if "session=banned" in cookie and is_signing_in(theirs) and ours.status == 401:
+        return ["status|response location"]
+    has_failed = bool(re.search("session=(broken|moved)", cookie)) and ours.status == 500
+    return ["status|response www-authenticate"] * (has_failed and theirs.status in (401, 500) and not theirs.is_served)
+
+
 def unannounced(found, verdicts, snippet, theirs, ours):
     """Returns those of the differences that no verdict has announced. `snippet` is the configuration-snippet of the location."""
     if ours.is_served and not theirs.is_served and not is_canary_alone(theirs, ours):
@@ -356,8 +365,11 @@ def unannounced(found, verdicts, snippet, theirs, ours):
         excused += ["response set-cookie"] * (before == after)
     if any("mirror-target" in it for it in subjects):
         excused += ["mirror calls"] * theirs.lacks_pods
-        # The snippets of the test set this header.
-        excused += ["mirror header x-tenant"] * (found.get("mirror header x-tenant", (None, []))[1] is None)
+        # The mirror lacks the client's copy of a header that the ConfigMap or the snippet sets.
+        written = [f"mirror header {name.lower()}" for name in ("X-Tenant", *re.findall(r"proxy_set_header (\S+)", snippet))]
+        excused += [f"{name}$" for name in written if name in found and found[name][1] is None]
+    if any(it.endswith("/satisfy") for it in subjects):
+        excused += of_two_logins(theirs, ours)
     sent = {name.lower(): value for name, value in ours.request.headers}
     if any("use-forwarded-headers" in it for it in subjects) and any(it.startswith("x-forwarded-") for it in sent):
         # The Gateways of the test trust no proxy.

@@ -197,6 +197,13 @@ CASES = [
         [200, 413],
         is_exact=True,
     ),
+    Case(
+        "two-logins",
+        {"satisfy": "any", "auth-type": "basic", "auth-secret": "users", "auth-url": AUTH, "auth-always-set-cookie": "true"},
+        statuses(*({"headers": (("Cookie", f"session={session}; refresh=1"),)} for session in ("ann", "unknown", "banned"))),
+        [200, 401, 401],
+        is_exact=True,
+    ),
     Case("chunked", {}, chunked(1, 500, MEBIBYTE), [200] * 3, is_exact=True),
     Case("chunked-limit", {"proxy-body-size": "1k"}, chunked(1024, 1025), [200, 413]),
     Case("chunked-unlimited", {"proxy-body-size": "0"}, chunked(2 * MEBIBYTE), [200], is_exact=True),

@@ -35,6 +35,9 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
             && let Some(external) = policy.get_mut("external")
         {
             external["alternative"] = true.into();
+            let what = "a client without a valid password is asked for one if the service of auth-url responds with 403, even with \
+                        a sign-in page, and gets 500 without a prompt if that service fails";
+            draft.change("satisfy", what);
         }
         // A client that the list does not allow can still log in, so only the allowed networks matter.
         let trusted = draft.or_refuse(draft.origin("satisfy"), allowed(&rules)).unwrap_or_default();

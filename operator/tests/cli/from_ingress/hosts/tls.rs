@@ -76,6 +76,19 @@ fn hosts_take_each_others_connections_unless_they_validate_clients() {
 }
 
 #[test]
+fn wildcard_that_needs_client_certificates_admits_nobody() {
+    let mut site = Site::new("", "");
+    site.add(&with_tls("all", "*.secure.test", json!([]), &[("auth-tls-secret", "shop/default")]));
+    for mode in [ANNOTATIONS, DROP_IN] {
+        let running = site.serve("wildcard-clients", mode);
+        for name in [NO_NAME, "origin.example", "a.secure.test"] {
+            let status = request(running.https, name, "a.secure.test").status;
+            assert!([400, 401, 403].contains(&status), "{mode}, {name}: {status}");
+        }
+    }
+}
+
+#[test]
 fn certificate_is_chosen_by_its_names_and_a_wildcard_leaves_routes_their_hosts() {
     let mut site = Site::new("", "");
     for (name, host) in [("wild", "*.wild.test"), ("other", "other.test"), ("domain", "*.domain.test")] {
