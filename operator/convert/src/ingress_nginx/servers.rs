@@ -127,6 +127,9 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         }
     }
     add_aliases(&mut servers, &sources);
+    if let Some(everywhere) = servers.get_mut("").filter(|_| options.replaces_nginx()) {
+        everywhere.add_location_for_steps();
+    }
     add_redirects(&mut servers);
     share_wildcards(&mut servers);
     let mut servers: Vec<Server<'a>> = servers.into_values().collect();
@@ -235,6 +238,18 @@ impl<'a> Server<'a> {
             }
             Some(_) => {}
             None => self.locations.push(location),
+        }
+    }
+
+    /// Adds the location for all other paths if it is missing and the server's snippet has steps, which apply to those too.
+    fn add_location_for_steps(&mut self) {
+        let others = Location { backend: None, ..Location::for_all_others(self.snippet_of) };
+        let has_steps = self.snippet().iter().any(|snippet| !snippet.steps.is_empty());
+        if has_steps
+            && !self.locations.iter().any(|location| location.is_like(&others))
+            && !self.locations.is_empty()
+        {
+            self.locations.push(others);
         }
     }
 

@@ -178,3 +178,19 @@ fn route_says_what_a_rule_was_generated_for() {
         assert_says(&line, &[("path: /,", "path: /web,")], &[&format!("generated for {origin}")]);
     }
 }
+
+#[test]
+fn server_snippet_of_a_rule_without_a_host_redirects_paths_that_no_ingress_has() {
+    let edits = [
+        (
+            "annotations: {",
+            "annotations: { nginx.ingress.kubernetes.io/server-snippet: 'rewrite ^/old /new redirect;',",
+        ),
+        ("\ndata: {", "\ndata: { allow-snippet-annotations: 'true',"),
+        ("host: shop.test\n    http: { paths: [{ path: /admin", "http: { paths: [{ path: /admin"),
+    ];
+    for (path, status) in [("old", 302), ("none", 404), ("admin", 403), ("healthz", 200)] {
+        let line = format!("route --ingress-drop-in GET http://other.test/{path} --client 198.51.100.1");
+        assert_says(&line, &edits, &[&format!("answer: {status}")]);
+    }
+}
