@@ -2,6 +2,7 @@
 
 mod body_limit;
 mod buffering;
+mod cache;
 mod cache_privacy;
 mod client_protocol;
 mod defaults;

@@ -1,0 +1,95 @@
+//! Which requests wait for each other.
+
+use postern_dataplane_support::blocking::h2c;
+use serde_json::json;
+
+use super::{ACTIVE, FRESH, HIT, Scene, chunked, last, outcome};
+use crate::traffic::{WEB, chunk, get};
+
+#[test]
+fn thousand_misses_make_one_fetch_even_if_the_first_client_leaves() {
+    let whole = last(200, FRESH, "shared");
+    // It stays, leaves before the head, or leaves within the body.
+    for leaves_after in [None, Some(0), Some(whole.len() - 3)] {
+        let scene = Scene::new();
+        let (mut first, mut peer) = (scene.send(&get("/", "")), scene.next());
+        let (runtime, mut waiting, mut senders) = (scene.gateway.runtime(), Vec::new(), Vec::new());
+        for _ in 0..20 {
+            let mut sender = runtime.block_on(h2c::connect(scene.gateway.address(80)));
+            for _ in 0..50 {
+                sender = runtime.block_on(sender.ready()).expect("a connection");
+                waiting.push(sender.send_request(h2c::get("a", "/").map(drop), true).expect("a stream").0);
+            }
+            senders.push(sender);
+        }
+        scene.gateway.await_value(ACTIVE, 1001);
+        let (early, late) = whole.split_at(leaves_after.unwrap_or(0));
+        peer.send(early);
+        assert!(early.is_empty() || first.head().status == 200);
+        if leaves_after.is_some() {
+            drop(first);
+            scene.gateway.await_value(ACTIVE, 1000);
+        }
+        peer.send(late);
+        for response in waiting {
+            let reply = runtime.block_on(async { h2c::read(response.await?).await });
+            assert_eq!(reply.expect("a response").body, b"shared");
+        }
+        assert_eq!(scene.backend.received().len(), 1);
+    }
+}
+
+#[test]
+fn requests_stop_waiting_for_a_response_that_is_not_for_them() {
+    for lines in [
+        "cache-control: private\r\n",
+        "content-type: text/event-stream\r\n",
+        "cache-control: no-cache\r\netag: \"1\"\r\n",
+    ] {
+        let scene = Scene::new();
+        let (_first, mut peer) = (scene.send(&get("/", "")), scene.next());
+        let early = [(); 2].map(|()| scene.send(&get("/", "")));
+        scene.gateway.await_value(ACTIVE, 3);
+        peer.send(chunked(lines) + &chunk("first"));
+        // All four are at the backend at once, while the first response is still open.
+        let of_early = [(); 2].map(|()| scene.next());
+        let late = [(); 2].map(|()| scene.send(&get("/", "")));
+        for mut peer in of_early.into_iter().chain([(); 2].map(|()| scene.next())) {
+            peer.send(last(200, lines, "own"));
+        }
+        assert!(early.into_iter().chain(late).all(|mut client| client.answer().body == "own"));
+    }
+}
+
+#[test]
+fn waiting_requests_for_another_variant_share_a_second_fetch() {
+    let scene = Scene::new();
+    let (_first, mut peer) = (scene.send(&get("/", "X: 1\r\n")), scene.next());
+    let clients = ["2", "1", "2"].map(|value| scene.send(&get("/", &format!("X: {value}\r\n"))));
+    scene.gateway.await_value(ACTIVE, 4);
+    peer.send(last(200, "vary: x\r\n", "1"));
+    scene.next().send(last(200, "vary: x\r\n", "2"));
+    assert_eq!(clients.map(|mut client| client.answer().body), ["2", "1", "2"]);
+}
+
+#[test]
+fn fetch_that_serves_no_others_ends_with_its_client() {
+    let scene = Scene::new();
+    scene.exchange(&get("/", ""), &last(200, "cache-control: private\r\n", ""));
+    let (client, mut peer) = (scene.send(&get("/", "")), scene.next());
+    drop(client);
+    assert!(peer.closed());
+}
+
+#[test]
+fn fetches_count_for_the_limits_of_a_backend_and_hits_do_not() {
+    let scene = Scene::with(|config| {
+        config["backendSettings"][WEB] = json!({ "limits": { "requests": 1, "pending": 0 } })
+    });
+    scene.exchange(&get("/", ""), &last(200, FRESH, "body"));
+    let (mut client, mut peer) = (scene.send(&get("/slow", "")), scene.next());
+    peer.send(chunked(FRESH));
+    assert_eq!(client.head().status, 200);
+    assert_eq!(scene.gateway.ask(&get("/other", "")).status, 503);
+    assert_eq!(outcome(&scene.gateway, "/", ""), HIT);
+}

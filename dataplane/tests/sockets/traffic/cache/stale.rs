@@ -1,0 +1,93 @@
+//! Revalidation, `stale-while-revalidate` and `stale-if-error`.
+
+use serde_json::json;
+
+use super::{FRESH, HIT, STORED, Scene, last, outcome, status};
+use crate::traffic::{get, page, until};
+
+const STALE: &str = "hit; detail=stale";
+
+/// Stores a response that has been stale for 90 seconds.
+fn store_stale(scene: &Scene, path: &str, directives: &str) {
+    let lines =
+        format!("cache-control: max-age=10, {directives}\r\nage: 100\r\netag: \"1\"\r\nx-version: 1\r\n");
+    assert_eq!(status(&scene.exchange(&get(path, ""), &last(200, &lines, "old"))), STORED);
+}
+
+#[test]
+fn not_modified_renews_the_response_and_its_headers() {
+    let scene = Scene::new();
+    store_stale(&scene, "/", "public");
+    let answer = scene
+        .exchange(&get("/", "If-None-Match: \"0\"\r\n"), &last(304, &format!("{FRESH}x-version: 2\r\n"), ""));
+    assert_eq!(scene.forwarded("if-none-match"), "\"1\"");
+    for (answer, expected) in [(answer, "fwd=stale; fwd-status=304"), (scene.gateway.ask(&get("/", "")), HIT)]
+    {
+        assert_eq!(
+            (status(&answer), &*answer.body, answer.headers("x-version")),
+            (expected, "old", vec!["2"])
+        );
+    }
+}
+
+#[test]
+fn cookie_of_a_not_modified_reaches_only_its_client() {
+    let scene = Scene::new();
+    store_stale(&scene, "/", "public");
+    let answer = scene.exchange(&get("/", ""), &last(304, &format!("{FRESH}set-cookie: a=b\r\n"), ""));
+    assert_eq!((answer.header("set-cookie"), &*answer.body), (Some("a=b"), "old"));
+    assert_eq!(status(&scene.exchange(&get("/", ""), &last(200, FRESH, "new"))), STORED);
+}
+
+#[test]
+fn stale_response_is_sent_at_once_while_one_fetch_replaces_it() {
+    let scene = Scene::new();
+    store_stale(&scene, "/", "stale-while-revalidate=3600");
+    let mut client = scene.gateway.client();
+    for _ in 0..3 {
+        client.send(get("/", "Range: bytes=1-\r\n"));
+        let answer = client.answer();
+        assert_eq!((status(&answer), &*answer.body), (STALE, "ld"));
+    }
+    drop(client);
+    scene.next().send(last(200, FRESH, "new"));
+    until("the new response", || scene.gateway.ask(&get("/", "")).body == "new");
+    assert_eq!((scene.backend.received().len(), &*scene.forwarded("range")), (2, ""));
+}
+
+#[test]
+fn stale_response_replaces_errors_and_their_pages_only_with_permission() {
+    let scene = Scene::with(|config| {
+        config["trafficPolicies"]["shop/gateway"]["errorResponses"] = json!([page("502-503", "any", "page")]);
+    });
+    for (path, directives, expected) in [
+        ("/allowed", "stale-if-error=3600", "old"),
+        ("/late", "stale-if-error=60, stale-while-revalidate=60", "page"),
+        ("/strict", "stale-if-error=3600, must-revalidate", "page"),
+        ("/checked", "stale-if-error=3600, no-cache", "page"),
+    ] {
+        store_stale(&scene, path, directives);
+        for failure in [&*last(503, "", "error"), "broken\r\n\r\n"] {
+            assert_eq!(scene.exchange(&get(path, ""), failure).body, expected, "{path}");
+        }
+    }
+    scene.exchange(&get("/allowed", ""), &last(403, "", ""));
+    assert_eq!(scene.exchange(&get("/allowed", ""), &last(503, "", "")).body, "page");
+}
+
+#[test]
+fn stale_response_replaces_a_timeout() {
+    let backend = postern_dataplane_support::blocking::Backend::start(|mut peer| {
+        while let Some(request) = peer.request() {
+            if request.header("x-hang").is_empty() {
+                peer.send(last(200, "cache-control: max-age=0, stale-if-error=3600\r\n", "old"));
+            }
+        }
+    });
+    let mut config = super::caching(&backend);
+    config["routes"]["HTTPRoute/shop/web"]["rules"][0]["action"]["timeouts"] = json!({ "request": 200 });
+    let gateway = super::start(config);
+    until("a response in time", || gateway.ask(&get("/", "")).body == "old");
+    assert_eq!(outcome(&gateway, "/", "X-Hang: 1\r\n"), STALE);
+    assert_eq!(gateway.ask(&get("/other", "X-Hang: 1\r\n")).status, 504);
+}
