@@ -17,10 +17,10 @@ pub(crate) fn connection(metrics: &Metrics, reason: &'static str, port: u16, cli
         "connections_per_client" => "the client has reached the connectionsPerClient limit",
         "handshakes" => "too many QUIC handshakes are unfinished",
         "overload" => "the data plane is short of memory",
-        "resets" => "the client resets too many HTTP/2 streams",
-        "malformed" => "the client sends too many malformed HTTP/2 requests",
-        "head_too_large" => "the headers of an HTTP/2 request are far beyond maxHeadBytes",
-        "frames" => "the client sends too many HTTP/2 frames that are neither requests nor bodies",
+        "resets" => "the client resets too many streams",
+        "malformed" => "the client sends too many malformed requests or frames",
+        "head_too_large" => "the headers of a request are far beyond maxHeadBytes",
+        "frames" => "the client sends too many frames that are neither requests nor bodies",
         "postgresql_cancel" => {
             "a PostgreSQL cancel request has no server name, and the port does not have exactly one PostgreSQL route"
         }
