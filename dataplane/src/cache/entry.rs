@@ -128,15 +128,13 @@ impl Entry {
         for name in OF_BODY {
             news.remove(name);
         }
-        // Some servers leave out of a 304 what their middleware adds to `Vary`, on which the body still depends.
-        if news.contains_key(header::VARY) {
-            let named = vary(&news).unwrap_or_default();
-            for name in self.vary.iter().filter(|name| !named.contains(name)) {
-                news.append(header::VARY, name.clone().into());
-            }
-        }
         headers.remove(header::DATE);
         headers.extend(news);
+        // Some servers leave out of a 304 what their middleware adds to `Vary`, on which the body still depends.
+        let named = vary(&headers).unwrap_or_default();
+        for name in self.vary.iter().filter(|name| !named.contains(name)) {
+            headers.append(header::VARY, name.clone().into());
+        }
         Draft::new(&ResponseHead { headers: ResponseHeaders::Map(&headers), ..self.head() }, terms, sent)
     }
 }

@@ -279,3 +279,28 @@ fn certificate_of_version_1_from_a_trusted_ca_is_accepted() {
         }
     }
 }
+
+#[test]
+fn cache_keeps_the_responses_for_each_certificate_apart() {
+    let root = Ca::root("root");
+    let mut mutual = Mutual::start(&[&root], true);
+    let mut config = mutual.world.config.clone();
+    config["trafficPolicies"]["shop/cache"] =
+        json!({ "cache": { "maxObject": 100, "defaultTTL": 3_600_000 } });
+    config["listenerPolicies"] = json!({ "mutual": [["shop/cache"]] });
+    mutual.world.gateway.apply(config);
+    for credential in [None, Some(root.issue()), Some(root.issue())] {
+        let (mut connection, _) =
+            mutual.connect(443, &mutual.client(&TLS13, credential.as_ref())).expect("trusted");
+        let mut status = |path: &str, lines: &str| {
+            mutual.send(&mut connection, path, lines).expect("served").headers["cache-status"].clone()
+        };
+        assert_eq!(status("/plain?public", ""), "postern; fwd=miss; stored");
+        assert_eq!(status("/plain?public", ""), "postern; hit");
+        assert_eq!(status("/plain", "") == "postern; fwd=miss; detail=credentials", credential.is_some());
+        // A gRPC service could have written any header.
+        let hits =
+            ["X: 1\r\n", "X: 2\r\n", "X: 1\r\n"].map(|lines| status("/all?public", lines) == "postern; hit");
+        assert_eq!(hits, [false, false, true]);
+    }
+}

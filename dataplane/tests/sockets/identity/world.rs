@@ -126,6 +126,9 @@ fn server() -> Backend {
             if request.line().contains("/vary") {
                 lines += "vary: Accept\r\nvary: Origin, Client-Cert\r\n";
             }
+            if request.line().contains("?public") {
+                lines += "cache-control: public, max-age=3600\r\n";
+            }
             peer.send(match request.header("upgrade")[..] {
                 [] => format!("HTTP/1.1 200 OK\r\n{lines}content-length: 0\r\n\r\n"),
                 _ => {

@@ -157,8 +157,12 @@ impl Fetch {
                 Err(reason) => reason,
             };
             self.answer(Ok(Answer::Passed(received, CacheOutcome::Miss { was_stale, reason: Some(reason) })));
-            if reason != Reason::Partial || until.take().is_none() || self.lead.is_none() {
+            if reason != Reason::Partial || until.take().is_none() {
                 return self.release(Err(reason));
+            }
+            if self.lead.is_none() {
+                // The next request leads, and fetches the whole response.
+                return self.release(Ok(true));
             }
         }
     }

@@ -91,3 +91,15 @@ fn stale_response_replaces_a_timeout() {
     assert_eq!(outcome(&gateway, "/", "X-Hang: 1\r\n"), STALE);
     assert_eq!(gateway.ask(&get("/other", "X-Hang: 1\r\n")).status, 504);
 }
+
+#[test]
+fn not_modified_cannot_widen_the_audience_of_a_body() {
+    let scene = Scene::new();
+    scene.exchange(
+        &get("/", "X: 1\r\n"),
+        &last(200, "cache-control: no-cache\r\netag: \"1\"\r\nvary: x\r\n", "one"),
+    );
+    scene.exchange(&get("/", "X: 1\r\n"), &last(304, &format!("{FRESH}vary: y\r\n"), ""));
+    assert_eq!(outcome(&scene.gateway, "/", "X: 1\r\n"), HIT);
+    assert_eq!(scene.exchange(&get("/", "X: 2\r\n"), &last(200, FRESH, "two")).body, "two");
+}
