@@ -8,6 +8,7 @@ use http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use postern_config::routing::{self, Candidate};
 use postern_config::{Authentication, ClientValidation, Config, Method};
 
+use super::body::UnsentBody;
 use super::conflicts::Conflicts;
 use super::verdicts::Verdicts;
 use super::{
@@ -145,8 +146,9 @@ impl<'a> Assumed<'a> {
             }));
         }
     }
+}
 
-    /// Fails if the request announces a body of more than `max` bytes.
+impl UnsentBody for Assumed<'_> {
     fn check_length(&self, max: Option<NonZeroU64>) -> Result<(), Fault> {
         match (self.body, max) {
             (Framing::Length(length), Some(max)) if length > max.get() => Err(Fault::BodyTooLarge),
@@ -284,10 +286,7 @@ impl Effects for Assumed<'_> {
         request: &mut FilteredRequest<'_>,
         _: &State,
     ) -> Result<Option<LocalReply>, Fault> {
-        if let Some(max) = NonZeroU64::new(filter.max_body() as u64) {
-            self.check_length((!filter.takes_prefix()).then_some(max)).and(self.check_body())?;
-            request.head.remove_header(&header::EXPECT);
-        }
+        self.read_for(filter, request.head)?;
         let identity = self.question.identity;
         let mut assumption = Some(Assumption::ServiceAllows);
         let outcome = filter.assume(request, &mut |method: &Authentication| {

@@ -1,6 +1,7 @@
 //! Explains a request that is not sent, by running the steps that serve traffic with assumptions in place of I/O.
 
 mod assumed;
+mod body;
 mod cache;
 mod conflicts;
 mod explanation;

@@ -14,6 +14,7 @@ use crate::codec::fault::Fault;
 use crate::codec::local_reply::LocalReply;
 use crate::codec::target::routed;
 use crate::codec::transform::grpc_web::Call;
+use crate::explain::body::UnsentBody;
 use crate::filters::{AssumedToken, FilteredRequest, HttpFilter, PassedFilters};
 use crate::guards::authentication::{Authenticator, Verified};
 use crate::guards::limits::Usage;
@@ -73,6 +74,18 @@ impl Replayed<'_> {
             self.may_differ(self.evidence.lacks_for_checks(&policy.settings));
             self.may_differ(self.may_refuse.get().cloned());
         }
+    }
+}
+
+impl UnsentBody for Replayed<'_> {
+    fn check_length(&self, max: Option<NonZeroU64>) -> Result<(), Fault> {
+        let Some(max) = max else { return Ok(()) };
+        let (least, most) = self.evidence.body().into_inner();
+        if least > max.get() {
+            return Err(Fault::BodyTooLarge);
+        }
+        self.may_refuse((most > max.get()).then_some(Field::Named("body size")));
+        Ok(())
     }
 }
 
@@ -194,6 +207,7 @@ impl Effects for Replayed<'_> {
         request: &mut FilteredRequest<'_>,
         _: &State,
     ) -> Result<Option<LocalReply>, Fault> {
+        self.read_for(filter, request.head)?;
         let mut field = Field::Named("verdict of the authorization service");
         let outcome = filter.assume(request, &mut |_| {
             field = Field::CREDENTIALS;
@@ -217,13 +231,7 @@ impl Effects for Replayed<'_> {
     }
 
     fn check_body(&self) -> Result<(), Fault> {
-        let Some(max) = self.body_limit else { return Ok(()) };
-        let (least, most) = self.evidence.body().into_inner();
-        if least > max.get() {
-            return Err(Fault::BodyTooLarge);
-        }
-        self.may_refuse((most > max.get()).then_some(Field::Named("body size")));
-        Ok(())
+        self.check_length(self.body_limit)
     }
 
     fn translate_body(&mut self, _: &Call) -> Result<(), Fault> {

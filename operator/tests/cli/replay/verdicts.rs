@@ -206,3 +206,20 @@ fn dropped_fields_are_not_taken_for_a_response_of_the_gateway() {
         Folder::with("replay-dropped", &[("new.yaml", &shop(&[route("a", "", TO_API)])), ("log", log)]);
     expect(&folder, "replay log -f new.yaml", 3, &["lacks the backend"]);
 }
+
+#[test]
+fn body_can_be_too_large_for_an_authorization_service() {
+    let service = "backendRef: {name: next, port: 80}, http: {}, forwardBody: {maxSize: 100}";
+    let filter = format!("filters: [{{type: ExternalAuth, externalAuth: {{protocol: HTTP, {service}}}}}]");
+    let external = format!("external: {{{service}}}");
+    let routes = [
+        route("filter", "", &format!("{TO_API}, {filter}")),
+        guarded("policy", "AccessPolicy", &external),
+        guarded("prefix", "AccessPolicy", &external.replace("100", "100, onLarger: SendPrefix")),
+    ];
+    let log = ["/filter", "/policy", "/prefix"].map(line).concat().replace("GET", "POST");
+    let log = [" 100 ", " 101 "].map(|size| log.replace(" 0 ", size)).concat();
+    let folder = Folder::with("replay-forwarded-body", &[("new.yaml", &shop(&routes)), ("log", &log)]);
+    let parts = ["body limit of shop/filter", "body limit of shop/policy", "2 different, 4 undecided"];
+    expect(&folder, "replay log -f new.yaml FORMAT", 1, &parts);
+}
