@@ -4,7 +4,7 @@ use postern_dataplane::explain::replay::{Field, Outcome};
 
 use super::gateways::{GATEWAY, Run};
 use super::names::plain;
-use super::past::{BACKEND, Likeness, Past};
+use super::past::{BACKEND, LOCATION, Likeness, Past};
 
 /// Returns whether the old manifests can have produced the logged outcome in this run.
 pub(super) fn explains(past: &Past<'_>, old: &Run<'_>) -> bool {
@@ -63,7 +63,8 @@ fn is_same_split(old: &Run<'_>, new: &Run<'_>) -> bool {
 fn refine(past: &Past<'_>, new: &Outcome, sent: &str, old: Option<&Run<'_>>) -> Likeness {
     let likeness = past.compare(new);
     let is_same = likeness == Likeness::Same;
-    let Some(old) = old.filter(|_| is_same || likeness == Likeness::Lacks(BACKEND)) else { return likeness };
+    let is_open = matches!(&likeness, Likeness::Lacks(field) if *field == BACKEND || *field == LOCATION);
+    let Some(old) = old.filter(|_| is_same || is_open) else { return likeness };
     let each = || old.outcomes().map(|old| between(old, new, sent));
     if each().all(|found| found == Likeness::Same) {
         Likeness::Same

@@ -8,6 +8,7 @@ use postern_dataplane::logs::{Logged, Proxy, Record};
 use super::names::{Names, plain};
 
 pub(super) const BACKEND: Field = Field::Named("backend");
+pub(super) const LOCATION: Field = Field::Named("redirect target");
 
 /// How an outcome compares with the logged one.
 #[derive(Clone, Debug, Eq, Hash, PartialEq)]
@@ -87,6 +88,7 @@ impl<'a> Past<'a> {
                     Some((old, new)) if !self.is_same_location(old, new) => Likeness::OtherTarget,
                     // A backend can have sent the same status.
                     _ if self.was_forwarded.is_none() => Likeness::Lacks(BACKEND),
+                    None if location.is_some() => Likeness::Lacks(LOCATION),
                     _ => Likeness::Same,
                 }
             }

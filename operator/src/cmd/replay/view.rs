@@ -87,12 +87,13 @@ pub fn advice(report: &Report, has_old: bool) -> Option<&'static str> {
         ("host", true) => Some("give the host with --log-host, or add it to the format of the log"),
         ("scheme", _) => Some("give the scheme with --log-scheme"),
         ("Gateway", _) => Some("select the Gateway with --gateway"),
-        ("backend" | "weights", false) => Some("give the old Ingresses or routes with --against"),
+        ("backend" | "weights" | "redirect target" | "original URL", false) => {
+            Some("give the old Ingresses or routes with --against")
+        }
         ("order of arrival", _) => Some("give the log of each replica as a file of its own"),
         _ => None,
     });
     let compares_less = !has_old && !is_plain_nginx && report.lines.same > 0;
-    of_group.or(compares_less.then_some(
-        "to compare rewritten paths and redirect targets too, give the old manifests with --against",
-    ))
+    of_group
+        .or(compares_less.then_some("to compare rewritten paths too, give the old manifests with --against"))
 }

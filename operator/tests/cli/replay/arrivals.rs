@@ -38,7 +38,7 @@ fn port_of_envoy_gateway_names_the_listener() {
     let folder = Folder::with("replay-envoy", &[("new.yaml", &redirecting()), ("log", &log)]);
     expect(
         &folder,
-        "replay log -f new.yaml",
+        "replay log -f new.yaml --against new.yaml",
         1,
         &["1 same, 2 different", "shop.test:81/a", "shop.test:8080/a"],
     );
@@ -52,6 +52,17 @@ fn trusted_proxy_may_have_ended_tls() {
     expect(&folder, "replay log -f new.yaml FORMAT", 1, &["would get 302"]);
     folder.write("new.yaml", [redirecting().replace("listeners", reference), parameters].concat());
     expect(&folder, "replay log -f new.yaml FORMAT", 3, &["lacks the header x-forwarded-proto"]);
+}
+
+#[test]
+fn redirect_is_the_same_only_with_a_known_target() {
+    let log = line("/a").replace("200", "302").replace("10.1.0.7:8080", "-");
+    let other = redirecting().replace("scheme: https", "hostname: other.test");
+    let folder =
+        Folder::with("replay-target", &[("new.yaml", &redirecting()), ("old.yaml", &other), ("log", &log)]);
+    expect(&folder, "replay log -f new.yaml FORMAT", 3, &["lacks the redirect target", "--against"]);
+    expect(&folder, "replay log -f new.yaml --against new.yaml FORMAT", 0, &["1 same"]);
+    expect(&folder, "replay log -f new.yaml --against old.yaml FORMAT", 1, &["with another location"]);
 }
 
 fn redirecting() -> String {
