@@ -82,7 +82,7 @@ impl Groups {
 }
 
 /// Hashes what the requests of a group have in common, so that a line of a known group costs no text.
-fn key(Finding { past, likeness, ways }: &Finding<'_>, is_detailed: bool) -> u64 {
+fn key(Finding { past, likeness, ways, .. }: &Finding<'_>, is_detailed: bool) -> u64 {
     let hasher = &mut DefaultHasher::new();
     (likeness, past.backend().ok_or(past.record.status)).hash(hasher);
     if let Some(way) = ways.first() {
@@ -110,7 +110,7 @@ fn shorten(prefix: &mut String, path: &str) {
     }
 }
 
-fn group(Finding { past, likeness, ways }: &Finding<'_>, place: Place<'_>, shown: Shown) -> Group {
+fn group(Finding { past, likeness, ways, .. }: &Finding<'_>, place: Place<'_>, shown: Shown) -> Group {
     let run = ways.first().map(|way| &way.new);
     Group {
         verdict: if likeness.differs() { Verdict::Different } else { Verdict::Undecided },

@@ -35,7 +35,7 @@ pub(super) fn judge(past: &Past<'_>, sent: &str, new: &Run<'_>, old: Option<&Run
         {
             Likeness::Same
         }
-        _ if each.all(|other| other == first || other.differs() && first.differs()) => first,
+        _ if each.all(|other| other.agrees_with(&first)) => first,
         _ => Likeness::Lacks(Field::Named("weights")),
     };
     match (likeness, &decision.may_refuse) {

@@ -12,6 +12,7 @@ mod names;
 mod past;
 mod ranking;
 mod report;
+mod rewrites;
 mod rules;
 mod ways;
 

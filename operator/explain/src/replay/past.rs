@@ -24,6 +24,10 @@ impl Likeness {
     pub(super) fn differs(&self) -> bool {
         matches!(self, Self::Different | Self::OtherTarget)
     }
+
+    pub(super) fn agrees_with(&self, other: &Self) -> bool {
+        self == other || self.differs() && other.differs()
+    }
 }
 
 /// The logged outcome.

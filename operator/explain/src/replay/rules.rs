@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, RouteName};
 use postern_dataplane::explain::replay::RuleRef;
 use serde::Serialize;
 
@@ -13,9 +13,14 @@ use super::ways::Finding;
 use crate::input::Input;
 use crate::{describe, expect};
 
-/// The rules that requests have reached, by the index of the Gateway and [`RuleRef::id`].
+/// The rules that requests have reached.
 #[derive(Default)]
-pub(super) struct Rules(HashMap<(usize, u32), Reached>);
+pub(super) struct Rules {
+    /// By the index of the Gateway and [`RuleRef::id`].
+    reached: HashMap<(usize, u32), Reached>,
+    /// The numbers of unknown requests, by the route and the rule that their lines name.
+    logged: HashMap<(RouteName, usize), u64>,
+}
 
 struct Reached {
     rule: RuleRef,
@@ -74,6 +79,9 @@ impl Rules {
         place: Place<'_>,
         shown: Shown,
     ) {
+        if let Some((route, index)) = finding.logged_rule {
+            *self.logged.entry((route.clone(), index)).or_default() += 1;
+        }
         for way in finding.ways {
             let (Some(gateway), decision) = (way.new.gateway, &way.new.decision) else { continue };
             if let Some(rule) = &decision.rule {
@@ -94,7 +102,7 @@ impl Rules {
 
     fn count(&mut self, gateway: usize, rule: &RuleRef, verdict: Verdict, number: u64) -> &mut Reached {
         let new = || Reached { rule: rule.clone(), counts: [0; 3], last: 0, example: None };
-        let reached = self.0.entry((gateway, rule.id())).or_insert_with(new);
+        let reached = self.reached.entry((gateway, rule.id())).or_insert_with(new);
         reached.counts[verdict as usize] += u64::from(std::mem::replace(&mut reached.last, number) != number);
         reached
     }
@@ -102,7 +110,7 @@ impl Rules {
     /// Returns the traffic of all rules. Adds their tests to `tests`.
     pub(super) fn finish(&self, input: &Input, mut tests: Option<&mut Tests>) -> Vec<RuleTraffic> {
         let named = self
-            .0
+            .reached
             .iter()
             .map(|((gateway, _), reached)| ((*gateway, reached.rule.route(), reached.rule.index()), reached));
         let (named, mut all) = (BTreeMap::from_iter(named), Vec::new());
@@ -121,6 +129,7 @@ impl Rules {
                     }
                 }
                 let [same, different, undecided] = reached.map_or([0; 3], |reached| reached.counts);
+                let undecided = undecided + self.logged.get(&(name.clone(), index)).unwrap_or(&0);
                 let (gateway, route) = (key.to_string(), name.to_string());
                 all.push(RuleTraffic { gateway, route, index, rule, same, different, undecided });
             }

@@ -1,6 +1,6 @@
 //! Tries each way in which a logged request can have arrived, since many logs lack the host or the scheme.
 
-use postern_config::{Scheme, routing};
+use postern_config::{RouteName, Scheme, routing};
 use postern_dataplane::explain::replay::{Attempt, Evidence, Field, Moment, Outcome, RuleRef};
 use postern_dataplane::logs::{Proxy, Record};
 
@@ -8,9 +8,11 @@ use super::gateways::{self, Gateway, Run};
 use super::judge::{explains, judge};
 use super::names::Names;
 use super::past::{Likeness, Past};
+use super::rewrites::{Originals, Rewrites};
 use crate::input::{GatewayError, Input};
 
 const HOST: Field = Field::Named("host");
+const ORIGINAL: Field = Field::Named("original URL");
 
 /// What the user knows about the requests of a log.
 #[derive(Clone, Debug, Default)]
@@ -28,6 +30,7 @@ pub(super) struct Versions<'i> {
     new: Vec<Gateway<'i>>,
     old: Option<Vec<Gateway<'i>>>,
     names: Names,
+    rewrites: Rewrites<'i>,
     given: Given,
 }
 
@@ -47,6 +50,8 @@ pub(super) struct Finding<'a> {
     pub(super) likeness: Likeness,
     /// The most telling one is the first.
     pub(super) ways: &'a [Way<'a>],
+    /// The rule that the line names, if the request is unknown.
+    pub(super) logged_rule: Option<(&'a RouteName, usize)>,
 }
 
 impl<'i> Versions<'i> {
@@ -55,15 +60,49 @@ impl<'i> Versions<'i> {
             new: gateways::compile(new)?,
             old: old.map(gateways::compile).transpose()?,
             names: Names::new(old.unwrap_or(new), new),
+            rewrites: Rewrites::new(old, new),
             given,
         })
     }
 
     /// Calls `found` with the verdict on a line.
     pub(super) fn examine(&self, record: &Record<'_>, moment: Moment, found: &mut dyn FnMut(&Finding<'_>)) {
+        let Some(Originals { records, rule }) = self.rewrites.undo(record) else {
+            return self.examine_as_sent(record, moment, found);
+        };
+        let Some((first, others)) = records.split_first() else {
+            let past = &Past::new(record, &self.names);
+            return found(&Finding {
+                past,
+                likeness: Likeness::Lacks(ORIGINAL),
+                ways: &[],
+                logged_rule: rule,
+            });
+        };
+        let mut of_others = Vec::new();
+        for other in others {
+            self.examine_as_sent(other, Moment::Uncounted, &mut |finding| {
+                of_others.push(finding.likeness.clone())
+            });
+        }
+        self.examine_as_sent(first, moment, &mut |finding| match of_others
+            .iter()
+            .all(|other| other.agrees_with(&finding.likeness))
+        {
+            true => found(finding),
+            false => found(&Finding { likeness: Likeness::Lacks(ORIGINAL), ..*finding }),
+        });
+    }
+
+    fn examine_as_sent(&self, record: &Record<'_>, moment: Moment, found: &mut dyn FnMut(&Finding<'_>)) {
         let past = &Past::new(record, &self.names);
         let Some(evidence) = Evidence::new(record) else {
-            return found(&Finding { past, likeness: Likeness::Lacks(Field::Named("method")), ways: &[] });
+            return found(&Finding {
+                past,
+                likeness: Likeness::Lacks(Field::Named("method")),
+                ways: &[],
+                logged_rule: None,
+            });
         };
         let logged = record
             .host
@@ -85,7 +124,7 @@ impl<'i> Versions<'i> {
         if !are_all && self.old.is_none() && !is_lost {
             likeness = Likeness::Lacks(HOST);
         }
-        found(&Finding { past, likeness, ways: &ways });
+        found(&Finding { past, likeness, ways: &ways, logged_rule: None });
     }
 
     /// Returns the ways that lead to the logged outcome under the old manifests, or else all that were open.
@@ -164,9 +203,7 @@ fn listener_port(record: &Record<'_>) -> Option<u16> {
 
 fn agreement(ways: &[Way<'_>]) -> Likeness {
     let Some(first) = ways.first() else { return Likeness::Lacks(HOST) };
-    let agrees =
-        |way: &Way<'_>| way.likeness == first.likeness || way.likeness.differs() && first.likeness.differs();
-    match ways.iter().find(|way| !agrees(way)) {
+    match ways.iter().find(|way| !way.likeness.agrees_with(&first.likeness)) {
         Some(other) => Likeness::Lacks(telling_apart(&first.attempt, &other.attempt)),
         None => first.likeness.clone(),
     }

@@ -3,6 +3,7 @@
 mod arrivals;
 mod hits;
 mod reports;
+mod rewrites;
 mod verdicts;
 
 use postern_support::folder::Folder;

@@ -1,0 +1,59 @@
+//! The lines of Envoy Gateway, which have the host and the path after a rewrite.
+
+use postern_support::folder::Folder;
+
+use super::{TO_API, TO_NEXT, expect, route, shop};
+
+const AGAINST: &str = "replay log -f new.yaml --against old.yaml";
+const STRIP: &str = "path: {type: ReplacePrefixMatch, replacePrefixMatch: /}";
+
+fn rewriting(rewrite: &str) -> String {
+    route("a", "", &format!("{TO_API}, filters: [{{type: URLRewrite, urlRewrite: {{{rewrite}}}}}]"))
+}
+
+fn line(host: &str, path: &str) -> String {
+    let route = r#""route_name":"httproute/shop/a/rule/0/match/0/shop_test""#;
+    let ends = r#""downstream_local_address":"10.0.0.9:10080","upstream_host":"10.1.0.7:8080""#;
+    format!(
+        r#"{{":authority":"{host}","method":"GET","x-envoy-origin-path":"{path}","response_code":200,{route},{ends}}}"#
+    ) + "\n"
+}
+
+fn unchanged(name: &str, rewrite: &str, log: &str) -> Folder {
+    let manifests = shop(&[rewriting(rewrite)]);
+    Folder::with(name, &[("old.yaml", &manifests), ("new.yaml", &manifests), ("log", log)])
+}
+
+#[test]
+fn old_manifests_restore_a_prefix() {
+    let log = ["/items", "/a/items", "/"].map(|path| line("shop.test", path)).concat();
+    let folder = unchanged("replay-prefix", STRIP, &log);
+    expect(&folder, AGAINST, 0, &["3 same"]);
+    expect(&folder, "replay log -f new.yaml", 3, &["3 undecided", "lacks the original URL"]);
+    // The second request was for `/a/items` or for `/a/a/items`.
+    folder.write("new.yaml", shop(&[rewriting(STRIP), route("b", "", TO_NEXT).replace("/b}", "/a/items}")]));
+    expect(&folder, AGAINST, 1, &["1 same, 1 different, 1 undecided", "shop.test/a/items  log:1"]);
+    folder.write("new.yaml", shop(&[route("a", "", TO_API)]));
+    expect(&folder, AGAINST, 1, &["3 different", "with another path"]);
+}
+
+#[test]
+fn replaced_path_is_undecided_and_counts_for_its_rule() {
+    let log = ["/index", "/a/items"].map(|path| line("shop.test", path));
+    let folder = unchanged(
+        "replay-full-path",
+        "path: {type: ReplaceFullPath, replaceFullPath: /index}",
+        &log.concat(),
+    );
+    expect(&folder, AGAINST, 0, &["1 same, 0 different, 1 undecided", "lacks the original URL"]);
+    let seen = expect(&folder, &format!("{AGAINST} -o json"), 0, &[]);
+    assert_eq!(seen.matches(r#""undecided": 1"#).count(), 2, "{seen}");
+}
+
+#[test]
+fn name_of_the_route_restores_the_host() {
+    let exact = line("inner.test", "/a");
+    let log = [exact.replace("shop_test", "*"), exact.replace("route_name", "other"), exact].concat();
+    let folder = unchanged("replay-host", "hostname: inner.test", &log);
+    expect(&folder, AGAINST, 0, &["1 same, 0 different, 2 undecided", "lacks the original URL"]);
+}
