@@ -73,6 +73,31 @@ spec:
 }
 
 #[test]
+fn markdown_has_a_removed_redirect_to_https_as_lost_protection() {
+    let manifests = "
+{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: web},
+  spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: app}, spec: {parentRefs: [{name: web}], rules: [{RULE}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: app}, spec: {ports: [{port: 80}]}}
+";
+    let redirect = "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]";
+    let forward = "backendRefs: [{name: app, port: 80}]";
+    let permanent = redirect.replace("https", "https, statusCode: 301");
+    for (old, new, heading) in [
+        (redirect, forward, "## Protection may be lost (1)"),
+        (forward, redirect, "## Changes (1)"),
+        (redirect, permanent.as_str(), "## Changes (1)"),
+    ] {
+        let [old, new] = [old, new].map(|rule| manifests.replace("RULE", rule));
+        let folder = postern_support::folder::Folder::with("markdown-https", &[("shop.yaml", old.as_str())]);
+        let output = run(&format!("diff {} - --markdown", folder.file().display()), &new);
+        assert!(output.stdout.starts_with(heading.as_bytes()), "{}", transcript("diff", &output));
+    }
+}
+
+#[test]
 fn check_warns_of_a_gateway_that_overrides_an_annotation_of_a_locked_service() {
     let manifests = "
 apiVersion: gateway.networking.k8s.io/v1

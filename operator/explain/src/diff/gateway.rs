@@ -24,10 +24,12 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     let mut changes: Vec<Change> = Vec::new();
     for difference in &comparison.differences {
         let scheme = sample::scheme(&[new, old], difference.request.port);
-        let example = Example::Request(Sample::new(&difference.request, scheme));
-        let change = change(&new_rules, difference, example);
+        let change = change(&new_rules, difference, scheme);
         match changes.last_mut().filter(|last| last.is_like(&change)) {
-            Some(last) => last.examples.extend(change.examples),
+            Some(last) => {
+                last.loses_https |= change.loses_https;
+                last.examples.extend(change.examples);
+            }
             None => changes.push(change),
         }
     }
@@ -75,7 +77,7 @@ fn hostname(Difference { old, new, .. }: &Difference<'_, Effect>) -> String {
     describe::hostname(candidate.and_then(Candidate::hostname))
 }
 
-fn change(new_rules: &RouteTable<Effect>, difference: &Difference<'_, Effect>, example: Example) -> Change {
+fn change(new_rules: &RouteTable<Effect>, difference: &Difference<'_, Effect>, scheme: Scheme) -> Change {
     let Difference { old, new, .. } = difference;
     let mut after = taken(new, old);
     if let Some((old, new)) = old.taken_by().zip(new.taken_by()) {
@@ -86,9 +88,18 @@ fn change(new_rules: &RouteTable<Effect>, difference: &Difference<'_, Effect>, e
         old: taken(old, new),
         new: after,
         because: because(new_rules, difference),
-        examples: vec![example],
+        examples: vec![Example::Request(Sample::new(&difference.request, scheme))],
+        loses_https: scheme == Scheme::Http && ends_redirect_to_https(difference),
         requests: None,
     }
+}
+
+/// Returns whether a redirect to HTTPS gives way to another rule. Without a rule, nothing is served.
+fn ends_redirect_to_https(Difference { old, new, .. }: &Difference<'_, Effect>) -> bool {
+    let redirects = |decision: &Decision<'_, Effect>| {
+        decision.taken_by().map(|candidate| candidate.rule().rule().only_redirects_to_https())
+    };
+    redirects(old) == Some(true) && redirects(new) == Some(false)
 }
 
 fn taken(decision: &Decision<'_, Effect>, other: &Decision<'_, Effect>) -> Taken {
@@ -156,6 +167,7 @@ fn connection_change(configs: [&Config; 2], difference: &ConnectionDifference<'_
             port: *port,
             server_name: begins_with_tls.then(|| server_name.clone()),
         }],
+        loses_https: false,
         requests: None,
     }
 }

@@ -73,6 +73,9 @@ pub struct Change {
     /// The number of logged requests among them, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
+    /// Whether they were redirected to HTTPS, and a rule now takes them in cleartext.
+    #[serde(skip)]
+    pub loses_https: bool,
 }
 
 /// A setting that changes in the same way for some rules or backends.

@@ -59,7 +59,7 @@ pub fn blocks(view: &GatewayView) -> Vec<Block> {
         Vec::from_iter(view.access.iter().map(|change| block(access(change), change.headline.may_weaken())));
     blocks.extend(view.trust.iter().map(|change| block(trust(change), change.may_weaken)));
     blocks.extend(view.listeners.iter().map(|change| block(listener(change), false)));
-    blocks.extend(view.changes.iter().map(|change| block(routing(change), false)));
+    blocks.extend(view.changes.iter().map(|change| block(routing(change), change.loses_https)));
     blocks.extend(view.settings.iter().map(|change| block(setting(change), false)));
     blocks.extend(view.limits.iter().map(|change| block(limit(change), change.may_weaken())));
     blocks.extend(view.undecided.iter().map(|UndecidedHosts { port, hostname, because }| Block {
