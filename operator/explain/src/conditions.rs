@@ -37,9 +37,12 @@ impl Finding {
 }
 
 /// Returns all findings in the order of kinds and names. `is_unhealthy` tells which conditions report a problem.
-pub fn findings(statuses: &Statuses, is_unhealthy: fn(&Condition) -> bool) -> Vec<Finding> {
+pub fn findings(
+    statuses: &Statuses,
+    is_unhealthy: &dyn Fn(&Conditions<'_>, &Condition) -> bool,
+) -> Vec<Finding> {
     let findings = statuses.conditions().flat_map(|of| {
-        let unhealthy = of.conditions.iter().filter(|condition| is_unhealthy(condition));
+        let unhealthy = of.conditions.iter().filter(move |condition| is_unhealthy(&of, condition));
         unhealthy.map(move |cause| Finding::new(&of, format!("{}: {}", summary(cause), cause.message)))
     });
     findings.chain(of_ingresses(statuses, true)).collect()

@@ -7,7 +7,7 @@ use postern_translate::{Statuses, warning_of};
 
 /// Returns all findings in the order of kinds and names.
 pub fn findings(statuses: &Statuses) -> Vec<Finding> {
-    postern_explain::conditions::findings(statuses, is_unhealthy)
+    postern_explain::conditions::findings(statuses, &|_, condition| is_unhealthy(condition))
 }
 
 /// Returns whether the condition reports a problem, or does not know of one yet. A warning is no problem.

@@ -1,7 +1,8 @@
 //! Finds the signs that the input lacks something. A rule that returns 500 for a missing Service may be open in the cluster.
 
-use postern_config::ObjectKey;
-use postern_translate::api::{Condition, ConditionStatus, GROUP};
+use postern_config::{Hostname, ObjectKey, RouteKind, RouteName};
+use postern_translate::api::{Condition, ConditionStatus, GROUP, MAX_ANCESTORS};
+use postern_translate::{Conditions, Part};
 
 use super::entry::Entry;
 use crate::conditions::{self, Finding};
@@ -31,8 +32,9 @@ pub(super) fn find(input: &Input, entry: &Entry) -> Option<String> {
         return None;
     }
     input.omission.clone().or_else(|| missing_parent(input, entry)).or_else(|| {
-        let Finding { subject, fact, .. } =
-            conditions::findings(&input.translation.statuses, may_hide_requests).into_iter().next()?;
+let matters = |of: &Conditions<'_>, condition: &Condition| may_hide_requests(condition) && !is_unrelated(input, entry, of, condition);
+let Finding { subject, fact, .. } =
+            conditions::findings(&input.translation.statuses, &matters).into_iter().next()?;
         Some(format!(
             "a cluster may serve more than these files: {subject}: {fact}. Fix what `postern status` reports, or try --assume and \
              --assume-secrets for what only the cluster has"
@@ -47,6 +49,31 @@ fn may_hide_requests(condition: &Condition) -> bool {
         _ => false,
     };
     is_problem && !HARMLESS.contains(&condition.reason.as_str())
+}
+
+/// Returns whether a problem is confined to another Gateway or to other hosts than the entry selects. Backends confine nothing,
+/// since a missing Service can be an alias of any other.
+fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
+    let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
+    let key = ObjectKey::new(parent.namespace.as_deref().unwrap_or(of.namespace), &parent.name);
+    let is_elsewhere =
+        parent.kind == "Gateway" && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
+    if of.kind.ends_with("Policy") {
+        // A full status can leave out the selected Gateway.
+        return is_elsewhere && objects.gateways.len() + objects.listener_sets.len() <= MAX_ANCESTORS;
+    }
+    // Once it is accepted, a route can take hostnames from others.
+    condition.kind != "Accepted" && (is_elsewhere || is_for_other_hosts(input, entry, of))
+}
+
+fn is_for_other_hosts(input: &Input, entry: &Entry, of: &Conditions<'_>) -> bool {
+    let kind = [RouteKind::Http, RouteKind::Grpc].into_iter().find(|kind| kind.as_str() == of.kind);
+    let name = kind.map(|kind| RouteName { key: ObjectKey::new(of.namespace, of.name), kind });
+    let route = name.and_then(|name| input.snapshot.objects.route(&name));
+    let Some((route, selected)) = route.zip(entry.every.host.as_ref()) else { return false };
+    let is_other =
+        |host: &String| host.parse::<Hostname>().is_ok_and(|host| host.intersect(selected).is_none());
+    !route.hostnames.is_empty() && route.hostnames.iter().all(is_other)
 }
 
 /// Names a route whose parent is not in the input. No status tells of it.

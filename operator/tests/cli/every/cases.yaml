@@ -149,6 +149,34 @@ cases:
     prints: [a cluster may serve more, shop/gone]
   - {name: assumed Service, objects: *serviceless, options: --assume Service/shop/gone, test: *all, code: 1, prints: ["to shop/gone:80"]}
   - {name: assumed Service of others, objects: *serviceless, options: --assume Service/shop/gone, test: *login, code: 0}
+  - name: missing Service of another host
+    objects: &blog
+      - {kind: HTTPRoute, name: blog, spec: {parentRefs: *edge, hostnames: [blog.test], rules: &gone [{backendRefs: [{name: gone, port: 80}]}]}}
+    test: &ofHost {every: {host: shop.test, backend: shop/admin}, expect: {protection: login}}
+    code: 0
+  - {name: missing Service of all hosts, objects: *serviceless, test: *ofHost, code: 1, prints: [shop/gone]}
+  - {name: missing Service that may be an alias, objects: *blog, test: *login, code: 1, prints: [shop/gone]}
+  - name: missing Service below a wildcard
+    objects: *blog
+    test: {every: {host: "*.test"}, expect: {namespace: shop}}
+    code: 1
+    prints: [shop/gone]
+  - name: missing objects at another Gateway
+    objects: &inner
+      - {kind: Gateway, name: inner, spec: {gatewayClassName: postern, listeners: [*http]}}
+      - {kind: HTTPRoute, name: blog, spec: {parentRefs: [{name: inner}], rules: *gone}}
+      - kind: AccessPolicy
+        name: blog
+        spec:
+          targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: blog}]
+          authentication: {anyOf: [{basic: {secretRef: {name: gone}}}]}
+    test: {every: {gateway: shop/edge}, expect: {namespace: shop}}
+    code: 0
+  - name: missing objects at the selected Gateway
+    objects: *inner
+    test: {every: {gateway: shop/inner}, expect: {namespace: shop}}
+    code: 1
+    prints: [shop/gone]
   - name: missing Secret
     objects: &secretless
       - kind: AccessPolicy
