@@ -307,7 +307,7 @@ export interface Report {
   }[];
   ungrouped: number;
   refusals: { kind: string; of: string; count: number }[];
-  rules: (Verdicts & { gateway: string; route: string; index: number; rule: string })[];
+  rules: (Verdicts & { gateway: string; route: string; index: number; rule: string; generated: boolean })[];
   unreadable: { because: string; count: number; place: string }[];
   incomplete: string[];
 }

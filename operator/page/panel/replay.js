@@ -52,7 +52,7 @@ export function ReplayTab({ context, replay: { data, error } }) {
   const listed = (title, items) =>
     items.length > 0 && html`<${Section} title=${title}><${List} items=${items} first=${10}>${String}<//><//>`;
   const refused = refusals.map((refusal) => `${count(refusal.count, "request")} by the ${refusal.kind} of ${refusal.of}`);
-  const unused = rules.filter(({ same, different, undecided }) => same + different + undecided === 0);
+  const unused = rules.filter(({ generated, same, different, undecided }) => !generated && same + different + undecided === 0);
   const names = unused.map(({ rule, gateway }) => (context.graph.gateways.length > 1 ? `${rule} at ${gateway}` : rule));
   const group = (/** @type {Report["groups"][number]} */ group) => html`<${Group} context=${context} group=${group} />`;
   return html`

@@ -129,6 +129,8 @@ pub struct RuleTraffic {
     pub index: usize,
     /// `shop/api rule 0`.
     pub rule: String,
+    /// Whether Postern has added the rule for Ingresses, as a redirect to HTTPS or a response of ingress-nginx itself.
+    pub generated: bool,
     /// Those with the logged outcome.
     pub same: u64,
     /// Those with another outcome.
@@ -149,9 +151,9 @@ pub struct UnreadableLines {
 }
 
 impl RuleTraffic {
-    /// Returns whether no logged request is known to reach the rule, or suspected of it.
+    /// Returns whether a user wrote the rule, and no logged request is known to reach it or suspected of it.
     pub fn is_unused(&self) -> bool {
-        self.same + self.different + self.undecided == 0
+        !self.generated && self.same + self.different + self.undecided == 0
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 
-use postern_config::{ObjectKey, RouteName};
+use postern_config::{Filter, ObjectKey, RouteName, RouteRule};
 use postern_dataplane::explain::replay::RuleRef;
 use serde::Serialize;
 
@@ -116,9 +116,10 @@ impl Rules {
         let (named, mut all) = (BTreeMap::from_iter(named), Vec::new());
         for (position, (key, plan)) in input.translation.plans.iter().enumerate() {
             let routes = plan.config.routes.iter();
-            for (name, index) in
-                routes.flat_map(|(name, route)| route.rules.iter().map(move |rule| (name, rule.index)))
+            for (name, settings) in
+                routes.flat_map(|(name, route)| route.rules.iter().map(move |rule| (name, rule)))
             {
+                let (index, generated) = (settings.index, is_generated(input, name, settings));
                 let (reached, rule) = (named.get(&(position, name, index)), describe::rule(name, index));
                 if let (Some(tests), Some((verdict, example))) =
                     (&mut tests, reached.and_then(|reached| reached.example.as_ref()))
@@ -131,11 +132,23 @@ impl Rules {
                 let [same, different, undecided] = reached.map_or([0; 3], |reached| reached.counts);
                 let undecided = undecided + self.logged.get(&(name.clone(), index)).unwrap_or(&0);
                 let (gateway, route) = (key.to_string(), name.to_string());
-                all.push(RuleTraffic { gateway, route, index, rule, same, different, undecided });
+                all.push(RuleTraffic { gateway, route, index, rule, generated, same, different, undecided });
             }
         }
         all
     }
+}
+
+/// Returns whether a rule stands for no path of an Ingress, or only for its redirect to HTTPS.
+fn is_generated(input: &Input, route: &RouteName, rule: &RouteRule) -> bool {
+    let is_not_found =
+        |filter: &Filter| matches!(filter, Filter::DirectResponse(response) if response.status_code == 404);
+    let objects = &input.snapshot.objects;
+    // The routes of Ingresses are named `ingress:NAME:HOST`, with `:http` for a version of their own on port 80.
+    let Some(ingress) = route.key.name.split(':').nth(1) else { return false };
+    !objects.ingresses.contains_key(&ObjectKey::new(&route.key.namespace, ingress))
+        || route.key.name.ends_with(":http") && rule.only_redirects_to_https()
+        || describe::filters(rule).iter().any(is_not_found)
 }
 
 fn test(input: &Input, gateway: &ObjectKey, rule: &str, verdict: Verdict, example: &Example) -> Option<Test> {

@@ -110,3 +110,16 @@ fn diff_lists_the_changes_with_the_most_traffic_first() {
     let places = parts.map(|part| seen.find(part));
     assert!(places[0].is_some() && places.is_sorted(), "{seen}");
 }
+
+#[test]
+fn rules_without_traffic_are_those_that_users_wrote() {
+    let files = [
+        ("old.yaml", include_str!("../../../../docs/ingresses.yaml")),
+        ("log", include_str!("../../../../docs/ingresses.log")),
+    ];
+    let unused = "rules without traffic
+  login/ingress:oauth2-proxy:login.example.com rule 0 at Gateway default/ingress
+  shop/ingress:admin:admin.example.com rule 0 at Gateway default/ingress\n\n";
+    let command = "replay log -f old.yaml --against old.yaml --ingress-drop-in";
+    expect(&Folder::with("replay-generated", &files), command, 0, &[unused]);
+}
