@@ -66,9 +66,9 @@ export function ReplayTab({ context, replay: { data, error } }) {
     <//>
     ${
       groups.length + notices.length === 0
-        ? html`<${Empty} icon="ok" title="No differences"><p>Every logged request would be handled as it was.</p><//>`
+        ? html`<${Empty} icon="ok" title="No differences"><p>Every logged request would keep its backend or status.</p><//>`
         : html`<${List} class="differences" items=${groups}>${group}<//>`
     }
-    ${listed("Would be refused", refused)} ${listed("Rules without traffic", names)}
+    ${listed("Would be refused", refused)} ${listed("Rules without traffic", lines.same + lines.different > 0 ? names : [])}
   `;
 }

@@ -193,8 +193,10 @@ export function buildGraph(topology, lint, diff, report) {
  * @param {GatewayNode[]} gateways
  * @param {Report} report
  */
-function addReplay(gateways, { rules, groups }) {
-  const counts = new Map(rules.map((rule) => [`${rule.gateway} ${rule.route} ${rule.index}`, rule]));
+function addReplay(gateways, { lines, rules, groups }) {
+  // A log of which nothing is decided does not show that a rule has no traffic.
+  const known = rules.filter((rule) => lines.same + lines.different + rule.undecided > 0);
+  const counts = new Map(known.map((rule) => [`${rule.gateway} ${rule.route} ${rule.index}`, rule]));
   for (const node of gateways) {
     const { name } = node.gateway;
     const lost = groups.filter(({ gateway, rule, verdict }) => gateway === name && !rule && verdict === "different");

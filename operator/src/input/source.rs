@@ -262,7 +262,7 @@ fn is_stdin(path: &Path) -> bool {
 }
 
 /// Returns whether the path is standard input, a pipe (such as that of `<(command)`) or a device.
-fn is_stream(path: &Path) -> bool {
+pub fn is_stream(path: &Path) -> bool {
     is_stdin(path) || fs::metadata(path).is_ok_and(|metadata| !metadata.is_file() && !metadata.is_dir())
 }
 

@@ -39,6 +39,12 @@ test("the page has the groups of `postern replay`, loads their requests, and fol
   await shows(page, ".replayed .failed", []);
 });
 
+test("old Ingresses decide as many requests as in `postern replay`", async (t) => {
+  const options = ["-f", "routes.yaml", "--assume", "Secret/shop/tls", "--against", "ingresses.yaml", "--replay", "access.txt"];
+  const { url } = await start(t, ["ui", ...options], join(ROOT, "operator/tests/fixtures/replay"));
+  await shows(await open(t, browser, url), ".totals .badge", ["2 same", "6 different", "0 undecided"]);
+});
+
 test("text of a log stays text, and its queries and clients stay out", async (t) => {
   const log = join(folder(t).path, "access.log");
   const request = '"GET /<img/src=x>?secret=1 HTTP/1.1" 200 0 "-" "-" 9 0.001 [<img src=x>] [] 10.0.0.1:80 0 0.001 200 1f';
@@ -57,6 +63,7 @@ test("on a laptop, rows have their whole host, and no column is empty", async (t
   const { url } = await start(t, ["ui", "-f", "docs/ingresses.yaml", "--ingress-drop-in", "--replay", "docs/ingresses.log"], ROOT);
   const page = await open(t, browser, url, { viewport: { width: 1366, height: 768 } });
   await shows(page, ".totals .message", /no request could be decided.*--log-host/s);
+  await shows(page, "[data-section='Rules without traffic'], .replayed", []);
   await shows(page, ".host-and-path", /^admin\.example\.com\/$/m);
   const cut = (hosts) => hosts.filter((host) => host.scrollWidth > host.clientWidth).map((host) => host.textContent);
   assert.deepEqual(await page.locator(".node .host").evaluateAll(cut), []);

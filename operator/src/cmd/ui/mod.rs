@@ -89,7 +89,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         false => None,
     };
     let mut board = Board::new(subject, reader.read()?, traffic);
-    board.logs = logs;
+    board.logs = logs.map(|logs| logs.written_under(&args.against, &args.files));
     let board = Arc::new(board);
     let runtime = Runtime::new()
         .map_err(|error| Failure::Failed(Message::new(format!("cannot start a runtime: {error}"))))?;

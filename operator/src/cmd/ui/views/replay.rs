@@ -6,7 +6,9 @@ use postern_explain::replay::Report;
 use serde::Serialize;
 
 use crate::cmd::ui::model::Model;
-use crate::input::replay::{LogOptions, report};
+use crate::input::Input;
+use crate::input::replay::{LogOptions, load_against, report};
+use crate::input::source::{Files, is_stream};
 use crate::output::failure::{Failure, Message};
 use crate::output::notice::Notice;
 
@@ -14,6 +16,8 @@ use crate::output::notice::Notice;
 pub struct Logs {
     paths: Vec<PathBuf>,
     options: LogOptions,
+    /// The manifests under which they were written. Without them, the older version of the model is used.
+    against: Option<Input>,
 }
 
 /// What the page shows of a replay.
@@ -39,12 +43,29 @@ impl Logs {
             }
         }
         options.open(paths)?;
-        Ok((!paths.is_empty()).then(|| Self { paths: paths.to_vec(), options: options.clone() }))
+        Ok((!paths.is_empty()).then(|| Self {
+            paths: paths.to_vec(),
+            options: options.clone(),
+            against: None,
+        }))
+    }
+
+    /// Reads the older version of `files` as `postern replay` does: with its Ingresses, and with the objects that it refers to.
+    pub fn written_under(self, older: &[PathBuf], files: &Files) -> Self {
+        // The model has consumed a stream, and reports what cannot be read.
+        let is_readable = !files.filename.is_empty() && !older.iter().any(|path| is_stream(path));
+        let against = is_readable.then(|| load_against(older, &files.options).ok().flatten()).flatten();
+        Self { against, ..self }
     }
 
     /// Reads the logs, and decides their requests.
     pub fn view(&self, model: &Model) -> View {
-        match report(&model.input, model.before.as_ref(), &self.paths, &self.options) {
+        match report(
+            &model.input,
+            self.against.as_ref().or(model.before.as_ref()),
+            &self.paths,
+            &self.options,
+        ) {
             Ok(report) => View::Report(Box::new(report)),
             Err(failure) => View::Failure(failure.into()),
         }
