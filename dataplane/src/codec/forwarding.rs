@@ -6,7 +6,7 @@ use super::arrival::{self, Arrival};
 use super::headers::write_header;
 use super::target::authority;
 use super::{RequestHeader, client_address, forwarded, via};
-use crate::net::Inbound;
+use crate::net::{Inbound, write_address};
 use crate::settings::Settings;
 
 pub(crate) const FOR: HeaderName = HeaderName::from_static("x-forwarded-for");
@@ -33,7 +33,10 @@ pub(crate) struct Forwarding {
 impl Forwarding {
     pub(crate) fn new(inbound: &Inbound, settings: &Settings) -> Self {
         let address = inbound.client.ip().to_canonical();
-        let (client, port, scheme) = (address.to_string(), inbound.port, inbound.scheme());
+        let mut client = Vec::new();
+        write_address(&mut client, address);
+        let (client, port, scheme) =
+            (String::from_utf8(client).unwrap_or_default(), inbound.port, inbound.scheme());
         let quoted = address.is_ipv6().then(|| format!("\"[{client}]\""));
         let mut lines = Vec::with_capacity(128);
         write_header(&mut lines, "x-forwarded-for", client.as_bytes());

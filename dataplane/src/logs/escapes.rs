@@ -9,7 +9,8 @@ pub(super) fn find(text: &[u8], delimiter: &[u8], has_escapes: bool) -> Option<u
     let (first, mut place) = (*delimiter.first()?, 0);
     loop {
         place += memchr2(first, b'\\', text.get(place..)?)?;
-        if text[place..].starts_with(delimiter) {
+        // Delimiters have a few bytes, for which a call of `memcmp` takes longer than a loop.
+        if text[place..].iter().take(delimiter.len()).eq(delimiter) {
             return Some(place);
         }
         place += if has_escapes && text[place] == b'\\' { 2 } else { 1 };

@@ -17,6 +17,7 @@ use crate::guards::authentication::{Authenticator, Verified};
 use crate::guards::limits::Usage;
 use crate::guards::login::{Login, OwnPath};
 use crate::guards::{Policy, Refusal};
+use crate::state::local::{self, Local};
 use crate::state::{Action, BackendRef, Forward, State};
 
 /// What the credentials of a request prove to a policy.
@@ -54,6 +55,12 @@ pub(crate) trait Effects: Send {
 
     /// Begins to serve a request whose head has passed its checks.
     fn accepted(&mut self, state: &State);
+
+    /// Returns the reference by which the request holds its rule.
+    #[inline(always)]
+    fn hold(action: &Arc<Action>) -> Local<Action> {
+        local::action(action)
+    }
 
     /// Starts what depends on the rule, such as its timeouts.
     fn matched(&mut self, matched: &MatchedRoute, candidate: &Candidate<Arc<Action>>, passage: &Passage<'_>);

@@ -88,7 +88,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         self.passage.after_prefix = selected.candidate.after_prefix(path).map(str::len);
         let matched = &*slot.insert(MatchedRoute {
             listener: local::name(listener.name()),
-            action: local::action(selected.action),
+            action: E::hold(selected.action),
             is_grpc_route: selected.candidate.route().kind == RouteKind::Grpc,
             guards,
         });

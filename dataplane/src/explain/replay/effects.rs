@@ -22,6 +22,7 @@ use crate::guards::login::{self, Login, OwnPath};
 use crate::guards::{Policy, Refusal};
 use crate::net::Inbound;
 use crate::pipeline::{Counting, Effects, Event, MatchedRoute, Passage, Proof, Step, Stop};
+use crate::state::local::Local;
 use crate::state::{Action, BackendRef, Forward, State};
 
 /// A request that another proxy has served.
@@ -124,6 +125,11 @@ impl Effects for Replayed<'_> {
     }
 
     fn accepted(&mut self, _: &State) {}
+
+    /// No other thread shares the count, and the thread's table would cost two cache misses.
+    fn hold(action: &Arc<Action>) -> Local<Action> {
+        Arc::clone(action).into()
+    }
 
     fn matched(&mut self, matched: &MatchedRoute, candidate: &Candidate<Arc<Action>>, passage: &Passage<'_>) {
         self.decision.rule = Some(RuleRef(Arc::clone(&matched.action.rule)));

@@ -77,7 +77,12 @@ impl Example {
     pub(super) fn explain(&self, input: &Input, gateway: &ObjectKey) -> Option<Explained> {
         let request =
             ExplainRequest::with_headers(self.method.parse().ok()?, &self.url, &self.headers).ok()?;
-        route::ask(input, Some(gateway), &ExplainRequest { client: self.client, ..request }).ok()
+        route::ask(
+            input,
+            Some(gateway),
+            &ExplainRequest { client: self.client, lists_candidates: false, ..request },
+        )
+        .ok()
     }
 }
 

@@ -84,7 +84,7 @@ fn between(old: &Outcome, new: &Outcome, sent: &str) -> Likeness {
     use Outcome::{Forward, Reply};
     let has_same_target = match (old, new) {
         (Forward { backend: was, target: got, .. }, Forward { backend, target, .. })
-            if plain(was) == plain(backend) =>
+            if was == backend || plain(was) == plain(backend) =>
         {
             got.as_deref().unwrap_or(sent) == target.as_deref().unwrap_or(sent)
         }

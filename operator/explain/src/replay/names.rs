@@ -3,9 +3,11 @@
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use foldhash::fast::RandomState;
 use k8s_openapi::api::networking::v1::IngressBackend;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use postern_config::{BackendKey, Hostname, ObjectKey};
+use smol_str::SmolStr;
 
 use crate::input::Input;
 
@@ -14,9 +16,29 @@ const MAX_HOSTS: usize = 32;
 /// Stands for the hosts that no manifest names.
 const OTHER_HOST: &str = "unlisted.invalid";
 
+/// What the names in a log stand for. A lookup misses the processor's caches, so the usual entry holds no pointer.
+pub(super) struct Names {
+    meanings: HashMap<SmolStr, Meaning, RandomState>,
+    aliases: HashSet<String>,
+    all_hosts: Few,
+}
+
+/// The entries of the [`Indices`] for one name.
+#[derive(Default)]
+struct Meaning {
+    backends: Option<Few>,
+    hosts: Option<Few>,
+}
+
+/// A list that usually has one item.
+enum Few {
+    One(SmolStr),
+    Any(Box<[SmolStr]>),
+}
+
 /// Indices of the old and the new manifests.
 #[derive(Default)]
-pub(super) struct Names {
+struct Indices {
     /// Postern's names of backends, by each of their spellings and by the addresses of their endpoints.
     backends: HashMap<String, BTreeSet<String>>,
     /// The ExternalName Services, as `NAMESPACE-NAME`.
@@ -27,9 +49,8 @@ pub(super) struct Names {
     all_hosts: Vec<String>,
 }
 
-impl Names {
-    /// Takes endpoints and the hosts of backends from `source`, which is the old version if there is one.
-    pub(super) fn new(source: &Input, new: &Input) -> Self {
+impl Indices {
+    fn new(source: &Input, new: &Input) -> Self {
         let mut names = Self::default();
         let mut hostnames = BTreeSet::<&Hostname>::new();
         for input in [source, new] {
@@ -105,10 +126,25 @@ impl Names {
             }
         }
     }
+}
+
+impl Names {
+    /// Takes endpoints and the hosts of backends from `source`, which is the old version if there is one.
+    pub(super) fn new(source: &Input, new: &Input) -> Self {
+        let Indices { backends, aliases, hosts, all_hosts } = Indices::new(source, new);
+        let mut meanings = HashMap::<SmolStr, Meaning, RandomState>::default();
+        for (name, backends) in backends {
+            meanings.entry(name.into()).or_default().backends = Some(Few::new(&Vec::from_iter(backends)));
+        }
+        for (name, hosts) in hosts {
+            meanings.entry(name.into()).or_default().hosts = Some(Few::new(&hosts));
+        }
+        Self { meanings, aliases, all_hosts: Few::new(&all_hosts) }
+    }
 
     /// Returns the backends that have a spelling or an endpoint.
-    pub(super) fn backends(&self, name: &str) -> Option<&BTreeSet<String>> {
-        self.backends.get(&*plain(name))
+    pub(super) fn backends(&self, name: &str) -> Option<&[SmolStr]> {
+        self.meanings.get(&*plain(name))?.backends.as_ref().map(Few::as_slice)
     }
 
     /// Returns whether a name is that of an ExternalName Service with a port. Postern names what it leads to instead.
@@ -117,9 +153,26 @@ impl Names {
     }
 
     /// Returns the hosts of a backend, or else all hosts, and whether they are all. There are none if they are too many.
-    pub(super) fn hosts(&self, backend: Option<&str>) -> (&[String], bool) {
-        let hosts = backend.and_then(|name| self.hosts.get(&*plain(name))).unwrap_or(&self.all_hosts);
-        (if hosts.len() > MAX_HOSTS { &[] } else { &hosts[..] }, hosts.len() == self.all_hosts.len())
+    pub(super) fn hosts(&self, backend: Option<&str>) -> (&[SmolStr], bool) {
+        let hosts = backend.and_then(|name| self.meanings.get(&*plain(name))?.hosts.as_ref());
+        let hosts = hosts.unwrap_or(&self.all_hosts).as_slice();
+        (if hosts.len() > MAX_HOSTS { &[] } else { hosts }, hosts.len() == self.all_hosts.as_slice().len())
+    }
+}
+
+impl Few {
+    fn new(items: &[String]) -> Self {
+        match items {
+            [only] => Self::One(SmolStr::new(only)),
+            _ => Self::Any(items.iter().map(SmolStr::new).collect()),
+        }
+    }
+
+    fn as_slice(&self) -> &[SmolStr] {
+        match self {
+            Self::One(only) => std::slice::from_ref(only),
+            Self::Any(items) => items,
+        }
     }
 }
 

@@ -1,9 +1,8 @@
 //! What the old proxy did with a request according to its log, and whether an outcome is like that.
 
-use std::collections::BTreeSet;
-
 use postern_dataplane::explain::replay::{Field, Outcome};
 use postern_dataplane::logs::{Logged, Proxy, Record};
+use smol_str::SmolStr;
 
 use super::names::{Names, plain};
 
@@ -38,14 +37,14 @@ pub(super) struct Past<'a> {
     /// The backend in the proxy's spelling.
     name: Option<&'a str>,
     /// The backends of the manifests that it can be; `None` for any.
-    backends: Option<&'a BTreeSet<String>>,
+    backends: Option<&'a [SmolStr]>,
     /// Whether the backend is an ExternalName Service.
     pub(super) is_alias: bool,
 }
 
 impl<'a> Past<'a> {
     pub(super) fn new(record: &'a Record<'a>, names: &'a Names) -> Self {
-        static NONE: BTreeSet<String> = BTreeSet::new();
+        const NONE: &[SmolStr] = &[];
         let name = record.canary.value().or(record.backend.value()).map(|name| &**name);
         let was_forwarded = match (&record.endpoint, &record.backend_status) {
             _ if record.is_cached => Some(true),
@@ -60,16 +59,16 @@ impl<'a> Past<'a> {
         };
         let backends = name.and_then(|name| names.backends(name));
         let is_alias = backends.is_none() && name.is_some_and(|name| names.is_alias(name));
-        let backends = backends.or_else(|| (!is_alias && is_service(record.proxy, name?)).then_some(&NONE));
+        let backends = backends.or_else(|| (!is_alias && is_service(record.proxy, name?)).then_some(NONE));
         let backends = backends.or_else(|| names.backends(record.endpoint.value()?));
         Self { record, was_forwarded, name, backends, is_alias }
     }
 
     /// Returns the best name of the backend that got the request.
     pub(super) fn backend(&self) -> Option<&'a str> {
-        let only = self.backends.filter(|backends| backends.len() == 1).and_then(BTreeSet::first);
+        let only = self.backends.filter(|backends| backends.len() == 1).and_then(<[SmolStr]>::first);
         (self.was_forwarded == Some(true))
-            .then(|| only.map(String::as_str).or(self.name).unwrap_or("a backend"))
+            .then(|| only.map(SmolStr::as_str).or(self.name).unwrap_or("a backend"))
     }
 
     /// Returns whether the response can have been a refusal of the proxy, or its redirect to a login.
@@ -115,8 +114,11 @@ impl<'a> Past<'a> {
     }
 
     fn compare_exchange(&self, backend: &str, times_out: bool) -> Likeness {
+        let backend = &*plain(backend);
         match (self.backends, self.has_timed_out(), times_out) {
-            (Some(backends), ..) if !backends.contains(&*plain(backend)) => Likeness::Different,
+            (Some(backends), ..) if !backends.iter().any(|known| known.as_str() == backend) => {
+                Likeness::Different
+            }
             (_, false, true) => Likeness::Different,
             (_, true, false) => Likeness::Lacks(Field::DURATION),
             (Some(backends), ..) if backends.len() == 1 => Likeness::Same,

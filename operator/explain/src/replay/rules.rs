@@ -3,8 +3,10 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 
+use foldhash::fast::RandomState;
 use postern_config::{Filter, ObjectKey, RouteName, RouteRule};
 use postern_dataplane::explain::replay::RuleRef;
+use postern_translate::ingress_of;
 use serde::Serialize;
 
 use super::examples::{Place, Shown};
@@ -17,7 +19,7 @@ use crate::{describe, expect};
 #[derive(Default)]
 pub(super) struct Rules {
     /// By the index of the Gateway and [`RuleRef::id`].
-    reached: HashMap<(usize, u32), Reached>,
+    reached: HashMap<(usize, u32), Reached, RandomState>,
     /// The numbers of unknown requests, by the route and the rule that their lines name.
     logged: HashMap<(RouteName, usize), u64>,
 }
@@ -28,7 +30,7 @@ struct Reached {
     counts: [u64; 3],
     /// The number of the last request, which several of its ways can lead here.
     last: u64,
-    example: Option<(Verdict, Example)>,
+    example: Option<(Verdict, Box<Example>)>,
 }
 
 /// A test for `postern test`, which expects what the manifests do.
@@ -88,7 +90,7 @@ impl Rules {
                 let reached = self.count(gateway.index, rule, verdict, number);
                 if reached.example.as_ref().is_none_or(|(kept, _)| verdict < *kept) {
                     reached.example =
-                        Some((verdict, Example::new(finding.past.record, Some(way), place, shown)));
+                        Some((verdict, Box::new(Example::new(finding.past.record, Some(way), place, shown))));
                 }
             }
             for (other, rule) in &way.new.elsewhere {
@@ -144,9 +146,8 @@ fn is_generated(input: &Input, route: &RouteName, rule: &RouteRule) -> bool {
     let is_not_found =
         |filter: &Filter| matches!(filter, Filter::DirectResponse(response) if response.status_code == 404);
     let objects = &input.snapshot.objects;
-    // The routes of Ingresses are named `ingress:NAME:HOST`, with `:http` for a version of their own on port 80.
-    let Some(ingress) = route.key.name.split(':').nth(1) else { return false };
-    !objects.ingresses.contains_key(&ObjectKey::new(&route.key.namespace, ingress))
+    let Some(ingress) = ingress_of(&route.key) else { return false };
+    !objects.ingresses.contains_key(&ingress)
         || route.key.name.ends_with(":http") && rule.only_redirects_to_https()
         || describe::filters(rule).iter().any(is_not_found)
 }

@@ -3,6 +3,7 @@
 use postern_config::{RouteName, Scheme, routing};
 use postern_dataplane::explain::replay::{Attempt, Evidence, Field, Moment, Outcome, RuleRef};
 use postern_dataplane::logs::{Proxy, Record};
+use smol_str::SmolStr;
 
 use super::gateways::{self, Gateway, Run};
 use super::judge::{explains, judge};
@@ -108,7 +109,7 @@ impl<'i> Versions<'i> {
             .host
             .as_deref()
             .or(self.given.host.as_deref())
-            .map(|host| routing::host(host).into_owned());
+            .map(|host| SmolStr::new(routing::host(host)));
         let (hosts, are_all) = match &logged {
             Some(host) => (std::slice::from_ref(host), true),
             None => self.names.hosts(record.backend.value().map(|name| &**name)),
@@ -128,7 +129,7 @@ impl<'i> Versions<'i> {
     }
 
     /// Returns the ways that lead to the logged outcome under the old manifests, or else all that were open.
-    fn ways<'a>(&'a self, past: &Past<'_>, evidence: &Evidence<'_>, hosts: &'a [String]) -> Vec<Way<'a>> {
+    fn ways<'a>(&'a self, past: &Past<'_>, evidence: &Evidence<'_>, hosts: &'a [SmolStr]) -> Vec<Way<'a>> {
         let record = past.record;
         let of_port = || {
             [Scheme::Http, Scheme::Https]
@@ -137,7 +138,7 @@ impl<'i> Versions<'i> {
         };
         let logged = record.https.map(|https| if https { Scheme::Https } else { Scheme::Http });
         let known = logged.or(self.given.scheme).or_else(of_port);
-        let mut ways = Vec::with_capacity(2);
+        let (mut ways, mut best) = (Vec::with_capacity(1), (false, false));
         for scheme in [Scheme::Https, Scheme::Http]
             .into_iter()
             .filter(|scheme| known.is_none_or(|known| known == *scheme))
@@ -147,14 +148,23 @@ impl<'i> Versions<'i> {
                 let attempt = Attempt { host, scheme, port, backend_ref: 0, moment: Moment::Uncounted };
                 let old = self.old.as_ref().map(|old| gateways::run(old, evidence, &attempt));
                 let is_explained = old.as_ref().is_some_and(|old| explains(past, old));
-                ways.push(Way { attempt, old, is_explained, new: Run::default(), likeness: Likeness::Same });
+                let fit =
+                    (is_explained, old.as_ref().is_some_and(|old| old.decision.outcome != Outcome::Closed));
+                if fit > best {
+                    best = fit;
+                    ways.clear();
+                }
+                if fit == best {
+                    ways.push(Way {
+                        attempt,
+                        old,
+                        is_explained,
+                        new: Run::default(),
+                        likeness: Likeness::Same,
+                    });
+                }
             }
         }
-        let fit = |way: &Way<'_>| {
-            (way.is_explained, way.old.as_ref().is_some_and(|old| old.decision.outcome != Outcome::Closed))
-        };
-        let best = ways.iter().map(fit).max();
-        ways.retain(|way| Some(fit(way)) == best);
         ways
     }
 

@@ -43,6 +43,7 @@ pub(super) fn explain(
                 &mut explained,
                 config,
                 &listener.explain(&request.routed(&routed.target, &routed.headers)),
+                request.lists_candidates,
             );
         }
         let reaches_guards = rule.is_some() || run.last_step() >= Step::Guards || reason == Some("no_route");
@@ -174,8 +175,13 @@ fn without_http3(config: &Config, port: &PortTable<()>, request: &ExplainRequest
     Some(format!("listener {name} does not offer HTTP/3, because {why}"))
 }
 
-fn add_candidates(explained: &mut Explained, config: &Config, routing: &routing::Explanation<'_, ()>) {
-    explained.candidates.extend(routing.candidates.iter().map(
+fn add_candidates(
+    explained: &mut Explained,
+    config: &Config,
+    routing: &routing::Explanation<'_, ()>,
+    lists_all: bool,
+) {
+    explained.candidates.extend(routing.candidates.iter().filter(|_| lists_all).map(
         |ExplainedCandidate { candidate, verdict, .. }| {
             let conditions = describe::conditions(candidate.matches());
             CandidateView::new(describe::candidate(candidate), candidate.hostname(), conditions, verdict)

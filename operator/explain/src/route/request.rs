@@ -50,6 +50,8 @@ pub struct ExplainRequest {
     pub user: Option<String>,
     /// The claims of the valid token that the request is assumed to carry.
     pub claims: Map<String, Value>,
+    /// Whether the explanation describes all matches of the listener, which takes most of its time.
+    pub lists_candidates: bool,
 }
 
 /// A `NAME: VALUE` argument.
@@ -116,6 +118,7 @@ impl ExplainRequest {
             proxy: None,
             user: None,
             claims: Map::new(),
+            lists_candidates: true,
         })
     }
 
