@@ -1,7 +1,7 @@
 // Builds the site of the manual, which checks its links, and searches it as a new user would.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -71,9 +71,12 @@ test("missing files and anchors are reported", (scope) => {
 });
 
 test("a folder with other files is not emptied", (scope) => {
-  const folder = emptyFolder(scope);
-  writeFileSync(join(folder, "notes.txt"), "mine");
-  const { status, stderr } = spawnSync(join(TOOLS, "build"), [folder], { encoding: "utf8" });
-  assert.equal(status, 2);
-  assert.match(stderr, /name an empty folder/);
+  for (const files of [["notes.txt"], ["searchindex.js"], ["searchindex-1.js", "docs/guides/ingress-nginx.html", ".git"]]) {
+    const folder = emptyFolder(scope);
+    mkdirSync(join(folder, "docs/guides"), { recursive: true });
+    for (const file of files) writeFileSync(join(folder, file), "mine");
+    const { status, stderr } = spawnSync(join(TOOLS, "build"), [folder], { encoding: "utf8" });
+    assert.equal(status, 2);
+    assert.match(stderr, /name an empty folder/);
+  }
 });
