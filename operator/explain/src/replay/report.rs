@@ -129,6 +129,9 @@ pub struct RuleTraffic {
     pub index: usize,
     /// `shop/api rule 0`.
     pub rule: String,
+    /// What a rule of the drop-in switch stands for: `path /api of Ingress shop/api`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origin: Option<String>,
     /// Whether Postern has added the rule for Ingresses, as a redirect to HTTPS or a response of ingress-nginx itself.
     pub generated: bool,
     /// Those with the logged outcome.

@@ -4,9 +4,8 @@ use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
 
 use foldhash::fast::RandomState;
-use postern_config::{Filter, ObjectKey, RouteName, RouteRule};
+use postern_config::{Config, ObjectKey, RouteName, RouteRule};
 use postern_dataplane::explain::replay::RuleRef;
-use postern_translate::ingress_of;
 use serde::Serialize;
 
 use super::examples::{Place, Shown};
@@ -121,7 +120,7 @@ impl Rules {
             for (name, settings) in
                 routes.flat_map(|(name, route)| route.rules.iter().map(move |rule| (name, rule)))
             {
-                let (index, generated) = (settings.index, is_generated(input, name, settings));
+                let (index, generated) = (settings.index, is_generated(&plan.config, name, settings));
                 let (reached, rule) = (named.get(&(position, name, index)), describe::rule(name, index));
                 if let (Some(tests), Some((verdict, example))) =
                     (&mut tests, reached.and_then(|reached| reached.example.as_ref()))
@@ -134,7 +133,18 @@ impl Rules {
                 let [same, different, undecided] = reached.map_or([0; 3], |reached| reached.counts);
                 let undecided = undecided + self.logged.get(&(name.clone(), index)).unwrap_or(&0);
                 let (gateway, route) = (key.to_string(), name.to_string());
-                all.push(RuleTraffic { gateway, route, index, rule, generated, same, different, undecided });
+                let origin = describe::generated_for(&plan.config, name, index);
+                all.push(RuleTraffic {
+                    gateway,
+                    route,
+                    index,
+                    rule,
+                    origin,
+                    generated,
+                    same,
+                    different,
+                    undecided,
+                });
             }
         }
         all
@@ -142,14 +152,11 @@ impl Rules {
 }
 
 /// Returns whether a rule stands for no path of an Ingress, or only for its redirect to HTTPS.
-fn is_generated(input: &Input, route: &RouteName, rule: &RouteRule) -> bool {
-    let is_not_found =
-        |filter: &Filter| matches!(filter, Filter::DirectResponse(response) if response.status_code == 404);
-    let objects = &input.snapshot.objects;
-    let Some(ingress) = ingress_of(&route.key) else { return false };
-    !objects.ingresses.contains_key(&ingress)
+fn is_generated(config: &Config, route: &RouteName, rule: &RouteRule) -> bool {
+    let path = config.route_origins.get(route).and_then(|origin| origin.rules.get(rule.index));
+    // Only the routes of Ingresses have colons in their names.
+    path.is_some_and(|path| path.ingress.is_empty() || path.service.is_empty())
         || route.key.name.ends_with(":http") && rule.only_redirects_to_https()
-        || describe::filters(rule).iter().any(is_not_found)
 }
 
 fn test(input: &Input, gateway: &ObjectKey, rule: &str, verdict: Verdict, example: &Example) -> Option<Test> {

@@ -43,7 +43,12 @@ pub fn text(report: &Report, shows_all: bool) -> String {
     list(
         TITLE,
         "rules without traffic",
-        unused.map(|rule| format!("{} at Gateway {}", rule.rule, rule.gateway)).collect(),
+        unused
+            .map(|rule| {
+                let origin = rule.origin.as_ref().map_or(String::new(), |origin| format!(" ({origin})"));
+                format!("{}{origin} at Gateway {}", rule.rule, rule.gateway)
+            })
+            .collect(),
     );
     if report.ungrouped > 0 {
         text += &format!("too many groups: {} not listed\n", counted(report.ungrouped, "request"));

@@ -118,8 +118,8 @@ fn rules_without_traffic_are_those_that_users_wrote() {
         ("log", include_str!("../../../../docs/ingresses.log")),
     ];
     let unused = "rules without traffic
-  login/ingress:oauth2-proxy:login.example.com rule 0 at Gateway default/ingress
-  shop/ingress:admin:admin.example.com rule 0 at Gateway default/ingress\n\n";
+  login/ingress:oauth2-proxy:login.example.com rule 0 (path /oauth2 of Ingress login/oauth2-proxy) at Gateway default/ingress
+  shop/ingress:admin:admin.example.com rule 0 (path / of Ingress shop/admin) at Gateway default/ingress\n\n";
     let command = "replay log -f old.yaml --against old.yaml --ingress-drop-in";
     expect(&Folder::with("replay-generated", &files), command, 0, &[unused]);
 }
