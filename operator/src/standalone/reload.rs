@@ -6,7 +6,7 @@ use std::mem::take;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use postern_config::{ListenerName, ObjectKey, Port, Protocol, SharedMap};
+use postern_config::{ListenerName, ObjectKey, Protocol, SharedMap};
 use postern_dataplane::{Applied, BoundPorts};
 use postern_explain::describe::shields;
 use postern_explain::lint::UnusedServices;
@@ -359,11 +359,10 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
                 Some(1) => routes += ", 1 Ingress",
                 Some(count) => routes += &format!(", {count} Ingresses"),
             }
-            let unbound = served.without_http3.get(gateway);
-            if offers.of(spec).is_ok()
-                && unbound.is_none_or(|ports| !ports.contains_key(&Port::udp(spec.port.number)))
-            {
-                routes += ", HTTP/3";
+            match offers.of(spec).ok().and(applied.http3.get(&spec.port.number)) {
+                Some(udp) if udp.port() == address.port() => routes += ", HTTP/3",
+                Some(udp) => routes += &format!(", HTTP/3 on port {}", udp.port()),
+                None => {}
             }
             let routes = format!("({routes})");
             columns.row([&format!("{scheme}://{address}"), &format!("{gateway} {name}"), &hostname, &routes]);

@@ -35,9 +35,12 @@ fn serve(folder: &Folder, https: &str) -> (Server, SocketAddr, String) {
 #[tokio::test]
 async fn serve_offers_it_on_the_port_of_https() {
     let folder = Folder::with("http3-served", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
-    let (address, _) = free_for_both();
-    let (_server, _, line) = serve(&folder, &address.to_string());
-    assert!(line.ends_with("(1 route, HTTP/3)"), "{line}");
+    let (_server, _, line) = serve(&folder, "127.0.0.1:0");
+    assert!(line.contains("(1 route, HTTP/3"), "{line}");
+    // Another test may have the same number for UDP.
+    let (_, port) = line.split_once("on port ").or(line.split_once("127.0.0.1:")).expect("an address");
+    let port: u16 = port.split([' ', ')']).next().and_then(|port| port.parse().ok()).expect("a port");
+    let address = SocketAddr::from(([127, 0, 0, 1], port));
     let client =
         Http3::connect(address, &any_certificate::client(&[]), "localhost").await.expect("a handshake");
     assert_eq!(client.get("https://localhost/").await.expect("a response").status, 200);
@@ -46,7 +49,7 @@ async fn serve_offers_it_on_the_port_of_https() {
 #[test]
 fn serve_warns_of_a_udp_port_that_is_taken_and_keeps_serving() {
     let folder = Folder::with("http3-taken", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
-    let (address, _taken) = free_for_both();
+    let (address, _taken) = taken_for_udp();
     let (mut server, http, line) = serve(&folder, &address.to_string());
     assert!(line.starts_with(&format!("https://{address}")) && line.ends_with("(1 route)"), "{line}");
     server.says("warning: Gateway shop/web listener https: a data plane does not offer HTTP/3");
@@ -54,7 +57,7 @@ fn serve_warns_of_a_udp_port_that_is_taken_and_keeps_serving() {
 }
 
 /// Returns an address that is reserved for TCP, and the socket that has it for UDP.
-fn free_for_both() -> (SocketAddr, UdpSocket) {
+fn taken_for_udp() -> (SocketAddr, UdpSocket) {
     let mut addresses = std::iter::repeat_with(reserved_address).take(20);
     addresses.find_map(|address| Some((address, UdpSocket::bind(address).ok()?))).expect("a free port")
 }
