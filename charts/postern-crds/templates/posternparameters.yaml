@@ -171,6 +171,14 @@ spec:
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                         x-kubernetes-int-or-string: true
                     type: object
+                  cache:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "The memory of a pod for the responses that TrafficPolicies cache, from `1Ki` to `1Ti`. Default: `64Mi`, or an eighth of the pod's memory limit if that is less."
+                    minimum: 0
+                    pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                    x-kubernetes-int-or-string: true
                   clientAddress:
                     description: "Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of the GatewayClass as a whole. Default: the address of the connection."
                     properties:
@@ -253,6 +261,16 @@ spec:
                   grpcWeb:
                     description: "Translates gRPC-Web calls on GRPCRoutes to gRPC. Default: `false`."
                     type: boolean
+                  http3:
+                    description: "Serves HTTP/3 on the UDP ports that have the numbers of the HTTPS listeners, and adds these ports to the Service. `{}` turns it on. The load balancer must support TCP and UDP on one port. Default: off."
+                    properties:
+                      advertisedPort:
+                        description: "The UDP port that the `Alt-Svc` header sends clients to. Set it if they reach the listener on another port, such as a node port. Default: the port of the listener."
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                    type: object
                   ingressHeaders:
                     description: "Gives the hosts of served Ingresses the request headers and the error pages of ingress-nginx. Their backends then get headers such as `CF-Connecting-IP` from any client, and no `Via`. `--ingress-drop-in` sets it from the ConfigMap. Default: the same headers as for routes."
                     properties:
@@ -340,7 +358,7 @@ spec:
                     minimum: 0
                     type: integer
                   streamsPerConnection:
-                    description: "The maximum number of concurrent streams on an HTTP/2 client connection. Each stream can hold one flow-control window of an upload in memory. Default: `100`."
+                    description: "The maximum number of concurrent streams on an HTTP/2 or HTTP/3 client connection. Each stream can hold one flow-control window of an upload in memory. Default: `100`."
                     format: int32
                     maximum: 10000
                     minimum: 1
