@@ -24,6 +24,10 @@ const RECORD: usize = 8 * 1024;
 const EACH: usize = 96 * 1024;
 /// The bytes of an upload that a flow-control window and buffers hold without a claim.
 const IN_TRANSIT: usize = 384 * 1024;
+/// Bytes for the batches of datagrams that a worker receives and sends on one port.
+const QUIC_SOCKET: usize = 1152 * 1024;
+/// What [`IN_TRANSIT`] is over HTTP/3, whose streams have a window of 512 KiB.
+const IN_TRANSIT_OF_QUIC: usize = 768 * 1024;
 
 pub fn set_baseline() {
     BASELINE.store(ALLOCATOR.allocated(), Relaxed);
@@ -31,9 +35,14 @@ pub fn set_baseline() {
 
 pub fn check(journal: &Journal, world: &World) -> Verdict {
     let used = ALLOCATOR.allocated().saturating_sub(BASELINE.load(Relaxed));
+    let in_transit = if world.parameters.has_http3 { IN_TRANSIT_OF_QUIC } else { IN_TRANSIT };
     let of_requests: usize =
-        journal.open_requests().map(|request| EACH + request.order.upload.min(IN_TRANSIT)).sum();
-    let constant = FIXED + RECORD * journal.requests.len() + of_requests + EACH * journal.open_connections;
+        journal.open_requests().map(|request| EACH + request.order.upload.min(in_transit)).sum();
+    let constant = FIXED
+        + QUIC_SOCKET * quic_sockets(journal, world)
+        + RECORD * journal.requests.len()
+        + of_requests
+        + EACH * journal.open_connections;
     if used > constant {
         let metrics = world.plane().metrics();
         let bodies = gauge(&metrics, "postern_buffered_body_bytes");
@@ -60,4 +69,15 @@ pub fn check(journal: &Journal, world: &World) -> Verdict {
         );
     }
     Ok(())
+}
+
+/// Returns how many sockets for HTTP/3 may be open: each worker has one on the port, and on each old port that has requests.
+fn quic_sockets(journal: &Journal, world: &World) -> usize {
+    let moves_since = |version: usize| {
+        journal.versions[version..].windows(2).filter(|pair| pair[0].port != pair[1].port).count()
+    };
+    let old_ports =
+        journal.open_requests().map(|request| moves_since(request.began.version)).max().unwrap_or(0);
+    let workers = 1 + usize::from(world.parameters.has_two_workers);
+    if world.parameters.has_http3 { workers * (1 + old_ports) } else { 0 }
 }

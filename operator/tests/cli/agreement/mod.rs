@@ -259,12 +259,15 @@ async fn ask_on_stream(
     http3: Option<&Http3>,
     request: http::Request<&str>,
 ) -> Result<(http::StatusCode, http::HeaderMap), Box<dyn std::error::Error>> {
-    let Some(connection) = http3 else {
+    let Some(connection) = http3.cloned() else {
         let head = h2c::ask(&h2c::connect(address).await, request).await?.head;
         return Ok((head.status, head.headers));
     };
     let body = String::from(*request.body());
-    let answer = within("a response", connection.ask_with(request.map(|_| ()), body.into())).await?;
+    let head = request.map(|_| ());
+    // On the connection's own thread, no packet leaves between a head and its end. The data plane would then expect a body.
+    let asking = tokio::spawn(async move { connection.ask_with(head, body.into()).await });
+    let answer = within("a response", asking).await??;
     Ok((answer.status, answer.headers))
 }
 

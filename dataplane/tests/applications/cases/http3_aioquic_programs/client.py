@@ -62,7 +62,6 @@ async def main() -> None:
     for requests in json.load(sys.stdin):
         results.append(await asyncio.gather(*map(client.ask, requests)))
         client.change_connection_id()
-    client.close()
     print(json.dumps(results))
 
 

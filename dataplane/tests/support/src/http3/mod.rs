@@ -45,7 +45,9 @@ impl Http3 {
         name: &str,
     ) -> io::Result<Self> {
         let quic = endpoint.connect_with(config, address, name).map_err(io::Error::other)?.await?;
-        let started = h3::client::new(h3_quinn::Connection::new(quic.clone())).await;
+        // A reserved frame could push the end of a request into another packet than its head.
+        let started =
+            h3::client::builder().send_grease(false).build(h3_quinn::Connection::new(quic.clone())).await;
         let (mut driver, sender) = started.map_err(io::Error::other)?;
         tokio::spawn(async move {
             // Requests report the error, too.
