@@ -43,9 +43,10 @@ impl Link {
                         continue;
                     }
                 };
-                if from != gateway {
+                // Other tests may still send to the former owner of this port. The client begins with an Initial packet.
+                if client.is_none() && buffer[0] & 0xf0 == 0xc0 {
                     client = Some(from);
-                } else if buffer[0] & 0xf0 == 0xf0 {
+                } else if from == gateway && buffer[0] & 0xf0 == 0xf0 {
                     state.retries.fetch_add(1, SeqCst);
                 }
                 let (via, to) = match client {

@@ -5,10 +5,12 @@ use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use bytes::Bytes;
 use futures::future::join_all;
 use http::Request;
-use postern_dataplane_support::{report, stops, within};
+use postern_dataplane_support::{await_metric, report, stops, within};
 
 use super::link::Link;
-use super::{LARGE, World, download, finish, status};
+use super::{LARGE, World, download, finish, status, until};
+
+const UNCLAIMED: &str = "postern_receive_buffer_bytes{peer=\"client\"} 0\n";
 
 async fn download_at_five_percent_loss(size: usize) {
     let world = World::new().await;
@@ -58,10 +60,13 @@ async fn stalled_uploads_leave_room_for_other_requests() {
     });
     let other = async {
         within("the uploads to stall", stops(&pieces)).await;
+        until("a larger window", || !world.plane.metrics().contains(UNCLAIMED)).await;
         status(&client, "a.test").await
     };
     tokio::select! {
         _ = join_all(uploads) => panic!("the uploads have ended"),
         status = other => assert_eq!(status, 200),
     }
+    client.quic.close(0x100_u32.into(), b"");
+    await_metric(&world.plane, UNCLAIMED).await;
 }

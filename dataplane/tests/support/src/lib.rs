@@ -2,6 +2,7 @@
 //! [`blocking`] has those for tests that write HTTP byte by byte.
 
 pub mod any_certificate;
+mod any_version;
 pub mod blocking;
 pub mod builder;
 pub mod child;
@@ -26,8 +27,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 use std::time::Duration;
 
+pub use any_version::Connection;
 pub use builder::{ConfigBuilder, rule};
-pub use client::{Answer, Connection, Http1, Http2};
+pub use client::{Answer, Http1, Http2};
 pub use control_group::ControlGroup;
 pub use http3::Http3;
 pub use origin::Origin;
