@@ -35,7 +35,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, response headers and error responses."
+        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers and error responses."
         properties:
           spec:
             description: >-
@@ -83,6 +83,23 @@ spec:
                   stickyBackend:
                     description: "Whether a session also keeps its client with its backendRef, whatever the weights are. Default: `false`."
                     type: boolean
+                type: object
+              cache:
+                description: "Caches responses in the memory of each pod, as far as their `Cache-Control` allows. `{}` turns it on with the defaults. Default: inherited, or else off."
+                properties:
+                  defaultTTL:
+                    description: "The lifetime of responses that state none. It never applies to requests with credentials or cookies. Default: none."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  maxObject:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "The largest body that is stored, up to `1Gi`. `0` turns the cache off. Default: `1Mi`."
+                    minimum: 0
+                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
+                    x-kubernetes-int-or-string: true
                 type: object
               compression:
                 description: "Compresses responses. `{}` turns it on with the defaults. Default: inherited, or else off."
@@ -144,6 +161,7 @@ spec:
                   - errorResponses
                   - balancing
                   - useClientProtocol
+                  - cache
                   type: string
                 maxItems: 16
                 type: array
@@ -655,7 +673,7 @@ spec:
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
-              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)))"
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -1139,6 +1139,36 @@ spec:
                     required:
                     - name
                     type: object
+                  cache:
+                    description: "Reuses an admission for requests about which the service would get the same. With `forwardAuth.authRequest`, use its `cache` instead. Default: the service is asked about every request."
+                    properties:
+                      ignore:
+                        description: "The parts of the URL that the service's decision does not depend on. Default: none."
+                        items:
+                          description: A part of a URL.
+                          enum:
+                          - Path
+                          - Query
+                          type: string
+                        maxItems: 2
+                        type: array
+                        x-kubernetes-list-type: set
+                      ttl:
+                        description: >-
+                          How long an admission is reused, up to `1h`. A revoked credential keeps working
+                          for this time.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this duration must be longer than 0s
+                          rule: self.matches('[1-9]')
+                    required:
+                    - ttl
+                    type: object
+                    x-kubernetes-validations:
+                    - message: ttl cannot be longer than 1h
+                      rule: duration(self.ttl) <= duration('1h')
                   forwardAuth:
                     description: "Asks as oauth2-proxy, Authelia and authentik expect: with a GET for a fixed path. Any 2xx status allows the request. Default: none."
                     properties:
@@ -1361,6 +1391,10 @@ spec:
                   rule: "(has(self.forwardAuth) ? 1 : 0) + (has(self.http) ? 1 : 0) + (has(self.grpc) ? 1 : 0) == 1"
                 - message: forwardBody cannot be set together with forwardAuth
                   rule: "!(has(self.forwardBody) && has(self.forwardAuth))"
+                - message: >-
+                    cache cannot be set together with forwardAuth.authRequest, which has its own
+                    cache
+                  rule: "!(has(self.cache) && has(self.forwardAuth) && has(self.forwardAuth.authRequest))"
               mode:
                 description: "`Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`."
                 enum:

@@ -1141,6 +1141,36 @@ spec:
                     required:
                     - name
                     type: object
+                  cache:
+                    description: "Reuses an admission for requests about which the service would get the same. With `forwardAuth.authRequest`, use its `cache` instead. Default: the service is asked about every request."
+                    properties:
+                      ignore:
+                        description: "The parts of the URL that the service's decision does not depend on. Default: none."
+                        items:
+                          description: A part of a URL.
+                          enum:
+                          - Path
+                          - Query
+                          type: string
+                        maxItems: 2
+                        type: array
+                        x-kubernetes-list-type: set
+                      ttl:
+                        description: >-
+                          How long an admission is reused, up to `1h`. A revoked credential keeps working
+                          for this time.
+                        maxLength: 28
+                        pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                        type: string
+                        x-kubernetes-validations:
+                        - message: this duration must be longer than 0s
+                          rule: self.matches('[1-9]')
+                    required:
+                    - ttl
+                    type: object
+                    x-kubernetes-validations:
+                    - message: ttl cannot be longer than 1h
+                      rule: duration(self.ttl) <= duration('1h')
                   forwardAuth:
                     description: "Asks as oauth2-proxy, Authelia and authentik expect: with a GET for a fixed path. Any 2xx status allows the request. Default: none."
                     properties:
@@ -1363,6 +1393,10 @@ spec:
                   rule: "(has(self.forwardAuth) ? 1 : 0) + (has(self.http) ? 1 : 0) + (has(self.grpc) ? 1 : 0) == 1"
                 - message: forwardBody cannot be set together with forwardAuth
                   rule: "!(has(self.forwardBody) && has(self.forwardAuth))"
+                - message: >-
+                    cache cannot be set together with forwardAuth.authRequest, which has its own
+                    cache
+                  rule: "!(has(self.cache) && has(self.forwardAuth) && has(self.forwardAuth.authRequest))"
               mode:
                 description: "`Enforce` refuses requests that fail a check. `Audit` counts and logs them, and lets them pass. Default: `Enforce`."
                 enum:
@@ -3266,6 +3300,14 @@ spec:
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                         x-kubernetes-int-or-string: true
                     type: object
+                  cache:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "The memory of a pod for the responses that TrafficPolicies cache, from `1Ki` to `1Ti`. Default: `64Mi`, or an eighth of the pod's memory limit if that is less."
+                    minimum: 0
+                    pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
+                    x-kubernetes-int-or-string: true
                   clientAddress:
                     description: "Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of the GatewayClass as a whole. Default: the address of the connection."
                     properties:
@@ -3348,6 +3390,16 @@ spec:
                   grpcWeb:
                     description: "Translates gRPC-Web calls on GRPCRoutes to gRPC. Default: `false`."
                     type: boolean
+                  http3:
+                    description: "Serves HTTP/3 on the UDP ports that have the numbers of the HTTPS listeners, and adds these ports to the Service. `{}` turns it on. The load balancer must support TCP and UDP on one port. Default: off."
+                    properties:
+                      advertisedPort:
+                        description: "The UDP port that the `Alt-Svc` header sends clients to. Set it if they reach the listener on another port, such as a node port. Default: the port of the listener."
+                        format: int32
+                        maximum: 65535
+                        minimum: 1
+                        type: integer
+                    type: object
                   ingressHeaders:
                     description: "Gives the hosts of served Ingresses the request headers and the error pages of ingress-nginx. Their backends then get headers such as `CF-Connecting-IP` from any client, and no `Via`. `--ingress-drop-in` sets it from the ConfigMap. Default: the same headers as for routes."
                     properties:
@@ -3435,7 +3487,7 @@ spec:
                     minimum: 0
                     type: integer
                   streamsPerConnection:
-                    description: "The maximum number of concurrent streams on an HTTP/2 client connection. Each stream can hold one flow-control window of an upload in memory. Default: `100`."
+                    description: "The maximum number of concurrent streams on an HTTP/2 or HTTP/3 client connection. Each stream can hold one flow-control window of an upload in memory. Default: `100`."
                     format: int32
                     maximum: 10000
                     minimum: 1
@@ -4993,7 +5045,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, response headers and error responses."
+        description: "Settings for the HTTP requests of Gateways, listeners, ListenerSets, routes and rules: timeouts, retries, body limits, compression, caching, response headers and error responses."
         properties:
           spec:
             description: >-
@@ -5041,6 +5093,23 @@ spec:
                   stickyBackend:
                     description: "Whether a session also keeps its client with its backendRef, whatever the weights are. Default: `false`."
                     type: boolean
+                type: object
+              cache:
+                description: "Caches responses in the memory of each pod, as far as their `Cache-Control` allows. `{}` turns it on with the defaults. Default: inherited, or else off."
+                properties:
+                  defaultTTL:
+                    description: "The lifetime of responses that state none. It never applies to requests with credentials or cookies. Default: none."
+                    maxLength: 28
+                    pattern: ^([0-9]{1,5}(h|m|s|ms)){1,4}$
+                    type: string
+                  maxObject:
+                    anyOf:
+                    - type: integer
+                    - type: string
+                    description: "The largest body that is stored, up to `1Gi`. `0` turns the cache off. Default: `1Mi`."
+                    minimum: 0
+                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
+                    x-kubernetes-int-or-string: true
                 type: object
               compression:
                 description: "Compresses responses. `{}` turns it on with the defaults. Default: inherited, or else off."
@@ -5102,6 +5171,7 @@ spec:
                   - errorResponses
                   - balancing
                   - useClientProtocol
+                  - cache
                   type: string
                 maxItems: 16
                 type: array
@@ -5613,7 +5683,7 @@ spec:
                 (has(self.targetRefs) && size(self.targetRefs) > 0) ||
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
-              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)))"
+              rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -215,7 +215,8 @@ impl Client {
     {
         let mut response = response?;
         let (status, headers) = (response.status().as_u16(), response.headers());
-        report(format!("  request {} gets {status}", self.id));
+        let cache = headers.get("cache-status").map(|value| format!(" with {value:?}"));
+        report(format!("  request {} gets {status}{}", self.id, cache.unwrap_or_default()));
         let call = headers.get("x-call").and_then(|value| value.to_str().ok()?.parse().ok());
         let head = Head { status, call, is_compressed: headers.contains_key("content-encoding") };
         self.enter(head, headers);

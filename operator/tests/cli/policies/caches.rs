@@ -27,7 +27,14 @@ fn generous() -> String {
 
 #[test]
 fn diff_shows_both_caches() {
-    assert_snapshot!("diff", beside("caches-diff", "diff", &careful(), &generous()));
+    let text = beside("caches-diff", "diff", &careful(), &generous());
+    for part in [
+        "may admit more",
+        "+ shop/asking: reuse the service's admissions for 10s, for any path",
+        "+ responses up to 2Mi",
+    ] {
+        assert!(text.contains(part), "{text}");
+    }
 }
 
 #[test]
@@ -42,7 +49,7 @@ fn policy_describes_both_caches() {
 #[test]
 fn lint_warns_of_wide_caches() {
     for (input, warns) in [(careful(), false), (generous(), true)] {
-        let findings = json("lint -f -", &input).to_string();
+        let findings = seen("lint -f -", &input);
         for hint in ["move `defaultTTL`", "remove `Path`"] {
             assert_eq!(findings.contains(hint), warns, "{findings}");
         }

@@ -20,6 +20,11 @@ fn hit_counts_as_a_response_of_its_backend() {
         let files = [("same.yaml", same.as_str()), ("moved.yaml", moved.as_str()), ("log", log)];
         let folder = Folder::with("replay-hits", &files);
         expect(&folder, &format!("replay log -f same.yaml {format}"), 0, &[]);
-        expect(&folder, &format!("replay log -f moved.yaml {format}"), 1, &["shop/api:80", "shop/next:80"]);
+        expect(
+            &folder,
+            &format!("replay log -f moved.yaml {format}"),
+            1,
+            &["went to shop", "would go to shop/next:80"],
+        );
     }
 }

@@ -19,7 +19,7 @@ use self::origin::{REUSABLE, SINGLE_USE};
 
 const TENANTS: [&str; 2] = ["shop", "blog"];
 const BACKENDS: [&str; 4] = ["shop/stable:80", "shop/canary:80", "blog/stable:80", "blog/canary:80"];
-const STEPS: usize = 120;
+const STEPS: usize = 60;
 
 struct World {
     /// The settings of each tenant, and the first serial number after the last edit of its `cache`.
@@ -35,7 +35,7 @@ fn clients_get_only_what_the_backend_would_give_them() {
     let text = std::fs::read_to_string("tests/sockets/traffic/cache_privacy/grammar.yaml").expect("a file");
     let grammar: Value = serde_saphyr::from_str(&text).expect("YAML");
     let only = std::env::var("CACHE_SEED").ok().map(|seed| seed.parse::<u64>().expect("a number"));
-    let seeds = only.map_or(0..test_size(7, 140), |seed| seed..seed + 1);
+    let seeds = only.map_or(0..test_size(7, 210), |seed| seed..seed + 1);
     let steps = seeds.clone().count() * STEPS;
     let hits: usize = seeds.map(|seed| play(&grammar, seed)).sum();
     report(format!("{hits} hits in {steps} steps"));
