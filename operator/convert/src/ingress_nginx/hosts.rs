@@ -207,7 +207,7 @@ impl Hosts<'_, '_> {
         }
         if entry.block.is_none() && !entry.is_special() {
             let with_headers = |mut rule: Rule<'s>| {
-                rule.action.policies.traffic = draft.policies.traffic.clone();
+                rule.action.policies = behavior::of_slash_redirect(&draft);
                 rule
             };
             first.extend(without_slash(server, location).map(with_headers));

@@ -56,7 +56,11 @@ pub(super) fn entries<'a>(
     let has_few_redirects = |snippet: &Snippet| {
         (1..=MAX_EARLY_REDIRECTS).contains(&snippet.steps.len()) && !snippet.is_script(Level::Server)
     };
-    if options.replaces_nginx() && server.snippet().iter().any(has_few_redirects) {
+    // Connections that are passed through need the backend of `/`, which a rule that only redirects lacks.
+    if options.replaces_nginx()
+        && server.passthrough_of.is_none()
+        && server.snippet().iter().any(has_few_redirects)
+    {
         let entries = ordered_entries(server, fallback, options, simplifies, true);
         if entries.iter().all(|entry| entry.obstacle.is_none() && !entry.case.iter().any(Case::has_verdicts))
         {

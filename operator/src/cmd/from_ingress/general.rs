@@ -13,8 +13,8 @@ type Difference = (&'static str, &'static str);
 pub(super) const OF_DROP_IN: &[Difference] = &[
     (
         "added headers",
-        "413, the redirects to a sign-in page and to a final slash, and responses of a `server-snippet` get the added headers \
-         too",
+        "413, custom error pages, the redirects to a sign-in page and to a final slash, and responses of a `server-snippet` get \
+         the added headers too",
     ),
     (
         "authorization services",

@@ -168,6 +168,19 @@ fn redirects_of_a_server_precede_guards_and_the_body_limit_or_have_a_verdict() {
 }
 
 #[test]
+fn redirect_to_a_final_slash_has_the_headers_of_a_path_that_its_server_redirects() {
+    let edits = [
+        (
+            "annotations: {",
+            "annotations: { nginx.ingress.kubernetes.io/server-snippet: 'rewrite ^/admin/ /new redirect;',",
+        ),
+        ("\ndata: {", "\ndata: { allow-snippet-annotations: 'true',"),
+        ("path: /admin,", "path: /admin/,"),
+    ];
+    assert_says(ADMIN, &edits, &["answer: 301", "strict-transport-security"]);
+}
+
+#[test]
 fn route_says_what_a_rule_was_generated_for() {
     for (url, origin) in [
         ("shop.test/admin/users", "path /admin of Ingress team/admin"),

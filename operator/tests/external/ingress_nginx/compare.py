@@ -140,9 +140,10 @@ def general(aspect, before, after, theirs, path):
         return (role in ("errors", "body") or (role == "response" and rest != "location") or theirs.status == 413) and "unknown hosts"
     # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
     is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
-    # Where the ConfigMap and the location set a header, these responses have the ConfigMap's value.
-    is_added = before is None or (is_signing_in(theirs) and rest == "x-frame-options" and after is not None)
-    return role == "response" and is_bare and is_added and rest not in ("location", "set-cookie") and "added headers"
+    if aspect == "response x-frame-options" and before and after:
+        # Where the ConfigMap and the location set a header, these responses have the ConfigMap's value.
+        return (is_signing_in(theirs) or is_page(theirs)) and "added headers"
+    return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie") and "added headers"
 
 
 def general_with_drop_in(aspect: str, before: Any, after: Any, theirs: Exchange) -> str | bool:
@@ -321,12 +322,15 @@ ANNOUNCED = {
 
 def of_error_pages(found, messages, snippet, theirs, ours):
     """Returns the aspects that the verdicts about error pages announce. The Service and the error that it is told must be the same."""
+    # The headers of the original response stay.
+    kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
     if not is_page(theirs):
         # Without a default backend, nginx replaces errors with one of its own.
         is_replaced = theirs.status >= 400 and not theirs.body.startswith("pod ") and not is_page(ours)
-        return ["response |body|status"] * (is_replaced and any(it.startswith("error responses are not replaced") for it in messages))
-    # The backend's headers stay.
-    kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
+        if is_replaced and any(it.startswith("error responses are not replaced") for it in messages):
+            return ["response |body|status"]
+        # A snippet has returned the status, and nginx denies its page to the client.
+        return kept * (theirs.is_page_denied and f"return {ours.status}" in snippet)
     if (not theirs.ingress or f"return {theirs.status}" in snippet) and not ours.calls and not is_page(ours):
         # A snippet has returned the status.
         return ["body", "response content-type$", *kept]

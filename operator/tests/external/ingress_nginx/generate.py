@@ -175,9 +175,6 @@ def random_requests(random, name, ingresses, count):
     if any("snippet" in key for key in annotations):
         others += ["/private", "/private/x", "/robots.txt", "/api/v1/users", "/shop", "/shop/x"]
 
-    # With that annotation, nginx announces a body to the mirror and sends none, so the request is not logged until a timeout.
-    has_bodies = "mirror-request-body" not in annotations
-
     def request():
         path = random.choice(paths)
         host = random.choice(hosts) if random.random() < 0.2 else path.host.replace("*", "x") or hosts[0]
@@ -188,7 +185,7 @@ def random_requests(random, name, ingresses, count):
         headers = [(key, random.choice(values)) for key, (share, values) in REQUEST_HEADERS.items() if random.random() < share]
         if method == "OPTIONS" and random.random() < 0.7:
             headers.append(("Access-Control-Request-Method", "PUT"))
-        size = random.choice([10, 1024, 1025, 3000]) if method == "POST" and has_bodies else 0
+        size = random.choice([10, 1024, 1025, 3000]) if method == "POST" else 0
         # curl fails when the response comes before it has sent the body.
         is_http2 = scheme == "https" and not size and random.random() < 0.05
         return Request(host, target, scheme, method, tuple(headers), size, random.choice(SOURCES), is_http2=is_http2)

@@ -96,6 +96,21 @@ pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     draft.policies.clone()
 }
 
+/// Returns the policies of the redirect that adds a slash to the path of a complete draft: those of the location without its guards,
+/// even if the server responds to all requests that have the slash.
+pub(super) fn of_slash_redirect(draft: &Draft<'_>) -> Policies {
+    let is_early = draft.case.as_ref().is_some_and(|case| case.is_early);
+    let traffic = if is_early && draft.options.replaces_nginx() {
+        let mut plain = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
+        plain.case = Some(Case::default());
+        of_location(&mut plain);
+        plain.policies.traffic
+    } else {
+        draft.policies.traffic.clone()
+    };
+    Policies { traffic, ..Policies::default() }
+}
+
 /// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.
 pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: bool) {
     let (server, own) = common(draft);
