@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::mpsc::{Receiver, channel};
 
 use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered};
+use postern_dataplane_support::http3::relay::scheme;
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
@@ -67,7 +68,7 @@ fn service_gets_pseudo_headers_with_and_without_a_list() {
     let request =
         "PUT /x/../%70rivate?a=b HTTP/1.1\r\nHost: shop\r\nX-A: 1\r\nX-B: 2\r\nContent-Length: 1\r\n\r\na";
     let pseudo =
-        [(":authority", "inner"), (":method", "PUT"), (":path", "/private?a=b"), (":scheme", "http")];
+        [(":authority", "inner"), (":method", "PUT"), (":path", "/private?a=b"), (":scheme", scheme())];
     let [all, listed] = [json!({}), json!({ "requestHeaders": ["x-a"] })].map(|settings| {
         let service = allowing(std::slice::from_ref(&rewrite), settings, OkHttpResponse::default(), &backend);
         service.check_of(request).headers

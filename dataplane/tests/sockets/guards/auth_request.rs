@@ -2,6 +2,7 @@
 
 use postern_dataplane_support::blocking::guards::on_listener;
 use postern_dataplane_support::blocking::{Backend, Gateway, config, rule};
+use postern_dataplane_support::http3::relay::scheme;
 use serde_json::{Value, json};
 
 use super::{WEB, send, with};
@@ -23,8 +24,9 @@ fn responding(status: u16, lines: &str) -> Backend {
 
 #[test]
 fn service_gets_the_headers_of_ingress_nginx_and_no_forged_ones() {
+    let url = format!("{}://shop.example:81/a?b=c%20d", scheme());
     let expected: [(&str, &[&str]); 12] = [
-        ("x-original-url", &["http://shop.example:81/a?b=c%20d"]),
+        ("x-original-url", &[url.as_str()]),
         ("x-original-method", &["POST"]),
         ("x-sent-from", &["nginx-ingress-controller"]),
         ("x-real-ip", &["127.0.0.1"]),
@@ -76,7 +78,7 @@ fn templates_fill_path_host_and_headers() {
         ("host", &["login.example"]),
         ("x-forwarded-host", &["a"]),
         ("x-original-uri", &["/a?b"]),
-        ("x-scheme", &["http"]),
+        ("x-scheme", &[scheme()]),
         ("x-sent-from", &[]),
         ("x-role", &[]),
     ];
@@ -178,7 +180,11 @@ fn client_cannot_change_the_host_of_the_sign_in_page() {
         ("https://login.test%{url.query.to}", "/?to=/start", Some("https://login.test/start")),
         ("https://%{url.query.to}.login.test/", "/?to=other.test/", None),
         ("https://%{url.query.to}.login.test%{url.target}", "/?to=eu", Some("https://eu.login.test/?to=eu")),
-        ("%{url.scheme}://%{server.address}:%{url.query.to}/", "/?to=81", Some("http://a:81/")),
+        (
+            "%{url.scheme}://%{server.address}:%{url.query.to}/",
+            "/?to=81",
+            Some(&*format!("{}://a:81/", scheme())),
+        ),
     ] {
         let (auth, backend) = (responding(401, ""), Backend::echo());
         let answer = send(&guarded(json!({ "signIn": page }), &auth, &backend), &format!("GET {target}"), "");

@@ -6,6 +6,7 @@ use std::time::Duration;
 use http::Request;
 use postern_dataplane::ClientAddress;
 use postern_dataplane_support::blocking::{Backend, Gateway, config, h2c, rule};
+use postern_dataplane_support::http3::relay::scheme;
 use serde_json::{Value, json};
 
 use super::{KEY, api_key, with};
@@ -42,10 +43,10 @@ fn get(target: &str, headers: &str) -> String {
 
 #[test]
 fn service_gets_a_description_that_the_client_cannot_change() {
-    let url = "http://shop.example:81/a?b=c%20d";
+    let url = &*format!("{}://shop.example:81/a?b=c%20d", scheme());
     let described = [
         ("x-forwarded-method", "POST"),
-        ("x-forwarded-proto", "http"),
+        ("x-forwarded-proto", scheme()),
         ("x-forwarded-host", "shop.example:81"),
         ("x-forwarded-uri", "/a?b=c%20d"),
         ("x-forwarded-for", "127.0.0.1"),
@@ -178,7 +179,7 @@ fn forward_auth_and_http_agree_on_what_a_denial_is() {
 fn only_navigations_are_sent_to_sign_in() {
     let auth =
         service(&UNAUTHORIZED.replace("Set-Cookie", "Location: https://portal.example/\r\nSet-Cookie"));
-    let back = "http%3A%2F%2Fshop.example%2Fa%2520b%3Fc%3Dd%2Be%26rd%3Df";
+    let back = format!("{}%3A%2F%2Fshop.example%2Fa%2520b%3Fc%3Dd%2Be%26rd%3Df", scheme());
     let page = |url| json!({ "signIn": { "url": url, "parameter": "to" } });
     for (settings, location) in [
         (page("/start"), format!("/start?to={back}")),
@@ -214,7 +215,7 @@ fn only_navigations_are_sent_to_sign_in() {
 #[test]
 fn sign_in_page_that_is_not_exempt_does_not_redirect_to_itself() {
     let auth = service(UNAUTHORIZED);
-    for url in ["/start", "http://shop.example/start?app=1"] {
+    for url in ["/start", &*format!("{}://shop.example/start?app=1", scheme())] {
         let settings = json!({ "signIn": { "url": url, "parameter": "rd" } });
         let (gateway, _backend) = guarded(forward_auth(settings), auth.address());
         assert_eq!(gateway.ask(&get("/start?rd=x", NAVIGATION)).status, 401, "{url}");

@@ -143,14 +143,8 @@ impl Link {
 
     async fn forward(self: Arc<Self>, mut request: Request<Incoming>) -> io::Result<Response<Download>> {
         let uri = take_uri(&mut request).ok_or_else(|| self.refuse("it needs one valid host".into()))?;
-        let headers = request.headers_mut();
-        for (name, of_framing) in
-            [(TRANSFER_ENCODING, "chunked"), (CONNECTION, "close"), (CONNECTION, "keep-alive")]
-        {
-            if headers.get(&name).is_some_and(|value| value == of_framing) {
-                headers.remove(name);
-            }
-        }
+        request.headers_mut().remove(CONNECTION);
+        request.headers_mut().remove(TRANSFER_ENCODING);
         let name = uri.host().filter(|host| DnsName::try_from(*host).is_ok()).unwrap_or("a").to_owned();
         *request.uri_mut() = uri;
         let connection = self.connection.get_or_try_init(|| self.connect(name)).await?;

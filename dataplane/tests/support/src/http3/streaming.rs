@@ -7,7 +7,8 @@ use std::task::{Context, Poll, ready};
 use bytes::{Buf, Bytes};
 use futures::future::{BoxFuture, Fuse, FutureExt};
 use h3::client::RequestStream;
-use http::{Request, Response};
+use http::header::EXPECT;
+use http::{Request, Response, StatusCode};
 use http_body_util::BodyExt;
 use hyper::body::{Body, Frame};
 
@@ -17,7 +18,7 @@ use super::{Code, Http3, StreamError};
 pub struct Download {
     stream: RequestStream<h3_quinn::RecvStream, Bytes>,
     has_all_data: bool,
-    upload: Fuse<BoxFuture<'static, ()>>,
+    upload: Fuse<BoxFuture<'static, Result<(), StreamError>>>,
     _connection: Http3,
 }
 
@@ -33,16 +34,20 @@ impl Http3 {
     where
         B: Body<Data = Bytes, Error: Error + Send + Sync> + Send + Unpin + 'static,
     {
+        let mut may_upload = !request.headers().contains_key(EXPECT);
         let (head, body) = request.into_parts();
         let (sending, mut stream) = self.send(Request::from_parts(head, ())).await?.split();
-        // An early response may stop the upload. The response shows all other failures.
-        let mut upload = Upload { stream: sending, is_whole: false }.send(body).map(drop).boxed().fuse();
+        let mut upload = Upload { stream: sending, is_whole: false }.send(body).boxed().fuse();
         loop {
             let head = tokio::select! {
                 biased;
-                () = &mut upload => continue,
+                sent = &mut upload, if may_upload => {
+                    sent?;
+                    continue;
+                }
                 head = stream.recv_response() => head?,
             };
+            may_upload |= head.status() == StatusCode::CONTINUE;
             if !head.status().is_informational() {
                 return Ok(head.map(|()| Download {
                     stream,
@@ -56,18 +61,21 @@ impl Http3 {
 }
 
 impl Upload {
-    async fn send<B>(mut self, mut body: B) -> Result<(), Box<dyn Error + Send + Sync>>
+    /// Fails only if the body does. An early response may stop the stream, and the response shows all other failures.
+    async fn send<B>(mut self, mut body: B) -> Result<(), StreamError>
     where
         B: Body<Data = Bytes, Error: Error + Send + Sync> + Send + Unpin + 'static,
     {
         while let Some(frame) = body.frame().await {
-            match frame?.into_data() {
-                Ok(data) => self.stream.send_data(data).await?,
-                Err(other) => self.stream.send_trailers(other.into_trailers().unwrap_or_default()).await?,
+            let sent = match frame.map_err(|error| StreamError::Undefined(Box::new(error)))?.into_data() {
+                Ok(data) => self.stream.send_data(data).await,
+                Err(other) => self.stream.send_trailers(other.into_trailers().unwrap_or_default()).await,
+            };
+            if sent.is_err() {
+                return Ok(());
             }
         }
-        self.stream.finish().await?;
-        self.is_whole = true;
+        self.is_whole = self.stream.finish().await.is_ok();
         Ok(())
     }
 }
@@ -89,7 +97,9 @@ impl Body for Download {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, StreamError>>> {
         let this = self.get_mut();
-        let _ = this.upload.poll_unpin(context);
+        if let Poll::Ready(sent) = this.upload.poll_unpin(context) {
+            sent?;
+        }
         if !this.has_all_data {
             if let Some(mut data) = ready!(this.stream.poll_recv_data(context))? {
                 return Poll::Ready(Some(Ok(Frame::data(data.copy_to_bytes(data.remaining())))));
