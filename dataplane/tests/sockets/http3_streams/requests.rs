@@ -1,5 +1,7 @@
 //! Heads, bodies, interim responses and trailers.
 
+use std::time::{Duration, Instant};
+
 use bytes::Bytes;
 use postern_dataplane_support::{await_metric, http3, within};
 use tokio::io::AsyncWriteExt as _;
@@ -31,6 +33,24 @@ async fn head_is_translated_in_both_directions() {
     assert_eq!(answer.trailers.expect("trailers")["x-sum"], "7");
     assert_eq!(site.logged(1).await, ["3 201 null"]);
     await_metric(&site.plane, r#"network_protocol_version="3""#).await;
+}
+
+#[tokio::test]
+async fn get_whose_stream_ends_in_a_later_packet_has_no_body() {
+    let site = Site::start(|_| ()).await;
+    let raw = site.raw().await;
+    // The plane waits one second for the end, which a stalled machine can miss.
+    for _ in 0..30 {
+        let began = Instant::now();
+        let (send, _receive) = raw.open(&head("GET", "/manual", &[])).await;
+        assert_eq!(raw.ask(&head("GET", "/", &[])).await.0, 200);
+        drop(send);
+        if !site.forwarded().await.1.contains("transfer-encoding") {
+            return;
+        }
+        assert!(began.elapsed() >= Duration::from_secs(1));
+    }
+    panic!("the request always had a body");
 }
 
 #[tokio::test]
