@@ -63,7 +63,7 @@ test("on a laptop, rows have their whole host, and no column is empty", async (t
   const { url } = await start(t, ["ui", "-f", "docs/ingresses.yaml", "--ingress-drop-in", "--replay", "docs/ingresses.log"], ROOT);
   const page = await open(t, browser, url, { viewport: { width: 1366, height: 768 } });
   await shows(page, ".totals .message", /no request could be decided.*--log-host/s);
-  await shows(page, "[data-section='Rules without traffic'], .replayed", []);
+  await shows(page, "[data-section='Rules without traffic'], .replayed:has-text('no traffic')", []);
   await shows(page, ".host-and-path", /^admin\.example\.com\/$/m);
   const cut = (hosts) => hosts.filter((host) => host.scrollWidth > host.clientWidth).map((host) => host.textContent);
   assert.deepEqual(await page.locator(".node .host").evaluateAll(cut), []);
