@@ -18,7 +18,7 @@ use self::collapse::Collapser;
 pub(crate) use self::collapse::{Lead, Turn, Waited};
 pub(crate) use self::entry::{Draft, Entry};
 pub(crate) use self::freshness::Terms;
-pub(crate) use self::key::{Forwarded, Key, KeyHasher, Resource};
+pub(crate) use self::key::{Forwarded, Key, KeyHasher};
 pub(crate) use self::selection::{Selection, whole_length};
 use self::store::Store;
 pub(crate) use self::store::Ticket;

@@ -125,7 +125,7 @@ impl Fetch {
         let mut may_be_stream = announced.is_none() && !changed.is_closed();
         let (mut length, mut is_read) = (0, false);
         let trailers = loop {
-            if upstream.is_done() {
+            if !is_read && upstream.is_done() {
                 break None;
             }
             let deadlines = &self.outbound.deadlines;

@@ -11,7 +11,7 @@ use super::fetch::{self, Answer, Pending};
 use super::fill::Reader;
 use super::{Cached, announce};
 use crate::backend::Latest;
-use crate::cache::{Entry, Lead, Turn, Waited};
+use crate::cache::{Lead, Turn, Waited};
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
 use crate::codec::local_reply::LocalReply;

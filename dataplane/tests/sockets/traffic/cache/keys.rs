@@ -31,8 +31,13 @@ fn backend_with_the_proxy_protocol_has_entries_for_each_address() {
     let backend = answering(response(200, PUBLIC, "body"));
     let mut config = caching(&backend);
     config["backends"][WEB]["proxyProtocol"] = json!("v1");
-    let gateway =
-        Gateway::with(|settings: &mut Settings| settings.proxy_protocol = ProxyProtocolPorts::All, config);
+    let gateway = Gateway::with(
+        |settings: &mut Settings| {
+            settings.proxy_protocol = ProxyProtocolPorts::All;
+            settings.trusted_proxies = vec!["127.0.0.0/8".parse().expect("a network")];
+        },
+        config,
+    );
     for (client, expected) in [(1, STORED), (2, STORED), (1, HIT)] {
         let request = format!("PROXY TCP4 192.0.2.{client} 192.0.2.9 1000 80\r\n{}", get("/", ""));
         assert_eq!(status(&gateway.ask(&request)), expected);

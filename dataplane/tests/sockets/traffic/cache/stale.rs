@@ -64,6 +64,8 @@ fn stale_response_replaces_errors_and_their_pages_only_with_permission() {
         ("/allowed", "stale-if-error=3600", "old"),
         ("/late", "stale-if-error=60, stale-while-revalidate=60", "page"),
         ("/strict", "stale-if-error=3600, must-revalidate", "page"),
+        ("/proxy", "stale-if-error=3600, proxy-revalidate", "page"),
+        ("/shared", "stale-if-error=3600, s-maxage=10", "page"),
         ("/checked", "stale-if-error=3600, no-cache", "page"),
     ] {
         store_stale(&scene, path, directives);
