@@ -24,9 +24,6 @@ const MAX_ORDERED: usize = 2048;
 /// The longest value of a path match, in characters.
 const MAX_MATCH: usize = 1024;
 
-/// The most plain redirects of a server that get rules of their own. Each is compared with every location.
-const MAX_EARLY_REDIRECTS: usize = 16;
-
 /// A location of nginx's configuration, with the requests that it takes.
 #[derive(Clone)]
 pub(super) struct Entry<'a> {
@@ -53,13 +50,12 @@ pub(super) fn entries<'a>(
 ) -> Vec<Entry<'a>> {
     // The redirects of a server precede the body limit and the guards of its locations, so they need rules of their own. Where
     // those cannot be made, filters in the locations' rules are better than 500.
-    let has_few_redirects = |snippet: &Snippet| {
-        (1..=MAX_EARLY_REDIRECTS).contains(&snippet.steps.len()) && !snippet.is_script(Level::Server)
-    };
+    let has_plain_redirects =
+        |snippet: &Snippet| !snippet.steps.is_empty() && !snippet.is_script(Level::Server);
     // Connections that are passed through need the backend of `/`, which a rule that only redirects lacks.
     if options.replaces_nginx()
         && server.passthrough_of.is_none()
-        && server.snippet().iter().any(has_few_redirects)
+        && server.snippet().iter().any(has_plain_redirects)
     {
         let entries = ordered_entries(server, fallback, options, simplifies, true);
         if entries.iter().all(|entry| entry.obstacle.is_none() && !entry.case.iter().any(Case::has_verdicts))

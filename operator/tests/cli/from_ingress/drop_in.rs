@@ -149,15 +149,18 @@ fn mounted_configuration_of_modsecurity_counts_as_blocking() {
 #[test]
 fn redirects_of_a_server_precede_guards_and_the_body_limit_or_have_a_verdict() {
     let request = "route --ingress-drop-in POST http://shop.test/admin/0 -H content-length:2000000";
-    for (count, answer, verdict) in
-        [(2, "answer: 302", "server-snippet: kept"), (70, "answer: 403", "server-snippet: changed")]
+    let arguments = format!("{ARGUMENTS} --enable-ssl-passthrough,");
+    for (is_passed_through, answer, verdict) in
+        [(false, "answer: 302", "server-snippet: kept"), (true, "answer: 403", "server-snippet: changed")]
     {
-        let steps =
-            String::from_iter((0..count).map(|number| format!("rewrite ^/admin/{number}$ /new redirect;")));
-        let snippet = format!("annotations: {{ nginx.ingress.kubernetes.io/server-snippet: '{steps}',");
+        let annotations = format!(
+            "annotations: {{ nginx.ingress.kubernetes.io/server-snippet: 'rewrite ^/admin/0$ /new redirect;', \
+             nginx.ingress.kubernetes.io/ssl-passthrough: '{is_passed_through}',"
+        );
         let edits = [
-            ("annotations: {", snippet.as_str()),
+            ("annotations: {", annotations.as_str()),
             ("\ndata: {", "\ndata: { allow-snippet-annotations: 'true',"),
+            (ARGUMENTS, arguments.as_str()),
         ];
         assert_says(&format!("{request} --client 198.51.100.1"), &edits, &[answer]);
         assert_says("from-ingress --ingress-drop-in", &edits, &[verdict]);

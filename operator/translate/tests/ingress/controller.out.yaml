@@ -13,7 +13,7 @@
 # edge/controller: ConfigMap key upstream-keepalive-timeout: not needed: it only tunes nginx and does not affect responses
 # edge/controller: ConfigMap key use-forwarded-headers: not needed: its value asks for nothing
 # edge/controller: ConfigMap key use-gzip: kept
-# edge/controller: ConfigMap key use-proxy-protocol: changed: turn the PROXY protocol on in the PosternParameters of the Gateway
+# edge/controller: ConfigMap key use-proxy-protocol: changed: turn the PROXY protocol on in the PosternParameters of the Gateway; if the load balancer terminates TLS, routes take its requests for cleartext, and redirects to HTTPS loop: let it pass TLS through, or serve the Ingresses as they are
 # edge/controller: ConfigMap key worker-processes: not needed: it only tunes nginx and does not affect responses
 ---
 apiVersion: gateway.networking.k8s.io/v1
