@@ -69,7 +69,7 @@ impl Machine {
     ) -> Self {
         agenda.add(handle);
         Self {
-            path: Path { validated: quinn.remote_address() },
+            path: Path::new(quinn.remote_address()),
             quinn,
             error: None,
             closed: None,
@@ -142,6 +142,16 @@ impl Machine {
         segments: usize,
         buffer: &mut Vec<u8>,
     ) -> Option<Transmit> {
+        loop {
+            let transmit = self.build(now, segments, buffer)?;
+            if self.path.permits(transmit.destination, now) {
+                return Some(transmit);
+            }
+            buffer.clear();
+        }
+    }
+
+    fn build(&mut self, now: Instant, segments: usize, buffer: &mut Vec<u8>) -> Option<Transmit> {
         let transmit = if self.path.is_moving(&self.quinn) {
             self.acceptors.iter_mut().for_each(Waiter::wake);
             self.path.transmit(&mut self.quinn, now, buffer)

@@ -5,20 +5,39 @@
 //! returns to the old address. So such a packet without a challenge shows that its destination is validated.
 
 use std::net::SocketAddr;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
+use postern_common::TokenBucket;
 use quinn_proto::{Connection, Transmit};
 
 /// A smaller datagram had room for a challenge, and is no probe of the MTU or of another path: those have at least 1,200 bytes.
 const ROOMY: usize = 1000;
+/// How many datagrams a connection may send to IP addresses that are not validated, and the time in which it gains another.
+const PROBES: u64 = 16;
+const PROBE_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The address that the requests of a connection are attributed to.
 pub(super) struct Path {
     /// At first that of the handshake, which quinn completes only at one address. A new port alone does not change it.
     pub(super) validated: SocketAddr,
+    probes: Option<TokenBucket>,
 }
 
 impl Path {
+    pub(super) fn new(of_handshake: SocketAddr) -> Self {
+        Self { validated: of_handshake, probes: None }
+    }
+
+    /// Returns whether a datagram may be sent. quinn responds to every small probe with 1,200 bytes, which a client could direct at
+    /// a third party.
+    pub(super) fn permits(&mut self, destination: SocketAddr, now: Instant) -> bool {
+        destination.ip() == self.validated.ip()
+            || self
+                .probes
+                .get_or_insert_with(|| TokenBucket::new(PROBES, PROBE_INTERVAL, now))
+                .try_spend(1, now)
+    }
+
     /// Returns whether the client uses an IP address that is not validated yet.
     pub(super) fn is_moving(&self, quinn: &Connection) -> bool {
         quinn.remote_address().ip() != self.validated.ip()
@@ -45,5 +64,19 @@ impl Path {
             self.validated = transmit.destination;
         }
         Some(transmit)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn addresses_that_are_not_validated_share_few_datagrams() {
+        let address = |host: u8, port: u16| SocketAddr::from(([127, 0, 0, host], port));
+        let (mut path, now) = (Path::new(address(1, 1)), Instant::now());
+        assert_eq!((2..100).filter(|host| path.permits(address(*host, 1), now)).count(), 16);
+        assert!(path.permits(address(1, 2), now));
+        assert!(path.permits(address(2, 1), now + PROBE_INTERVAL));
     }
 }

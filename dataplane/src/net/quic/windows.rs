@@ -90,7 +90,9 @@ impl Windows {
 
     fn grow_receive(&mut self, quinn: &mut Connection, streams: usize) {
         let wanted = receive_window(streams).min(2 * self.receive);
-        if wanted > self.receive && self.budget.from_clients.try_take(wanted - self.receive) {
+        if wanted > self.receive
+            && self.budget.from_clients.try_take(wanted - self.receive, self.receive - RECEIVE_WINDOW)
+        {
             self.receive = wanted;
             quinn.set_receive_window(var_int(wanted as u64));
         }

@@ -99,9 +99,12 @@ impl ReceiveBudget {
         self.limited.load(Relaxed)
     }
 
-    /// Claims bytes for the window of a QUIC connection, if there is room. Returns whether there is.
-    pub(in crate::net) fn try_take(&self, bytes: usize) -> bool {
-        let add = |used: usize| used.checked_add(bytes).filter(|sum| *sum <= self.total());
+    /// Claims bytes for the window of a QUIC connection that has `held` some already. Returns whether there is room.
+    ///
+    /// It keeps them until it ends, so it has to leave as much free as it held before.
+    pub(in crate::net) fn try_take(&self, bytes: usize, held: usize) -> bool {
+        let add =
+            |used: usize| used.checked_add(bytes).filter(|sum| *sum <= self.total().saturating_sub(held));
         self.used.fetch_update(Relaxed, Relaxed, add).is_ok()
     }
 

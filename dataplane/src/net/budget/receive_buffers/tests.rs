@@ -164,3 +164,11 @@ fn nothing_is_measured_without_a_memory_limit() {
     budget.resize(None);
     assert!(budget.meter().is_none());
 }
+
+#[test]
+fn each_quic_connection_leaves_room_for_the_next() {
+    let budget = ReceiveBudget::default();
+    budget.resize(Some(8 * 64));
+    let take_all = || (0..).take_while(|held| budget.try_take(1, *held)).count();
+    assert_eq!([take_all(), take_all(), take_all()], [32, 16, 8]);
+}
