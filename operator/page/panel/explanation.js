@@ -215,7 +215,8 @@ function Steps({ context, explained, shortlist }) {
       ${access && html`<${Section} title="Guards"><${List} items=${access.policies}>${guard}<//><//>`}
       <${Limits} context=${context} limits=${explained.limits} />
       ${lines("Filters", filters)}
-      ${cache && lines("Cache", [cache.summary, ...cache.key.map((part) => part.join(": "))])}
+      ${cache && lines("Cache", [cache.summary])}
+      ${lines("Cache key", cache?.key.map((part) => part.join(": ")) ?? [])}
       ${
         sent &&
         html`<${Section} title="The backend receives">

@@ -125,5 +125,5 @@ test("a rule with a cache shows its hits, and an explanation its key", async (t)
   await shows(page, "[data-tile='Cache hits'] :is(strong, .small)", ["75%", "3 hits"]);
   await shows(page, ".requests", /to cafe\/orders:8080, cache hit/);
   await page.fill("[name=url]", "http://cafe.localhost/api/orders?page=2");
-  await shows(page, "[data-section=Cache]", /host: cafe\.localhost.*page=2/s);
+  await shows(page, "[data-section='Cache key']", /host: cafe\.localhost.*page=2/s);
 });
