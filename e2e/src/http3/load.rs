@@ -46,13 +46,15 @@ impl Load {
 
     /// Waits until so many requests are answered in all, and returns the losses since the last call.
     pub async fn losses_until(&self, answered: usize) -> Result<Vec<String>, Error> {
-        let is_reached = poll(TIMEOUT, async || Ok(lock(&self.tally).answered >= answered)).await?;
-        let losses = take(&mut lock(&self.tally).losses);
-        if is_reached {
-            Ok(losses)
-        } else {
-            Err(format!("fewer than {answered} responses: {losses:?}").into())
+        let count = || lock(&self.tally).answered;
+        // A busy machine may take any time for all of them, so only a standstill fails.
+        while count() < answered {
+            let next = answered.min(count() + 1000);
+            if !poll(TIMEOUT, async || Ok(count() >= next)).await? {
+                return Err(format!("fewer than {next} responses: {:?}", lock(&self.tally).losses).into());
+            }
         }
+        Ok(take(&mut lock(&self.tally).losses))
     }
 
     /// Waits for the open requests.

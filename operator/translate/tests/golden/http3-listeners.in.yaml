@@ -33,7 +33,7 @@ spec:
   - {name: udp, port: 444, protocol: UDP}
   - {name: proxied, port: 445, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
   - {name: mutual, port: 446, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
-  - {name: old-tls, port: 447, protocol: HTTPS, tls: {certificateRefs: [{name: tls}], options: {postern.dev/tls-cipher-suites: ECDHE-ECDSA-AES128-GCM-SHA256}}}
+  - {name: old-tls, port: 447, protocol: HTTPS, tls: {certificateRefs: [{name: tls}], options: {postern.dev/tls-cipher-suites: "ECDHE-ECDSA-AES128-GCM-SHA256:TLS_AES_128_CCM_SHA256"}}}
   - {name: http1, port: 448, protocol: HTTPS, tls: {certificateRefs: [{name: tls}], options: {postern.dev/alpn: http/1.1}}}
   - {name: taken, port: 449, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
 ---

@@ -3,7 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
+use postern_translate::snapshot::{Observed, ObservedGateway};
 use postern_translate::translate;
+use postern_translate::workload::listener_limits;
 use postern_translate_support::{given, pairs, render};
 
 #[test]
@@ -44,6 +46,21 @@ fn secret_holds_as_many_revocation_lists_as_a_config_map() {
         let mut names = plans.values().flat_map(|plan| plan.config.authorities.keys());
         assert_eq!(names.any(|name| name.ends_with("listed/ca.crl")), is_served, "{bytes} bytes");
     }
+}
+
+#[test]
+fn http3_stays_on_while_parameters_are_invalid() {
+    let text = std::fs::read_to_string(folder().join("http3-ports.in.yaml")).expect("readable");
+    let key = postern_config::ObjectKey::new("edge", "web");
+    let before = translate(&given::snapshot(&text)).plans;
+    let workload = before.get(&key).and_then(|plan| plan.workload.as_ref()).expect("it runs");
+    let listener_limits = listener_limits::recorded(&workload.service_account.metadata);
+    let running = ObservedGateway { has_workload: true, listener_limits, ..ObservedGateway::default() };
+    let mut snapshot = given::snapshot(&text.replace("{http3: {}}", "{http3: {}, maxHeadBytes: 1}"));
+    snapshot.observed = Observed::Known([(key.clone(), running)].into_iter().collect());
+    let after = translate(&snapshot).plans;
+    let plan = after.get(&key).filter(|plan| plan.workload.is_none()).expect("it is left as it is");
+    assert_eq!(Vec::from_iter(plan.config.http3_offers().ports()), [443, 444]);
 }
 
 fn inputs() -> Vec<PathBuf> {

@@ -282,6 +282,20 @@ async fn a_port_that_cannot_be_opened_is_reported_by_listener() {
     world.acknowledged(|state| state.is_some_and(is_named)).await;
 }
 
+#[tokio::test]
+async fn a_udp_port_that_cannot_be_opened_fails_no_listener_of_tcp() {
+    let mut world = World::start().await;
+    world.publish(1, listens(80), Config::default());
+    let mut client = Client::new(&world, "shop").await;
+    let update = client.update().await;
+    let port = postern_config::Port::udp(80);
+    let state = ClientState { failed: [(port, "in use".into())].into(), ..Client::state(&update) };
+    client.report(wire::report(&state)).await;
+    let is_named =
+        |state: &Acknowledged| state.failed_ports.contains_key(&port) && state.failed_listeners.is_empty();
+    world.acknowledged(|state| state.is_some_and(is_named)).await;
+}
+
 fn plane(port: u16) -> std::sync::Arc<Plane> {
     install_crypto();
     let binds = Binds { overrides: [(80.into(), ([127, 0, 0, 1], port).into())].into(), ..Binds::default() };
