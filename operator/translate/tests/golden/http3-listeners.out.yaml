@@ -80,9 +80,6 @@ configs:
           type: https
         tls:
           cipherSuites:
-          - TLS_AES_128_GCM_SHA256
-          - TLS_AES_256_GCM_SHA384
-          - TLS_CHACHA20_POLY1305_SHA256
           - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
       proxied:
         port: 445
@@ -194,9 +191,9 @@ gateways:
       old-tls:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-cipher-suites` has entries that are not supported and are left out: `TLS_AES_128_CCM_SHA256`; `postern.dev/tls-cipher-suites` leaves no suite of TLS 1.3, so clients need TLS 1.2"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: The data plane is serving the listener, also over HTTP/3"
+          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because the listener allows no cipher suite of TLS 1.3"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       proxied:
