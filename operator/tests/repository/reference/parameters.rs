@@ -18,6 +18,7 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("dataPlane.adminPort", "workload/pod.rs ADMIN_PORT"),
     ("dataPlane.bufferedBodies.perConnection", "dataplane/src/settings/mod.rs buffered_per_connection bytes"),
     ("dataPlane.bufferedBodies.total", "budget/mod.rs DEFAULT_TOTAL bytes"),
+    ("dataPlane.cache", "cache/memory.rs DEFAULT_SIZE bytes"),
     ("dataPlane.compressionMemory", "encoders.rs MAX_ENCODER_MEMORY bytes"),
     ("dataPlane.concurrentHealthChecks", "dataplane/src/settings/mod.rs health_checks"),
     ("dataPlane.concurrentLookups", "dataplane/src/settings/mod.rs lookups"),

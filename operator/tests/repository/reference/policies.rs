@@ -71,6 +71,7 @@ fn stated_defaults_are_those_of_the_code() {
     };
     let defaults = [
         ("compression.encodings", vec![format!("[{}]", Encoding::ALL.map(Encoding::as_str).join(", "))]),
+        ("cache.maxObject", value("model/policy/traffic.rs DEFAULT_MAX_OBJECT bytes")),
         ("compression.minBytes", value("model/policy/traffic.rs DEFAULT_MIN_BYTES bytes")),
         ("compression.types", Compression::DEFAULT_TYPES.map(String::from).into()),
         ("connection.idleTimeout", value("dataplane/src/settings/mod.rs upstream_idle_time")),
