@@ -1,4 +1,9 @@
-//! Collects a response body in one allocation, which hits send without a copy.
+//! The body of a stored response, in blocks that hits send without a copy.
+//!
+//! The allocator can reuse blocks of one size for any other body. With one allocation for each body, a mix of sizes took 1.4 times
+//! the size of the cache.
+
+use std::mem::take;
 
 use bytes::Bytes;
 
@@ -6,51 +11,114 @@ use super::memory::{Charge, allocated};
 use super::store::Ticket;
 use crate::telemetry::cache::Reason;
 
+/// A whole body. All blocks but the last have the same length, and none is empty.
+#[derive(Clone, Default)]
+pub(crate) struct Body(Vec<Bytes>);
+
 /// A body that is arriving.
 #[derive(Default)]
 pub(crate) struct GrowingBody {
+    full: Body,
+    last: Block,
+    /// The length that the head has announced, or 0.
+    announced: usize,
+}
+
+/// Its memory counts until the last reference to it is dropped.
+#[derive(Default)]
+struct Block {
     bytes: Vec<u8>,
     _charge: Option<Charge>,
 }
 
-impl GrowingBody {
-    /// Reserves memory for `capacity` bytes. Fails if the cache has no room.
-    pub(crate) fn with_capacity(capacity: usize, ticket: &Ticket) -> Result<Self, Reason> {
-        let charge = ticket.reserve(allocated(capacity))?;
-        Ok(Self { bytes: Vec::with_capacity(capacity), _charge: Some(charge) })
+/// The length of a full block. A body that is announced with up to twice as much has a single block, and leaves in one write.
+const BLOCK: usize = 64 * 1024;
+/// The bytes that refer to a block.
+const BOOKKEEPING: usize = 96;
+
+fn weight(capacity: usize) -> usize {
+    allocated(capacity) + BOOKKEEPING
+}
+
+impl Body {
+    pub(crate) fn len(&self) -> usize {
+        self.0.last().map_or(0, |last| (self.0.len() - 1) * self.0[0].len() + last.len())
     }
 
-    /// Appends a chunk. Fails without a change if the body would exceed `max` bytes, or the cache has no room.
-    pub(crate) fn push(&mut self, chunk: &[u8], max: usize, ticket: &Ticket) -> Result<(), Reason> {
-        let length = self.bytes.len() + chunk.len();
-        if length > max {
+    /// Returns the bytes from a position to the end of its block; `None` at the end of the body.
+    pub(crate) fn chunk_at(&self, position: usize) -> Option<Bytes> {
+        let size = self.0.first()?.len();
+        (position < self.len()).then(|| self.0[position / size].slice(position % size..))
+    }
+
+    /// Returns the memory that it takes.
+    pub(super) fn weight(&self) -> usize {
+        self.0.iter().map(|block| weight(block.len())).sum()
+    }
+}
+
+impl GrowingBody {
+    /// Begins a body of the `announced` length, which is 0 if it is unknown. Fails if the cache cannot have room for it.
+    pub(crate) fn new(announced: usize, ticket: &Ticket) -> Result<Self, Reason> {
+        ticket.could_reserve(announced).then(|| Self { announced, ..Self::default() }).ok_or(Reason::NoRoom)
+    }
+
+    /// Moves a chunk into it. Fails if the body would exceed `max` bytes or the cache has no room, and leaves the rest in `chunk`.
+    pub(crate) fn push(&mut self, chunk: &mut Bytes, max: usize, ticket: &Ticket) -> Result<(), Reason> {
+        if self.full.len() + self.last.bytes.len() + chunk.len() > max {
             return Err(Reason::TooLarge);
         }
-        if length > self.bytes.capacity() {
-            self.reallocate((self.bytes.capacity() * 2).clamp(length, max), ticket)?;
+        let size = if (BLOCK..=2 * BLOCK).contains(&self.announced) { self.announced } else { BLOCK };
+        while !chunk.is_empty() {
+            let (before, filled) = (self.full.len(), self.last.bytes.len());
+            let needed = size.min(filled + chunk.len());
+            if needed > self.last.bytes.capacity() {
+                let expected =
+                    if self.announced > before { self.announced - before } else { before + 2 * filled };
+                self.last.reallocate(expected.clamp(needed, size), ticket)?;
+            }
+            self.last.bytes.extend_from_slice(&chunk.split_to(needed - filled));
+            if needed == size {
+                self.full.0.push(Bytes::from_owner(take(&mut self.last)));
+            }
         }
-        self.bytes.extend_from_slice(chunk);
         Ok(())
     }
 
-    /// Returns the whole body. Its memory counts until the last clone is dropped.
-    pub(crate) fn freeze(mut self, ticket: &Ticket) -> Bytes {
-        if allocated(self.bytes.len()) < allocated(self.bytes.capacity()) {
-            // Without room for the copy, the larger allocation stays.
-            let _ = self.reallocate(self.bytes.len(), ticket);
-        }
-        Bytes::from_owner(self)
+    /// Returns some bytes from a position on; `None` if none have arrived.
+    pub(crate) fn chunk_at(&self, position: usize) -> Option<Bytes> {
+        self.full.chunk_at(position).or_else(|| {
+            let rest = self.last.bytes.get(position - self.full.len()..)?;
+            (!rest.is_empty()).then(|| Bytes::copy_from_slice(rest))
+        })
     }
 
+    /// Returns the whole body.
+    pub(crate) fn freeze(self, ticket: &Ticket) -> Body {
+        let Self { mut full, mut last, .. } = self;
+        let length = last.bytes.len();
+        if allocated(length) < allocated(last.bytes.capacity()) {
+            // Without room for the copy, the larger allocation stays.
+            let _ = last.reallocate(length, ticket);
+        }
+        if length > 0 {
+            full.0.push(Bytes::from_owner(last));
+        }
+        full
+    }
+}
+
+impl Block {
     fn reallocate(&mut self, capacity: usize, ticket: &Ticket) -> Result<(), Reason> {
-        let mut moved = Self::with_capacity(capacity, ticket)?;
-        moved.bytes.extend_from_slice(&self.bytes);
-        *self = moved;
+        let charge = ticket.reserve(weight(capacity))?;
+        let mut bytes = Vec::with_capacity(capacity);
+        bytes.extend_from_slice(&self.bytes);
+        *self = Self { bytes, _charge: Some(charge) };
         Ok(())
     }
 }
 
-impl AsRef<[u8]> for GrowingBody {
+impl AsRef<[u8]> for Block {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }

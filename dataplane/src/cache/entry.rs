@@ -5,6 +5,7 @@ use http::{HeaderMap, HeaderName, StatusCode, header};
 use pingora::http::ResponseHeader;
 use tokio::time::Instant;
 
+use super::body::Body;
 use super::freshness::{Freshness, Terms};
 use super::memory::allocated;
 use crate::codec::RequestHeader;
@@ -17,7 +18,7 @@ use crate::telemetry::cache::Reason;
 pub(crate) struct Entry {
     head: ReceivedHead,
     text: Bytes,
-    pub(crate) body: Bytes,
+    pub(crate) body: Body,
     pub(crate) freshness: Freshness,
     /// The request headers that select it, sorted.
     pub(super) vary: Box<[HeaderName]>,
@@ -64,7 +65,7 @@ impl Draft {
     }
 
     /// Joins it with its body. Returns `None` if it has more headers than the codec takes.
-    pub(crate) fn complete(&self, body: Bytes) -> Option<Entry> {
+    pub(crate) fn complete(&self, body: Body) -> Option<Entry> {
         let mut headers = self.response.headers.clone();
         for name in ["age", "authentication-info", "proxy-authentication-info"] {
             headers.remove(name);

@@ -13,7 +13,7 @@ mod store;
 
 use std::sync::{Arc, LazyLock};
 
-pub(crate) use self::body::GrowingBody;
+pub(crate) use self::body::{Body, GrowingBody};
 use self::collapse::Collapser;
 pub(crate) use self::collapse::{Lead, Turn, Waited};
 pub(crate) use self::entry::{Draft, Entry};

@@ -17,13 +17,13 @@ pub(crate) struct Selection {
     /// The status and the headers, unless they are those of the entry.
     changed: Option<Box<(StatusCode, HeaderMap)>>,
     /// What is left to send.
-    pub(crate) body: Bytes,
+    pub(crate) body: Range<usize>,
 }
 
 impl Selection {
     /// Applies the method, the conditions and the range of a request.
     pub(crate) fn new(entry: Arc<Entry>, request: &RequestHeader) -> Self {
-        let body = if request.method == Method::HEAD { Bytes::new() } else { entry.body.clone() };
+        let body = if request.method == Method::HEAD { 0..0 } else { 0..entry.body.len() };
         let mut selection = Self { entry, changed: None, body };
         let is_selective = (request.headers.keys())
             .any(|name| matches!(*name, header::IF_NONE_MATCH | header::IF_MODIFIED_SINCE | header::RANGE));
@@ -40,6 +40,14 @@ impl Selection {
         ResponseHead { status: *status, reason: None, headers: ResponseHeaders::Map(headers), ..stored }
     }
 
+    /// Takes the next part of the body; `None` at its end.
+    pub(crate) fn next_chunk(&mut self) -> Option<Bytes> {
+        let mut chunk = self.entry.body.chunk_at(self.body.start)?;
+        chunk.truncate(self.body.len());
+        self.body.start += chunk.len();
+        Some(chunk).filter(|chunk| !chunk.is_empty())
+    }
+
     fn narrow(&mut self, request: &RequestHeader) -> Option<(StatusCode, HeaderMap)> {
         let response = for_library(StatusCode::OK, self.entry.head().headers.to_map());
         let is_unmodified = not_modified_filter(request, &response)
@@ -48,7 +56,7 @@ impl Selection {
         if is_unmodified {
             // The type stays, since compression decides by it whether the 304 gets `Vary` and a weak tag.
             headers.remove(header::CONTENT_LENGTH);
-            self.body = Bytes::new();
+            self.body = 0..0;
             return Some((StatusCode::NOT_MODIFIED, headers));
         }
         let length = self.body.len();
@@ -66,7 +74,7 @@ impl Selection {
         headers.remove("content-md5");
         headers.insert(header::CONTENT_RANGE, HeaderValue::try_from(text).ok()?);
         headers.insert(header::CONTENT_LENGTH, range.len().into());
-        self.body = self.body.slice(range);
+        self.body = range;
         Some((status, headers))
     }
 }

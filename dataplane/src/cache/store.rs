@@ -12,7 +12,7 @@ use pingora_cache::{CacheEntryId, CacheEntryKey};
 
 use super::entry::Entry;
 use super::key::{Forwarded, Key, Resource};
-use super::memory::{Account, Charge, Size, allocated};
+use super::memory::{Account, Charge, Size};
 use crate::telemetry::cache::{CacheUsage, NamespaceUsage, Reason};
 
 /// The responses of all namespaces. Hits share its lock.
@@ -175,10 +175,14 @@ impl Contents {
         self.total.load(Relaxed) + bytes <= self.size.usable()
     }
 
-    fn reserve(&mut self, account: &Arc<Account>, bytes: usize) -> Result<Charge, Reason> {
+    /// No eviction can take back the memory of bodies that are arriving, or that only slow clients keep, so that has a limit.
+    fn could_reserve(&self, account: &Account, bytes: usize) -> bool {
         let stored = self.parts.get(&account.namespace).map_or(0, |part| part.order.total_size());
-        // No eviction can take back the memory of bodies that are arriving, or that only slow clients keep.
-        if account.bytes().saturating_sub(stored) + bytes > self.size.usable() / 2 {
+        account.bytes().saturating_sub(stored) + bytes < self.size.usable() / 2
+    }
+
+    fn reserve(&mut self, account: &Arc<Account>, bytes: usize) -> Result<Charge, Reason> {
+        if !self.could_reserve(account, bytes) {
             return Err(Reason::NoRoom);
         }
         while !self.has_room(bytes) {
@@ -239,6 +243,10 @@ impl Contents {
 }
 
 impl Ticket {
+    pub(super) fn could_reserve(&self, bytes: usize) -> bool {
+        self.store.read().could_reserve(&self.account, bytes)
+    }
+
     pub(super) fn reserve(&self, bytes: usize) -> Result<Charge, Reason> {
         self.store.write().reserve(&self.account, bytes)
     }
@@ -265,7 +273,7 @@ impl Ticket {
             _charge: contents.reserve(&self.account, bytes)?,
         };
         let part = contents.parts.get(&slot.namespace).ok_or(Reason::NoRoom)?;
-        part.order.admit(order_key(key), bytes + allocated(entry.body.len()), UNIX_EPOCH);
+        part.order.admit(order_key(key), bytes + entry.body.weight(), UNIX_EPOCH);
         contents.slots.insert(key, Box::new(slot));
         Ok(())
     }

@@ -81,6 +81,7 @@ fn of_data_plane() -> Metrics {
             "POST / HTTP/1.1\r\nhost: a\r\ncontent-type: application/grpc\r\nconnection: close\r\n\r\n",
         );
     }
+    send(http, "GET / HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n");
     for address in [http, proxied, tcp, tls] {
         send(address, "no request\r\n\r\n");
     }

@@ -77,3 +77,10 @@ spec:
   mode: Audit
   limits: [{name: hourly, requests: 1, per: 1h}]
   service: {backendRef: {name: empty, port: 80}, domain: web}
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: {name: cache}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: web}]
+  cache: {}

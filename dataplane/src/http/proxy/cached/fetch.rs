@@ -167,7 +167,7 @@ impl Fetch {
         }
     }
 
-    /// Decides whether a response is stored, and reserves its memory. [`Reason::Partial`] means that the whole response would be.
+    /// Decides whether a response is stored. [`Reason::Partial`] means that the whole response would be.
     fn admit(&self, received: &Received, sent: Instant) -> Result<(Draft, GrowingBody), Reason> {
         self.check_source(received)?;
         let head = received.upstream.head();
@@ -196,7 +196,7 @@ impl Fetch {
         if !has_end {
             return Err(Reason::Incomplete);
         }
-        Ok((draft, GrowingBody::with_capacity(length.unwrap_or(0) as usize, &self.ticket)?))
+        Ok((draft, GrowingBody::new(length.unwrap_or(0) as usize, &self.ticket)?))
     }
 
     /// Fails if a response depends on something that has changed since the key was made.

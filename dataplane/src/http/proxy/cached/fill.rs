@@ -16,7 +16,7 @@ use super::super::source::ResponseSource;
 use super::fetch::{Answer, Fetch};
 use crate::backend::Lineage;
 use crate::backend::upstream::Upstream;
-use crate::cache::{Draft, GrowingBody, Waited};
+use crate::cache::{Body, Draft, GrowingBody, Waited};
 use crate::codec::deadlines::Expired;
 use crate::codec::downstream::Interim;
 use crate::codec::fault::Fault;
@@ -40,7 +40,7 @@ struct Progress {
 /// What follows the bytes of [`Progress::body`].
 enum End {
     /// They have moved here.
-    Whole(Bytes),
+    Whole(Body),
     Trailers(Box<HeaderMap>),
     Broken(Fault),
     /// The chunk that did not fit. The client reads the rest from the backend.
@@ -67,8 +67,6 @@ enum Collected {
 
 /// How long other requests wait for a body of unknown length. It may be a stream that never ends.
 const STREAM_AFTER: Duration = Duration::from_secs(2);
-/// The most bytes that a client copies at once.
-const MAX_CHUNK: usize = 64 * 1024;
 
 impl Fetch {
     /// Gives the client the head, and stores the response once it is complete.
@@ -84,7 +82,7 @@ impl Fetch {
         }
         let fill = Arc::new(Fill { draft, progress: Mutex::new(Progress { body, end: None, reason: None }) });
         let (changed, changes) = watch::channel(());
-        let end = received.upstream.is_done().then(|| End::Whole(Bytes::new()));
+        let end = received.upstream.is_done().then(|| End::Whole(Body::default()));
         let reader = Reader { fill: Arc::clone(&fill), changes, position: 0, end, interest: None };
         self.answer(Ok(Answer::Filling(reader, was_stale)));
         let collected = self.collect(&mut received.upstream, &fill, &changed).await;
@@ -146,12 +144,12 @@ impl Fetch {
                 () = &mut patience, if may_be_stream => None,
             };
             match read {
-                Some((Some(chunk), _)) => {
+                Some((Some(mut chunk), _)) => {
+                    length += chunk.len() as u64;
                     deadlines.record_activity();
-                    if let Err(reason) = lock(&fill.progress).body.push(&chunk, max, &self.ticket) {
+                    if let Err(reason) = lock(&fill.progress).body.push(&mut chunk, max, &self.ticket) {
                         return Ok(Collected::Overflow(chunk, reason));
                     }
-                    length += chunk.len() as u64;
                     changed.send_replace(());
                 }
                 Some((None, trailers)) if is_read => break trailers,
@@ -186,15 +184,11 @@ impl Reader {
     /// Returns the next bytes that the fetch has collected. If there are none, takes the end if that is known.
     fn take_collected(&mut self) -> Option<Bytes> {
         let mut progress = lock(&self.fill.progress);
-        let unread = progress.body.as_ref().get(self.position..).unwrap_or_default();
-        if let Some(chunk) = unread.chunks(MAX_CHUNK).next() {
+        if let Some(chunk) = progress.body.chunk_at(self.position) {
             self.position += chunk.len();
-            return Some(Bytes::copy_from_slice(chunk));
+            return Some(chunk);
         }
-        self.end = Some(match progress.end.take()? {
-            End::Whole(body) => End::Whole(body.slice(self.position..)),
-            end => end,
-        });
+        self.end = Some(progress.end.take()?);
         progress.body = GrowingBody::default();
         None
     }
@@ -207,7 +201,7 @@ impl ResponseSource for Reader {
 
     fn is_done(&self) -> bool {
         match &self.end {
-            Some(End::Whole(rest)) => rest.is_empty(),
+            Some(End::Whole(body)) => self.position == body.len(),
             Some(End::Overflow(chunk, received)) => chunk.is_empty() && received.upstream.is_done(),
             _ => false,
         }
@@ -222,10 +216,15 @@ impl ResponseSource for Reader {
                 return Ok(Some(chunk));
             }
             match &mut self.end {
-                Some(End::Whole(rest) | End::Overflow(rest, _)) if !rest.is_empty() => {
+                Some(End::Whole(body)) => {
+                    let chunk = body.chunk_at(self.position);
+                    self.position += chunk.as_ref().map_or(0, Bytes::len);
+                    return Ok(chunk);
+                }
+                Some(End::Overflow(rest, _)) if !rest.is_empty() => {
                     return Ok(Some(take(rest)));
                 }
-                Some(End::Whole(_) | End::Trailers(_)) => return Ok(None),
+                Some(End::Trailers(_)) => return Ok(None),
                 Some(End::Overflow(_, received)) => return received.upstream.read_body().await,
                 Some(End::Broken(fault)) => return Err(fault.clone()),
                 None if is_fetching => is_fetching = self.changes.changed().await.is_ok(),

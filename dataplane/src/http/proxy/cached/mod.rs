@@ -156,7 +156,7 @@ impl ResponseSource for Selection {
     }
 
     async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
-        Ok(Some(std::mem::take(&mut self.body)).filter(|body| !body.is_empty()))
+        Ok(self.next_chunk())
     }
 
     async fn read_trailers(&mut self) -> Result<Option<HeaderMap>, Fault> {

@@ -230,3 +230,21 @@ fn error_that_a_page_replaces_never_reaches_a_client() {
         assert_eq!(scene.exchange(&get("/", ""), &last(404, FRESH, "internal")).body, "page");
     }
 }
+
+#[test]
+fn bodies_of_several_blocks_are_served_whole_and_in_ranges() {
+    let scene = Scene::with(|config| {
+        config["trafficPolicies"]["shop/gateway"]["cache"]["maxObject"] = json!(200_000)
+    });
+    let text: String = (0..40_000).map(|number| format!("{number:05}")).collect();
+    for length in [65_536, 131_072, 131_073, 200_000] {
+        let body = &text[..length];
+        for response in [last(200, FRESH, body), chunked(FRESH) + &chunk(body) + LAST_CHUNK] {
+            let path = format!("/{length}/{}", response.len());
+            assert!(scene.exchange(&get(&path, ""), &response).body == body, "{path}");
+            assert!(scene.gateway.ask(&get(&path, "")).body == body, "{path}");
+            let range = format!("Range: bytes=65530-{}\r\n", length - 2);
+            assert!(scene.gateway.ask(&get(&path, &range)).body == body[65_530..length - 1], "{path}");
+        }
+    }
+}
