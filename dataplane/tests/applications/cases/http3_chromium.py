@@ -22,8 +22,14 @@ ECHO = "fetch('/bytes/%d').then((got) => got.arrayBuffer()).then((body) => fetch
 def flags(stage: Stage) -> list[str]:
     """Lets Chromium trust the certificate. It ignores `Alt-Svc` on a connection whose errors it merely ignores."""
     key = hashlib.sha256(stage.run("openssl", "pkey", "-in", stage.key, "-pubout", "-outform", "DER")).digest()
-    # QUIC accepts a private CA only for hosts that the last flag names. Nothing uses its port, so it forces nothing.
-    return ["--enable-quic", f"--ignore-certificate-errors-spki-list={base64.b64encode(key).decode()}", f"--origin-to-force-quic-on={HOST}:1"]
+    return [
+        "--enable-quic",
+        f"--ignore-certificate-errors-spki-list={base64.b64encode(key).decode()}",
+        # QUIC accepts a private CA only for the hosts of this flag. Nothing uses its port, so it forces nothing.
+        f"--origin-to-force-quic-on={HOST}:1",
+        # QUIC tries only the first address, which would be ::1.
+        f"--host-resolver-rules=MAP {HOST} 127.0.0.1",
+    ]
 
 
 def follow_alt_svc(user: User, url: str) -> None:
@@ -53,6 +59,8 @@ def log_in_and_out(user: User, site: Site, provider: OidcProvider) -> None:
 
 def transfer(user: User, origin: str) -> None:
     follow_alt_svc(user, origin)
+    # Its events would have a copy of the upload.
+    user.tab.call("Network.disable")
     seen = user.tab.evaluate(ECHO % (16 * MIB))
     expect("a download that is uploaded again", (seen["via"], seen["body"]), ("3.0 postern", digest(content(16 * MIB))))
     for target in map(json.dumps, TARGETS):

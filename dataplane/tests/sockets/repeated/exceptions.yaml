@@ -1,3 +1,61 @@
-# The tests that are not repeated over HTTP/3, by the reason. An entry is the name of a test, or of a module.
+# The tests that are not repeated over HTTP/3, by the reason. An entry is the name of a test, or its beginning.
 
-they open their own ports, or send no requests: ["forwarding::", "plane::", "repeated::", "tls_settings::"]
+they open their own ports, or use HTTP/3 already:
+  ["forwarding::", "http3_streams::", "plane::", "quic::", "repeated::", "tls_settings::"]
+
+HTTP/3 has no upgrades:
+  - auth::cookies::cookies_of_the_service_come_with_a_fault_and_with_an_upgrade
+  - guards::evasion::websocket_
+  - guards::limits::concurrency::permit_lasts_as_long_as_a_websocket
+  - http::sessions::websocket_
+  - http::websocket
+  - multiplexing::upgrades
+
+they are about the framing or the connections of HTTP/1, which end at the relay:
+  - auth::external_auth::body_over_the_maximum_size_is_rejected
+  - http::drain
+  - http::early::early_response_passes_while_the_backend_reads_nothing
+  - http::http1::expect_continue_is_decided_by_the_backend
+  - http::http1::hop_by_hop_
+  - http::http1::http_1_0_
+  - http::http1::interim_responses_do_not_pass_to_http_1_0
+  - http::http1::redirect_of_an_http_1_0_
+  - http::http1::response_framing
+  - http::responses::trailers_pass_to_clients_that_take_them
+  - http::sanitize::backend_gets_no_forged_host_for_an_http_1_0_
+  - http::timeouts::idle_request_body_is_408
+  - http::validation::ambiguous_requests_
+  - http::validation::idle_timeout_
+  - http::validation::invalid_chunks_
+  - http::validation::request_head_
+  - http::validation::requests_per_connection_limit
+  - http::validation::unusual_but_valid_requests_
+
+they are about the frames or the windows of HTTP/2, which end at the relay:
+  - http::grpc::grpc_call_is_reset_with_the_code_of_its_backend
+  - http::http2::client_that_resets_most_streams_
+  - http::http2::header_list_and_concurrent_stream_limits
+  - http::http2::malformed_requests_
+  - http::http2::response_framing
+  - http::http2_floods
+  - http::http2_frames
+  - http::responses::interim_responses_pass_to_http2_
+
+they expect the head of a response that breaks off, which a reset in QUIC may discard:
+  - http::http1::truncated_response_is_not_completed
+  - http::responses::response_with_invalid_chunks_breaks_off
+
+they expect cleartext, or the version that their client speaks:
+  - auth::external_auth_grpc::grpc_service_gets_attributes_and_changes_the_request
+  - auth::external_auth_grpc::redirect_has_the_query_that_an_earlier_grpc_service_has_left
+  - guards::auth_request::sign_in_page_gets_the_scheme_that_a_trusted_proxy_reports
+  - guards::refusals::only_a_template_for_the_same_url_in_https_
+  - guards::refusals::redirect_to_https_
+  - http::filters::request_redirect_changes_
+  - http::filters::request_redirect_uses_the_listener_port
+  - http::http1::request_and_response_pass_with_forwarding_headers_added
+  - http::sanitize::via_names_every_proxy_on_the_way
+  - http::sessions::cookie_attributes
+  - http::validation::forwarding_headers_are_kept_from_trusted_proxies_only
+  - login::domains::one_callback_never_leads_out_of_its_domain_or_to_cleartext
+  - login::ending::session_of_an_earlier_release_
