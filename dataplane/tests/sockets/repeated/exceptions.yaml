@@ -5,6 +5,8 @@ they open their own ports, or use HTTP/3 already:
 
 HTTP/3 has no upgrades:
   - auth::cookies::cookies_of_the_service_come_with_a_fault_and_with_an_upgrade
+  - auth::envoy::client_cannot_hide_a_part_
+  - capacity::requests::websocket_
   - guards::evasion::websocket_
   - guards::limits::concurrency::permit_lasts_as_long_as_a_websocket
   - http::sessions::websocket_
@@ -13,6 +15,7 @@ HTTP/3 has no upgrades:
 
 they are about the framing or the connections of HTTP/1, which end at the relay:
   - auth::external_auth::body_over_the_maximum_size_is_rejected
+  - bodies::receive_buffers
   - http::drain
   - http::early::early_response_passes_while_the_backend_reads_nothing
   - http::http1::expect_continue_is_decided_by_the_backend
@@ -32,6 +35,9 @@ they are about the framing or the connections of HTTP/1, which end at the relay:
   - http::validation::unusual_but_valid_requests_
 
 they are about the frames or the windows of HTTP/2, which end at the relay:
+  - bodies::upload_window
+  - compression::headers::not_modified_has_the_tag_
+  - endings::resets
   - http::grpc::grpc_call_is_reset_with_the_code_of_its_backend
   - http::http2::client_that_resets_most_streams_
   - http::http2::header_list_and_concurrent_stream_limits
