@@ -19,7 +19,7 @@ use super::worker::WorkerContext;
 use crate::backend::Opening;
 use crate::http::{ConnectionContext, serve_http1, serve_http2};
 use crate::layer4::tcp;
-use crate::net::{ClientPermit, Conn, Drain, Inbound, Permit, Step};
+use crate::net::{ClientPermit, Conn, Drain, Inbound, Permit, Step, platform};
 use crate::state::Shared;
 use crate::telemetry::refusals;
 
@@ -98,10 +98,7 @@ impl Acceptor {
 
 /// Takes a connection from the accept queue, as a socket that does not block.
 fn accept(listener: &Socket) -> io::Result<(std::net::TcpStream, SocketAddr)> {
-    #[cfg(target_os = "linux")]
-    let (socket, peer) = listener.accept4(nix::libc::SOCK_NONBLOCK | nix::libc::SOCK_CLOEXEC)?;
-    #[cfg(not(target_os = "linux"))]
-    let (socket, peer) = listener.accept().and_then(|it| it.0.set_nonblocking(true).map(|()| it))?;
+    let (socket, peer) = platform::accept(listener)?;
     Ok((socket.into(), peer.as_socket().ok_or(io::ErrorKind::ConnectionAborted)?))
 }
 

@@ -11,6 +11,7 @@ mod inbound;
 mod limits;
 mod log_limit;
 mod overload;
+pub(crate) mod platform;
 pub(crate) mod postgresql;
 pub(crate) mod quic;
 mod socket;

@@ -9,6 +9,8 @@ use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 
+use super::platform;
+
 /// A TCP socket.
 pub(crate) struct Socket {
     tcp: TcpStream,
@@ -48,15 +50,13 @@ pub(crate) const MAX_HELLO: usize = 16 * 1024;
 /// What fits into the receive buffer of any peer, though it reads nothing, in bytes.
 pub(super) const MAX_UNREAD: u64 = 16 * 1024;
 /// How many bytes may wait in a socket before they are sent, beside those that are under way.
-#[cfg(target_os = "linux")]
 const MAX_UNSENT: u32 = 128 * 1024;
 
 /// Limits the bytes that wait in a socket for a slow receiver. The kernel would take 4 MiB, which count as memory of the pod, and
 /// would ask for more so seldom that a steady reader looks idle. The sockets that a listening socket accepts inherit the limit.
 pub(crate) fn limit_unsent(socket: &SockRef<'_>) {
     // Some sandboxes lack the option, and connections work without it.
-    #[cfg(target_os = "linux")]
-    let _ = socket.set_tcp_notsent_lowat(MAX_UNSENT);
+    let _ = platform::set_max_unsent(socket, MAX_UNSENT);
 }
 
 /// Has the kernel close a connection when its peer vanishes, as with a node that loses power: after `idle` without a sign of
@@ -66,8 +66,7 @@ pub(crate) fn notice_vanished(socket: &SockRef<'_>, idle: Duration, interval: Du
     let keepalive = TcpKeepalive::new().with_time(idle).with_interval(interval).with_retries(PROBES);
     socket.set_tcp_keepalive(&keepalive)?;
     // Data under way stops the probes. Without a user timeout, the kernel sends it again for a quarter of an hour.
-    #[cfg(target_os = "linux")]
-    socket.set_tcp_user_timeout(Some(idle + PROBES * interval))?;
+    platform::set_user_timeout(socket, Some(idle + PROBES * interval))?;
     Ok(())
 }
 
@@ -124,8 +123,7 @@ impl Socket {
     /// Fails if there is no file descriptor left.
     pub(super) fn until_transmitted(&self) -> io::Result<TcpStream> {
         let socket = SockRef::from(&self.tcp).try_clone()?;
-        #[cfg(target_os = "linux")]
-        socket.set_tcp_notsent_lowat(1)?;
+        platform::set_max_unsent(&socket, 1)?;
         TcpStream::from_std(socket.into())
     }
 
@@ -169,8 +167,7 @@ impl Socket {
 
     fn end_user_timeout(&self) {
         // A socket that is closed already needs no option.
-        #[cfg(target_os = "linux")]
-        let _ = SockRef::from(&self.tcp).set_tcp_user_timeout(None);
+        let _ = platform::set_user_timeout(&SockRef::from(&self.tcp), None);
     }
 }
 

@@ -21,6 +21,7 @@ use tokio_rustls::{client, server};
 use super::budget::ReceiveBudget;
 use super::buffered::{Buffered, READ_SIZE, Transport};
 use super::limits::Permit;
+use super::platform;
 use super::socket::Socket;
 use super::write_buffer::WriteBuffer;
 
@@ -329,15 +330,13 @@ impl Conn {
     /// Holds back the end of what is written until the connection is closed, for 200 ms at most, so that one packet has both.
     pub(crate) fn cork(&self) {
         // Without the option, it takes one more packet.
-        #[cfg(target_os = "linux")]
-        let _ = SockRef::from(self.io().socket().tcp()).set_tcp_cork(true);
+        let _ = platform::cork(&SockRef::from(self.io().socket().tcp()));
     }
 
     /// Completes a handshake whose last packet waits for data, and acknowledges what arrives at once again.
     pub(crate) fn acknowledge(&self) {
         // A socket that is closed already needs no option.
-        #[cfg(target_os = "linux")]
-        let _ = SockRef::from(self.io().socket().tcp()).set_tcp_quickack(true);
+        let _ = platform::set_quick_ack(&SockRef::from(self.io().socket().tcp()), true);
     }
 
     /// Has the kernel close a connection within 30 s when its endpoint vanishes.

@@ -11,6 +11,7 @@ pub mod echo;
 pub mod endpoints;
 pub mod metrics;
 mod missing;
+mod platform;
 mod polled;
 mod raw_targets;
 pub mod reload;

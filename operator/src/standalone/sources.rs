@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 use postern_translate::manifest::{self, Cache, LastValid, Loaded, ManifestError};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
+use super::platform::{REPORTS_CLOSES, written_files};
 use super::polled::{Build, OptionFiles};
 use super::texts::{Chosen, LastTexts, fallback_message};
 use super::watch::{self, Demand, FileWatcher, SETTLING_TIME, Trigger};
@@ -130,6 +131,7 @@ impl Follower {
         loop {
             let demand = self.watcher.wait(&|| {
                 self.option_files.is_stale()
+                    || (!REPORTS_CLOSES && !self.open.is_empty())
                     || self.versions.iter().flat_map(|version| version.builds.values()).any(Build::is_stale)
             });
             let (was_open, mut has_changed) = (self.open.clone(), self.look(demand == Some(Demand::Rebuild)));
@@ -153,15 +155,20 @@ impl Follower {
                 self.versions.iter().any(&is_unfinished) && last_change.elapsed() < SETTLING_TIME;
             // The event of a write arrives a moment after its data can be read.
             let has_event = self.watcher.has_event_within(EVENT_DELAY);
-            let open = self.watcher.open_files();
-            let paths = self.versions.iter().flat_map(Sources::input_files).filter(|_| !open.is_empty());
-            self.open = paths
+            let files = || self.versions.iter().flat_map(Sources::input_files);
+            let open = if REPORTS_CLOSES {
+                self.watcher.open_files()
+            } else {
+                written_files(files().map(|file| file.path.as_path()))
+            };
+            self.open = files()
+                .filter(|_| !open.is_empty())
                 .filter_map(|file| file.path.canonicalize().ok())
                 .filter(|path| open.contains(path))
                 .collect();
             // A file that was closed in between has to be read once more.
             let has_event = has_event || self.watcher.has_event_within(Duration::ZERO);
-            if (has_event || self.watcher.problem().is_some()) && self.look(false) {
+            if (has_event || !REPORTS_CLOSES || self.watcher.problem().is_some()) && self.look(false) {
                 (has_changed, last_change) = (true, Instant::now());
             } else if !is_waiting {
                 return has_changed;

@@ -2,9 +2,10 @@
 
 use std::ffi::OsStr;
 use std::io;
-use std::os::unix::net::{SocketAddr, UnixDatagram};
+use std::os::unix::net::UnixDatagram;
 use std::time::Duration;
 
+use super::platform::socket_address;
 use crate::output::notice::Notice;
 
 /// How long a service manager may take to make room for a message.
@@ -22,14 +23,5 @@ pub fn notify(state: &str) {
 fn send(name: &OsStr, state: &str) -> io::Result<usize> {
     let socket = UnixDatagram::unbound()?;
     socket.set_write_timeout(Some(NOTIFY_TIMEOUT))?;
-    socket.send_to_addr(state.as_bytes(), &address(name)?)
-}
-
-fn address(name: &OsStr) -> io::Result<SocketAddr> {
-    #[cfg(target_os = "linux")]
-    if let Some(name) = name.as_encoded_bytes().strip_prefix(b"@") {
-        use std::os::linux::net::SocketAddrExt;
-        return SocketAddr::from_abstract_name(name);
-    }
-    SocketAddr::from_pathname(name)
+    socket.send_to_addr(state.as_bytes(), &socket_address(name)?)
 }

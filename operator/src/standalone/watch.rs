@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 use notify::event::{AccessKind, AccessMode, ModifyKind};
 use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher};
 
+use super::platform::{REPORTS_CLOSES, find_written};
+
 /// Editors and ConfigMap mounts change files in several steps: events this close together are one change.
 const DEBOUNCE: Duration = Duration::from_millis(50);
 /// The longest that a steady stream of events can delay a reload.
@@ -175,7 +177,7 @@ impl FileWatcher {
 fn follow_writers(open: &mut BTreeSet<PathBuf>, closed: &mut BTreeMap<PathBuf, u64>, event: &Event) -> bool {
     let size = |path: &Path| path.metadata().ok().map(|file| file.len());
     match event.kind {
-        EventKind::Modify(ModifyKind::Data(_)) if cfg!(target_os = "linux") => {
+        EventKind::Modify(ModifyKind::Data(_)) if REPORTS_CLOSES => {
             // Setting only the time of a file is reported as a write too, and no close follows.
             open.extend(event.paths.iter().filter(|path| closed.get(*path).copied() != size(path)).cloned());
         }
@@ -196,21 +198,10 @@ fn follow_writers(open: &mut BTreeSet<PathBuf>, closed: &mut BTreeMap<PathBuf, u
     true
 }
 
-/// Returns whether a process has a file open for writing, also since before it was watched. Only Linux shows that, and only for
+/// Returns whether a process has a file open for writing, also since before it was watched. The system shows that only for
 /// the processes of the same user.
 pub fn has_writer(path: &Path) -> bool {
     find_written([path].into_iter()).is_some()
-}
-
-/// Returns a file for which [`has_writer`] holds, with one pass over the processes.
-pub fn find_written<'p>(paths: impl Iterator<Item = &'p Path>) -> Option<&'p Path> {
-    let paths = BTreeMap::from_iter(paths.filter_map(|path| Some((path.canonicalize().ok()?, path))));
-    let entries =
-        |folder: PathBuf| folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path());
-    entries("/proc".into()).flat_map(|process| entries(process.join("fd"))).find_map(|link| {
-        let path = *paths.get(&link.read_link().ok()?)?;
-        (!link.symlink_metadata().ok()?.permissions().readonly()).then_some(path)
-    })
 }
 
 fn identity(folder: &Path) -> Identity {

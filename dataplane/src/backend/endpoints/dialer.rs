@@ -124,8 +124,7 @@ pub(in crate::backend) async fn open(address: SocketAddr, defers_ack: bool) -> i
     socket.set_nodelay(true)?;
     crate::net::limit_unsent(&socket2::SockRef::from(&socket));
     if defers_ack {
-        #[cfg(target_os = "linux")]
-        socket2::SockRef::from(&socket).set_tcp_quickack(false)?;
+        crate::net::platform::set_quick_ack(&socket2::SockRef::from(&socket), false)?;
     }
     socket.connect(address).await
 }

@@ -8,6 +8,8 @@ use quinn_udp::{BATCH_SIZE, RecvMeta, Transmit, UdpSocketState};
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
 
+use crate::net::platform::permit_fragments;
+
 /// Who sends, and to which address of ours.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
 pub(super) struct Client {
@@ -117,24 +119,6 @@ fn receive<const COUNT: usize>(
         })
     });
     received.or_else(|error| if error.kind() == io::ErrorKind::WouldBlock { Ok(()) } else { Err(error) })
-}
-
-/// Lets the network split large datagrams, which [`UdpSocketState::new`] forbids for the sake of QUIC.
-fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
-    #[cfg(target_os = "linux")]
-    {
-        use nix::sys::socket::{setsockopt, sockopt::Ipv6DontFrag};
-        use rustix::net::sockopt::{
-            Ipv4PathMtuDiscovery, Ipv6PathMtuDiscovery, set_ip_mtu_discover, set_ipv6_mtu_discover,
-        };
-
-        set_ip_mtu_discover(socket, Ipv4PathMtuDiscovery::WANT)?;
-        if socket.local_addr()?.is_ipv6() {
-            set_ipv6_mtu_discover(socket, Ipv6PathMtuDiscovery::WANT)?;
-            setsockopt(socket, Ipv6DontFrag, &false)?;
-        }
-    }
-    Ok(())
 }
 
 #[cfg(test)]

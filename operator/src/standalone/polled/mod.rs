@@ -12,7 +12,8 @@ use std::time::{Duration, SystemTime};
 
 pub use self::build::Build;
 pub use self::options::OptionFiles;
-use super::watch::{self, SETTLING_TIME};
+use super::platform::find_written;
+use super::watch::SETTLING_TIME;
 
 /// How long a file that has not shrunk has to stay the same before it is read.
 const QUIET_TIME: Duration = Duration::from_millis(200);
@@ -62,7 +63,7 @@ impl Stamps {
     fn settle(&self, last: &Self) -> Result<(), String> {
         let mut wait = Duration::ZERO;
         let changed = self.0.iter().filter(|(path, stamp)| last.0.get(*path).copied().flatten() != **stamp);
-        if let Some(path) = watch::find_written(changed.clone().map(|(path, _)| path.as_path())) {
+        if let Some(path) = find_written(changed.clone().map(|(path, _)| path.as_path())) {
             return Err(still_open(path));
         }
         for (path, stamp) in changed {

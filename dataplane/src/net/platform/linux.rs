@@ -1,0 +1,91 @@
+//! The socket calls of Linux. Each function has a counterpart in `other.rs`.
+//!
+//! The two uses of `sockopt_impl!` are the only exceptions to the ban on unsafe code, since no library wraps these options. The macro
+//! expands to a call of `setsockopt` that the lint does not see. It is sound: nix passes the address and the size of its own C `int`,
+//! and the kernel only reads it. `.ci/run hygiene` refuses such macros in other files.
+
+use std::io;
+use std::net::UdpSocket;
+use std::time::Duration;
+
+use nix::sys::socket::setsockopt;
+use nix::sys::socket::sockopt::Ipv6DontFrag;
+use rustix::net::sockopt::{
+    Ipv4PathMtuDiscovery, Ipv6PathMtuDiscovery, set_ip_mtu_discover, set_ipv6_mtu_discover,
+};
+use socket2::{SockAddr, Socket};
+
+mod options {
+    use nix::{libc, setsockopt_impl, sockopt_impl};
+
+    /// The bit of [`BufferLock`] for the receive buffer.
+    pub(super) const RECEIVE: usize = 2;
+
+    sockopt_impl!(
+        /// The buffers whose sizes the kernel must not change. It needs Linux 5.15.
+        BufferLock,
+        SetOnly,
+        libc::SOL_SOCKET,
+        libc::SO_BUF_LOCK,
+        usize
+    );
+    sockopt_impl!(
+        /// The largest window that is offered to the sender, in bytes.
+        WindowClamp,
+        SetOnly,
+        libc::IPPROTO_TCP,
+        libc::TCP_WINDOW_CLAMP,
+        usize
+    );
+}
+
+/// Takes a connection from the accept queue, as a socket that does not block.
+#[inline]
+pub(crate) fn accept(listener: &Socket) -> io::Result<(Socket, SockAddr)> {
+    listener.accept4(nix::libc::SOCK_NONBLOCK | nix::libc::SOCK_CLOEXEC)
+}
+
+/// Makes the socket writable only while fewer bytes than these wait to be sent.
+#[inline]
+pub(crate) fn set_max_unsent(socket: &Socket, bytes: u32) -> io::Result<()> {
+    socket.set_tcp_notsent_lowat(bytes)
+}
+
+/// Has the kernel close the connection when data stays unacknowledged for this long.
+#[inline]
+pub(crate) fn set_user_timeout(socket: &Socket, timeout: Option<Duration>) -> io::Result<()> {
+    socket.set_tcp_user_timeout(timeout)
+}
+
+/// Sends acknowledgements at once, or lets them wait for data.
+#[inline]
+pub(crate) fn set_quick_ack(socket: &Socket, is_quick: bool) -> io::Result<()> {
+    socket.set_tcp_quickack(is_quick)
+}
+
+/// Holds back packets that are not full, for 200 ms at most.
+#[inline]
+pub(crate) fn cork(socket: &Socket) -> io::Result<()> {
+    socket.set_tcp_cork(true)
+}
+
+/// Sets the largest window that is offered to the sender.
+pub(crate) fn clamp_window(socket: &Socket, bytes: usize) -> io::Result<()> {
+    Ok(setsockopt(socket, options::WindowClamp, &bytes)?)
+}
+
+/// Stops the kernel from enlarging the receive buffer, or lets it again.
+pub(crate) fn freeze_receive_buffer(socket: &Socket, is_frozen: bool) -> io::Result<()> {
+    let locked = if is_frozen { options::RECEIVE } else { 0 };
+    Ok(setsockopt(socket, options::BufferLock, &locked)?)
+}
+
+/// Lets the network split large datagrams, which quinn-udp forbids for the sake of QUIC.
+pub(crate) fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
+    set_ip_mtu_discover(socket, Ipv4PathMtuDiscovery::WANT)?;
+    if socket.local_addr()?.is_ipv6() {
+        set_ipv6_mtu_discover(socket, Ipv6PathMtuDiscovery::WANT)?;
+        setsockopt(socket, Ipv6DontFrag, &false)?;
+    }
+    Ok(())
+}

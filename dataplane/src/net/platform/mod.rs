@@ -1,0 +1,19 @@
+//! The socket calls that only Linux has, and what other systems do in their place. None of them decides on a request.
+//!
+//! Files in `/proc` and `/sys` are read where they are needed. Sandboxes on Linux lack them too, so each reader has a fallback.
+
+#[cfg(target_os = "linux")]
+mod linux;
+#[cfg(not(target_os = "linux"))]
+mod other;
+
+#[cfg(target_os = "linux")]
+pub(crate) use self::linux::{
+    accept, clamp_window, cork, freeze_receive_buffer, permit_fragments, set_max_unsent, set_quick_ack,
+    set_user_timeout,
+};
+#[cfg(not(target_os = "linux"))]
+pub(crate) use self::other::{
+    accept, clamp_window, cork, freeze_receive_buffer, permit_fragments, set_max_unsent, set_quick_ack,
+    set_user_timeout,
+};
