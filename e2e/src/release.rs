@@ -36,12 +36,18 @@ impl Release<'_> {
 
     /// Replaces the chart of the operator, with its default values.
     pub async fn install_operator(&self) -> Result<(), Error> {
+        self.install_operator_with(&["--reset-values"]).await
+    }
+
+    /// Does the same, with the values that these flags of Helm choose.
+    pub async fn install_operator_with(&self, flags: &[&str]) -> Result<(), Error> {
         let Self { image, charts } = self;
         let (repository, tag) =
             image.rsplit_once(':').ok_or_else(|| format!("the image {image} has no tag"))?;
         let chart = charts.join(CHART).display().to_string();
         let values = format!("image.registry=,image.repository={repository},image.tag={tag}");
-        change(&["upgrade", CHART, &chart, "--reset-values", "--set-string", &values]).await
+        let command: &[&str] = &["upgrade", CHART, &chart, "--set-string", &values];
+        change(&[command, flags].concat()).await
     }
 }
 

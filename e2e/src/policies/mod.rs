@@ -13,6 +13,7 @@ mod rollback;
 mod secrets;
 mod status;
 mod tokens;
+mod upgrade;
 mod validation;
 
 use std::path::PathBuf;
@@ -26,13 +27,13 @@ use crate::report::Report;
 /// Options of the suite.
 #[derive(Args)]
 pub struct Options {
-    /// The parts to run; all but `refreshes` when none is named
+    /// The parts to run; all but `refreshes` and `upgrade` when none is named
     #[arg(value_enum)]
     parts: Vec<Part>,
-    /// An image of a version without policies, for the parts `older`, `access`, `tokens` and `rollback`
+    /// An image of a version without policies, for the parts `older`, `access`, `tokens` and `rollback`, or of one with them for `upgrade`
     #[arg(long, value_name = "NAME:TAG")]
     older: Option<String>,
-    /// The folder with the charts of that version, for the part `rollback`
+    /// The folder with the charts of that version, for the parts `rollback` and `upgrade`
     #[arg(long, value_name = "FOLDER", requires = "older")]
     older_charts: Option<PathBuf>,
 }
@@ -56,6 +57,8 @@ enum Part {
     Secrets,
     /// A rule that requires its policy stays closed in a version without policies
     Rollback,
+    /// Guards, sessions and Ingresses hold during an upgrade from a release with policies, and the rollback
+    Upgrade,
     /// Three replicas lose no session with single-use refresh tokens
     Refreshes,
     /// Three replicas share a rate limit
@@ -72,8 +75,10 @@ const TIMEOUT: Duration = Duration::from_secs(90);
 /// Runs the suite. Each part has a namespace of its own, and its failure does not stop the others.
 pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> Result<(), Error> {
     let is_wanted = |part: &&Part| {
-        (options.parts.is_empty() && **part != Part::Refreshes) || options.parts.contains(part)
+        (options.parts.is_empty() && !matches!(part, Part::Refreshes | Part::Upgrade))
+            || options.parts.contains(part)
     };
+    let release = options.older.as_deref().zip(options.older_charts.as_deref());
     for part in Part::value_variants().iter().filter(is_wanted) {
         let namespace = &format!("policies-{part:?}").to_lowercase();
         let checks = async {
@@ -85,10 +90,8 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 Part::Access => access::run(cluster, report, namespace, options.older.as_deref()).await,
                 Part::Tokens => tokens::run(cluster, report, namespace, options.older.as_deref()).await,
                 Part::Secrets => secrets::run(cluster, report, namespace).await,
-                Part::Rollback => {
-                    let older = options.older.as_deref().zip(options.older_charts.as_deref());
-                    rollback::run(cluster, report, namespace, older).await
-                }
+                Part::Rollback => rollback::run(cluster, report, namespace, release).await,
+                Part::Upgrade => upgrade::run(cluster, report, namespace, release).await,
                 Part::Refreshes => refreshes::run(cluster, report, namespace).await,
                 Part::Limits => limits::run(cluster, report, namespace).await,
                 Part::Idle => idle::run(cluster, report, namespace).await,
