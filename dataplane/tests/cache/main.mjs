@@ -15,7 +15,6 @@ const env = {
   npm_config_port: PORTS.origin,
   npm_config_protocol: "http",
   npm_config_pidfile: "origin.pid",
-  npm_package_config_id: "",
 };
 const beside = (name) => fileURLToPath(new URL(name, import.meta.url));
 const { default: groups } = await import(`${suite}/tests/index.mjs`);
@@ -33,8 +32,7 @@ async function start(name, program, ...words) {
 
 /** Runs the suite through a proxy. Returns the number of passed tests and the missed ones, by kind. */
 async function score(name) {
-  const options = { env: { ...env, npm_config_base: `http://127.0.0.1:${PORTS[name]}` } };
-  const { stdout } = await promisify(execFile)("node", ["--no-warnings", `${suite}/cli.mjs`], options);
+  const { stdout } = await promisify(execFile)("node", [beside("client.mjs"), suite, `http://127.0.0.1:${PORTS[name]}`]);
   const results = JSON.parse(stdout);
   // As on the suite's own page, a test counts only if those that it depends on pass.
   const passes = (id) => results[id] === true && (tests.find((test) => test.id === id).depends_on ?? []).every(passes);
@@ -53,8 +51,7 @@ await start("origin", "node", `${suite}/server/server.mjs`);
 const addresses = ["--bind", `80=127.0.0.1:${PORTS.postern}`, "--backend", `default/origin=http://127.0.0.1:${PORTS.origin}`];
 await start("postern", postern, "serve", "-f", beside("gateway.yaml"), ...addresses);
 await start("nginx", "nginx", "-p", process.cwd(), "-e", "nginx.log", "-c", beside("nginx.conf"));
-const scores = await score("postern");
-await score("nginx");
+const [scores] = await Promise.all([score("postern"), score("nginx")]);
 
 const explained = Object.values(JSON.parse(readFileSync(beside("missed.json"), "utf8"))).flat();
 assert.deepEqual(scores.required.missed.sort(), explained.sort());

@@ -21,8 +21,8 @@ fn thousand_misses_make_one_fetch_even_if_the_first_client_leaves() {
                 waiting.push(sender.send_request(h2c::get("a", "/").map(drop), true).expect("a stream").0);
             }
             senders.push(sender);
+            scene.gateway.await_value(ACTIVE, 1 + waiting.len() as u64);
         }
-        scene.gateway.await_value(ACTIVE, 1001);
         let (early, late) = whole.split_at(leaves_after.unwrap_or(0));
         peer.send(early);
         assert!(early.is_empty() || first.head().status == 200);
