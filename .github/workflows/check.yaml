@@ -17,18 +17,41 @@ concurrency:
 jobs:
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: ./.github/actions/tools
-      - name: Make room for the compiler's output
-        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      # The test cluster needs root.
-      - name: Run the gate
-        run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run
+      - uses: ./.github/actions/checks
+        with:
+          cache: gate
+          save: ${{ github.ref == 'refs/heads/main' }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
+      - name: Install Rust
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1.0/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal
+          rustup default "$version"
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          key: macos-${{ hashFiles('Cargo.*') }}
+          path: |
+            ~/.cargo/registry
+            target
+      - run: cargo build --locked --bin postern
+        env:
+          CARGO_INCREMENTAL: "0"
+      - name: Write the example and serve it
+        timeout-minutes: 5
+        run: PATH=$PWD/target/debug:$PATH charts/release/tests/quickstart
 
   dockerfile:
     runs-on: ubuntu-24.04
@@ -39,7 +62,7 @@ jobs:
     env:
       PLATFORM: linux/${{ matrix.architecture }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - name: Build the image

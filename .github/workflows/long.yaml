@@ -1,22 +1,24 @@
-# Runs the long tier each week and on request, with a job for each step.
+# Runs the long tier each week, on request and before a release, with a job for each step.
 name: Long
 
 on:
   schedule:
     - cron: "17 2 * * 0"
   workflow_dispatch:
+  workflow_call:
 
 permissions:
   contents: read
 
 jobs:
-  list:
+  # Compiles the dependencies once for all steps.
+  prepare:
     runs-on: ubuntu-24.04
-    timeout-minutes: 10
+    timeout-minutes: 120
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - id: list
@@ -24,25 +26,36 @@ jobs:
         run: |
           names=$(.ci/run --list-long | jq -cnR '[inputs] - ["tools", "programs", "node"]')
           echo "names=$names" >>"$GITHUB_OUTPUT"
+      - uses: ./.github/actions/checks
+        with:
+          steps: tools build programs node
+          cache: long
+          save: "true"
 
   step:
-    needs: list
+    needs: prepare
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        name: ${{ fromJSON(needs.list.outputs.names) }}
-    env:
-      STEP: ${{ matrix.name }}
+        name: ${{ fromJSON(needs.prepare.outputs.names) }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: ./.github/actions/tools
-      - name: Make room for the compiler's output
-        run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
-      # The test cluster needs root.
-      - name: Run the step
-        run: sudo env "PATH=$PATH" "HOME=$HOME" .ci/run tools node "$STEP"
+      # This step downloads packages of Debian, which Ubuntu does not know.
+      - name: Take Debian's mirror and keys from its image
+        if: matrix.name == 'applications'
+        shell: bash
+        run: |
+          debian() { docker run --rm debian:trixie-slim "$@"; }
+          keyring=/usr/share/keyrings/debian-archive-keyring.gpg
+          debian cat $keyring | sudo tee $keyring >/dev/null
+          mirror=$(debian sed -n '/^URIs: /{s///p;q}' /etc/apt/sources.list.d/debian.sources)
+          echo "DEBIAN_MIRROR=$mirror" >>"$GITHUB_ENV"
+      - uses: ./.github/actions/checks
+        with:
+          steps: tools node ${{ matrix.name }}
+          cache: long

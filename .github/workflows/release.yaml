@@ -20,7 +20,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 5
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - name: Check that a registry is named
@@ -35,7 +35,11 @@ jobs:
     needs: version
     uses: ./.github/workflows/check.yaml
 
-  # The build scripts of dependencies run here, where there is no key and no permission to write.
+  long:
+    needs: version
+    uses: ./.github/workflows/long.yaml
+
+  # The build scripts of dependencies run here, where there is no key and no permission to write. What is signed uses no cache.
   compile:
     needs: version
     runs-on: ubuntu-24.04
@@ -44,30 +48,31 @@ jobs:
       matrix:
         architecture: [amd64, arm64]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - run: charts/release/train --check
+      # A stale profile only makes the data plane slower, and must not hold up a security update.
+      - run: charts/release/train --check || echo "::warning::The compiler profile is stale. charts/release/train records it again"
       - run: charts/release/compile ${{ matrix.architecture }} "$RUNNER_TEMP/programs"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         with:
           name: ${{ matrix.architecture }}
           path: ${{ runner.temp }}/programs
           if-no-files-found: error
 
   publish:
-    needs: [check, compile]
+    needs: [check, long, compile]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
         with:
           path: ${{ runner.temp }}/programs
       - name: Log in to the registry
@@ -114,13 +119,13 @@ jobs:
       name: github-pages
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
           persist-credentials: false
       - uses: ./.github/actions/tools
       - run: docs/site/build "$RUNNER_TEMP/site"
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: ${{ runner.temp }}/site
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0

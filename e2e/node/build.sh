@@ -13,9 +13,14 @@ installed() {
   for program in "$@"; do command -v "$program" >/dev/null || return 1; done
 }
 installed go gcc || fail "go and gcc are needed to compile the node" "apt-get install gcc, and Go 1.21 or newer: https://go.dev/dl"
-if ! installed containerd runc nft conntrack ip openssl || [ ! -d /usr/lib/cni ]; then
+# Only what is missing: Docker's package containerd.io has containerd and runc, and conflicts with those of the distribution.
+missing=()
+for pair in containerd runc nft:nftables conntrack ip:iproute2 openssl /usr/lib/cni/bridge:containernetworking-plugins; do
+  installed "${pair%:*}" || missing+=("${pair#*:}")
+done
+if [ ${#missing[@]} -gt 0 ]; then
   apt-get update -qq
-  apt-get install -y -qq --no-install-recommends containerd runc containernetworking-plugins nftables conntrack iproute2 openssl >/dev/null
+  apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 fi
 
 # stale PART SOURCE..: succeeds when PART must be made, because its sources have changed. Call `made` when it is.

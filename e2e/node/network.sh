@@ -2,10 +2,15 @@
 addresses=172.30.1.0/24 # of load balancers
 outside=198.51.100.7    # with three nodes, clients of load balancers have this address
 
+# Without it, the response of a pod on the same bridge does not get its cluster IP back, and DNS fails.
+[ -e /proc/sys/net/bridge/bridge-nf-call-iptables ] || modprobe br_netfilter ||
+  fail "the kernel cannot filter packets on bridges" "run 'modprobe br_netfilter' on the host"
+
 add_namespace() {
   ip netns add "$name"
   in_node ip link set lo up
   in_node sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.route_localnet=1 net.ipv4.conf.all.rp_filter=0
+  in_node sysctl -qew net.bridge.bridge-nf-call-iptables=1
 }
 
 # Plugs one of three nodes into the switch. Pods reach those of other nodes by routes, so they keep their addresses.

@@ -3,7 +3,7 @@ description: Installs what .ci/run and charts/release need and do not install th
 runs:
   using: composite
   steps:
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:
         micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
         init-shell: none
