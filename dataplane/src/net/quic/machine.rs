@@ -1,6 +1,7 @@
 //! The state of a QUIC connection: quinn's state machine, and the tasks that wait for its events.
 
-use std::collections::HashMap;
+use std::cmp::Reverse;
+use std::collections::{BinaryHeap, HashMap};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
@@ -33,6 +34,8 @@ pub(crate) struct Machine {
     pub(super) readers: HashMap<StreamId, Waiter, RandomState>,
     /// One for each `SendStream`.
     pub(super) writers: HashMap<StreamId, Writer, RandomState>,
+    /// The blocked writers for which there has been room, by the turn in which they have written last.
+    writable: BinaryHeap<Reverse<(u64, StreamId)>>,
     /// How many writes have made progress.
     pub(super) turns: u64,
     /// How many bidirectional streams were accepted.
@@ -57,6 +60,10 @@ pub(super) struct Writer {
     pub(super) stopped: Option<u64>,
     /// The turn in which it has written last.
     pub(super) turn: u64,
+    /// Whether its last write has found no room.
+    pub(super) is_blocked: bool,
+    /// Whether it is in [`Machine::writable`].
+    is_listed: bool,
 }
 
 impl Machine {
@@ -80,6 +87,7 @@ impl Machine {
             closer: Waiter::default(),
             readers: HashMap::default(),
             writers: HashMap::default(),
+            writable: BinaryHeap::new(),
             turns: 0,
             accepted: 0,
             own_streams: 0,
@@ -123,6 +131,7 @@ impl Machine {
             self.acceptors.iter_mut().for_each(Waiter::wake);
         }
         self.wake_tasks();
+        self.wake_writer();
         self.queue();
     }
 
@@ -132,7 +141,11 @@ impl Machine {
         let is_delivered = self.is_delivered();
         self.windows.adjust(&mut self.quinn, is_delivered);
         // A larger window and a reset both make room for writers.
+        let listed = self.writable.len();
         self.wake_tasks();
+        if self.writable.len() > listed {
+            self.wake_writer();
+        }
     }
 
     /// Builds up to `segments` datagrams in the empty `buffer`, if any may be sent now.
@@ -205,8 +218,23 @@ impl Machine {
         self.writers.insert(id, Writer { stopped, ..Writer::default() });
     }
 
+    /// Wakes the blocked writer that has waited longest. It may take all the room, so the next one is woken only by its progress or
+    /// its end, or by a datagram. In quinn's order, two streams would take turns and the others would starve.
+    pub(super) fn wake_writer(&mut self) {
+        while let Some(Reverse((turn, id))) = self.writable.pop() {
+            let Some(writer) = self.writers.get_mut(&id) else { continue };
+            writer.is_listed = false;
+            if writer.is_blocked {
+                writer.waiter.wake();
+                // One that has written meanwhile may have filled the window of its own stream, and would wake no other.
+                if writer.turn == turn {
+                    return;
+                }
+            }
+        }
+    }
+
     fn wake_tasks(&mut self) {
-        let mut writable = Vec::new();
         while let Some(event) = self.quinn.poll() {
             match event {
                 Event::Stream(StreamEvent::Opened { dir }) => self.acceptors[dir as usize].wake(),
@@ -215,8 +243,11 @@ impl Machine {
                     self.readers.remove(&id).unwrap_or_default().wake()
                 }
                 Event::Stream(StreamEvent::Writable { id }) => {
-                    let writer = self.writers.get_mut(&id);
-                    writable.extend(writer.and_then(|writer| Some((writer.turn, writer.waiter.0.take()?))));
+                    if let Some(writer) = self.writers.get_mut(&id)
+                        && !std::mem::replace(&mut writer.is_listed, true)
+                    {
+                        self.writable.push(Reverse((writer.turn, id)));
+                    }
                 }
                 Event::Stream(StreamEvent::Stopped { id, error_code }) => self.stop(id, error_code.into()),
                 Event::ConnectionLost { reason } => {
@@ -226,9 +257,6 @@ impl Machine {
                 _ => {}
             }
         }
-        // The first writer may take all the room. In quinn's order, two streams would take turns and the others would starve.
-        writable.sort_unstable_by_key(|(turn, _)| *turn);
-        writable.into_iter().for_each(|(_, task)| task.wake());
         if self.is_delivered() {
             self.closer.wake();
         }

@@ -174,11 +174,13 @@ impl SendStream {
         match write(&mut machine.quinn.send_stream(self.id)) {
             Ok(count) => {
                 machine.turns += 1;
-                writer.turn = machine.turns;
+                (writer.turn, writer.is_blocked) = (machine.turns, false);
+                machine.wake_writer();
                 Poll::Ready(Ok(count))
             }
             Err(WriteError::Blocked) if !self.has_ended => {
                 machine.windows.record_blocked();
+                writer.is_blocked = true;
                 writer.waiter.wait(cx)
             }
             Err(_) => Poll::Ready(Err(StreamError::Ended)),
@@ -233,6 +235,8 @@ impl Drop for SendStream {
         if !self.has_ended {
             self.reset(CANCELLED);
         }
-        self.connection.machine().writers.remove(&self.id);
+        let machine = &mut *self.connection.machine();
+        machine.writers.remove(&self.id);
+        machine.wake_writer();
     }
 }

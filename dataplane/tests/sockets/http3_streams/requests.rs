@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use bytes::Bytes;
+use futures::future::join_all;
 use postern_dataplane_support::{await_metric, http3, within};
 use tokio::io::AsyncWriteExt as _;
 
@@ -123,6 +124,21 @@ async fn grpc_call_streams_both_ways_and_ends_with_trailers() {
     let answer = site.client().await.ask_with(call, body.clone()).await.expect("a response");
     assert!(answer.body == body);
     assert_eq!(answer.trailers.expect("trailers")["grpc-status"], "0");
+}
+
+#[tokio::test]
+async fn downloads_that_share_a_window_end_beside_unread_and_cancelled_ones() {
+    let site = Site::start(|_| ()).await;
+    let raw = &site.raw().await;
+    let _unread = raw.open(&head("GET", "/bytes/2000000", &[("content-length", "0")])).await;
+    let downloads = (0..30_usize).map(|index| async move {
+        let (_, mut receive) = raw.open(&head("GET", &format!("/bytes/{}", index * 8000), &[])).await;
+        match index % 3 {
+            0 => within("a response", receive.read_exact(&mut [0])).await.expect("no reset"),
+            _ => assert_eq!(response(receive).await.1.len(), index * 8000),
+        }
+    });
+    join_all(downloads).await;
 }
 
 #[tokio::test]
