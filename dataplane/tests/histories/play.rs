@@ -93,6 +93,7 @@ async fn take(world: &mut World, step: Step) {
         Step::Drain => {
             world.setup.port ^= 1;
             world.clients.retire_connection();
+            world.cut_http3_on_reopened_port();
             if world.parameters.drain_aborts {
                 world.cut_requests();
                 world.apply().await;

@@ -133,8 +133,7 @@ impl World {
             // A request could cross the GOAWAY of an old connection, and these clients do not retry.
             self.clients.retire_connection();
         }
-        let is_http3 = self.parameters.has_http3 && order.via == Via::Http2;
-        let gateway = if is_http3 { self.http3_gateway } else { self.gateway };
+        let gateway = if self.is_http3(order) { self.http3_gateway } else { self.gateway };
         self.clients.open(gateway.expect("an open port"), order).await
     }
 
@@ -168,6 +167,20 @@ impl World {
             .requests
             .iter_mut()
             .for_each(|request| request.is_cut |= request.end.is_none());
+    }
+
+    /// Notes the same for requests over HTTP/3 that still drain on the port of the setup. A port that is opened again needs their socket.
+    pub fn cut_http3_on_reopened_port(&self) {
+        let Journal { requests, versions, .. } = &mut *self.journal.borrow_mut();
+        for request in
+            requests.iter_mut().filter(|request| self.is_http3(request.order) && request.end.is_none())
+        {
+            request.is_cut |= versions[request.began.version].port == self.setup.port;
+        }
+    }
+
+    fn is_http3(&self, order: Order) -> bool {
+        self.parameters.has_http3 && order.via == Via::Http2
     }
 
     /// Shuts the data plane down at once, which also flushes its log.

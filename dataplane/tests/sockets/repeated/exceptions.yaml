@@ -11,11 +11,16 @@ HTTP/3 has no upgrades:
   - guards::limits::concurrency::permit_lasts_as_long_as_a_websocket
   - http::sessions::websocket_
   - http::websocket
+  - identity::request_id::local_replies_upgrades_
+  - limits::backends::tunnel_
+  - messages::intermediary::route_header_is_on_the_response_to_an_upgrade
+  - messages::intermediary::upgrade_
   - multiplexing::upgrades
 
 they are about the framing or the connections of HTTP/1, which end at the relay:
   - auth::external_auth::body_over_the_maximum_size_is_rejected
   - bodies::receive_buffers
+  - guards::rules::header_that_is_repeated_
   - http::drain
   - http::early::early_response_passes_while_the_backend_reads_nothing
   - http::http1::expect_continue_is_decided_by_the_backend
@@ -33,6 +38,19 @@ they are about the framing or the connections of HTTP/1, which end at the relay:
   - http::validation::request_head_
   - http::validation::requests_per_connection_limit
   - http::validation::unusual_but_valid_requests_
+  - limits::clients::keep_alive_
+  - limits::clients::short_keep_alive_
+  - limits::sizes::what_no_head_size_
+  - messages::header_case
+  - messages::intermediary::announced_trailers_
+  - messages::intermediary::headers_that_connection_names_
+  - messages::intermediary::http2_backend_gets_te_
+  - messages::intermediary::request_of_http_1_0_
+  - messages::intermediary::unknown_methods_
+  - messages::tolerance::response_head_with_harmless_
+  - multiplexing::logins
+  - traffic::body_limit::announced_body_over_
+  - traffic::body_limit::client_that_reads_only_after_
 
 they are about the frames or the windows of HTTP/2, which end at the relay:
   - bodies::upload_window
@@ -46,6 +64,8 @@ they are about the frames or the windows of HTTP/2, which end at the relay:
   - http::http2_floods
   - http::http2_frames
   - http::responses::interim_responses_pass_to_http2_
+  - multiplexing::lifetime
+  - traffic::body_limit::limit_applies_to_each_message_
 
 they expect the head of a response that breaks off, which a reset in QUIC may discard:
   - http::http1::truncated_response_is_not_completed
@@ -63,5 +83,19 @@ they expect cleartext, or the version that their client speaks:
   - http::sanitize::via_names_every_proxy_on_the_way
   - http::sessions::cookie_attributes
   - http::validation::forwarding_headers_are_kept_from_trusted_proxies_only
+  - identity::behind_proxy
+  - identity::client_address::forwarded_client_reaches_
   - login::domains::one_callback_never_leads_out_of_its_domain_or_to_cleartext
   - login::ending::session_of_an_earlier_release_
+  - login::flow::only_a_trusted_proxy_
+  - observability::log_readers::each_format_
+  - observability::traces::request_has_a_server_span_
+  - own_filters::headers::templates_replace_
+  - own_filters::regex::template_keeps_the_spelling_
+
+a port with the PROXY protocol has no HTTP/3:
+  - identity::optional_proxy_protocol
+
+their targets have raw bytes, which are refused over HTTP/3:
+  - messages::raw_targets
+  - own_filters::regex::rewrite_matches_the_normalized_path_

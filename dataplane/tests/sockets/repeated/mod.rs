@@ -14,11 +14,11 @@ fn tests_of_guards_and_filters_pass_over_http3() {
         "guards::combining::",
         "guards::exemptions::",
         "guards::rules::",
-        "http::filters::",
+        "guards::evasion::",
         "login::flow::",
         "own_filters::",
     ];
-    repeat(&modules, 50);
+    repeat(&modules, 40);
 }
 
 #[test]

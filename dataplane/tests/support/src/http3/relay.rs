@@ -124,7 +124,7 @@ impl Link {
         let service = service_fn(move |request: Request<Incoming>| Arc::clone(&link).forward(request));
         let ended = if first == *b"PRI" {
             let mut server = http2::Builder::new(TokioExecutor::new());
-            server.auto_date_header(false).max_header_list_size(MAX_HEAD);
+            server.auto_date_header(false).max_header_list_size(MAX_HEAD).max_concurrent_streams(None);
             server.serve_connection(TokioIo::new(tcp), service).await
         } else {
             let mut server = http1::Builder::new();
