@@ -16,6 +16,11 @@ HTTP/3 has no upgrades:
   - messages::intermediary::route_header_is_on_the_response_to_an_upgrade
   - messages::intermediary::upgrade_
   - multiplexing::upgrades
+  - traffic::buffering::upgrades_
+  - traffic::defaults::longer_or_disabled_idle_
+  - traffic::defaults::shorter_idle_
+  - traffic::response_headers::headers_of_a_policy_are_on_all_
+  - traffic::streams::websocket_
 
 they are about the framing or the connections of HTTP/1, which end at the relay:
   - auth::external_auth::body_over_the_maximum_size_is_rejected
@@ -48,9 +53,11 @@ they are about the framing or the connections of HTTP/1, which end at the relay:
   - messages::intermediary::request_of_http_1_0_
   - messages::intermediary::unknown_methods_
   - messages::tolerance::response_head_with_harmless_
-  - multiplexing::logins
   - traffic::body_limit::announced_body_over_
   - traffic::body_limit::client_that_reads_only_after_
+  - traffic::cache::storing::miss_streams_while_
+  - traffic::error_service::refused_head_
+  - traffic::streams::each_event_arrives_
 
 they are about the frames or the windows of HTTP/2, which end at the relay:
   - bodies::upload_window
@@ -92,9 +99,13 @@ they expect cleartext, or the version that their client speaks:
   - observability::traces::request_has_a_server_span_
   - own_filters::headers::templates_replace_
   - own_filters::regex::template_keeps_the_spelling_
+  - traffic::client_protocol
+  - traffic::error_pages::redirect_does_not_loop_
+  - traffic::error_pages::redirect_replaces_an_error_
 
 a port with the PROXY protocol has no HTTP/3:
   - identity::optional_proxy_protocol
+  - traffic::cache::keys::backend_with_the_proxy_protocol_
 
 their targets have raw bytes, which are refused over HTTP/3:
   - messages::raw_targets
