@@ -25,6 +25,7 @@ HTTP/3 has no upgrades:
 they are about the framing or the connections of HTTP/1, which end at the relay:
   - auth::external_auth::body_over_the_maximum_size_is_rejected
   - bodies::receive_buffers
+  - endpoints::collectors::several_exports_
   - guards::rules::header_that_is_repeated_
   - http::drain
   - http::early::early_response_passes_while_the_backend_reads_nothing
@@ -43,6 +44,7 @@ they are about the framing or the connections of HTTP/1, which end at the relay:
   - http::validation::request_head_
   - http::validation::requests_per_connection_limit
   - http::validation::unusual_but_valid_requests_
+  - limits::clients::client_that_leaves_behind_unread_data_
   - limits::clients::keep_alive_
   - limits::clients::short_keep_alive_
   - limits::sizes::what_no_head_size_
@@ -110,3 +112,7 @@ a port with the PROXY protocol has no HTTP/3:
 their targets have raw bytes, which are refused over HTTP/3:
   - messages::raw_targets
   - own_filters::regex::rewrite_matches_the_normalized_path_
+
+their client may leave before the relay has finished its handshake:
+  - balancing::standby::standby_gets_no_request_whose_client_has_left
+  - http::http1::client_disconnect_cancels_the_upstream_request

@@ -7,6 +7,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, LazyLock, Mutex};
+use std::time::Duration;
 
 use http::header::{CONNECTION, HOST, TRANSFER_ENCODING};
 use http::uri::{Authority, Scheme};
@@ -30,6 +31,8 @@ pub const USED_BY: &str = "over HTTP/3: ";
 /// The relay's own limits on heads, which have to be above the gateway's.
 const MAX_HEAD: u32 = 1 << 20;
 const MAX_FIELDS: usize = 2000;
+/// How long a connection stays open to deliver a cancellation. quinn closes silently while its congestion window is full.
+const LINGER: Duration = Duration::from_secs(1);
 
 /// Returns whether this process repeats tests over HTTP/3.
 pub fn is_on() -> bool {
@@ -131,9 +134,12 @@ impl Link {
             server.auto_date_header(false).max_buf_size(MAX_HEAD as usize).max_headers(MAX_FIELDS);
             server.serve_connection(TokioIo::new(tcp), service).await
         };
-        ended.map_err(
-            |error| if error.is_parse() { self.refuse(error.to_string()) } else { io::Error::other(error) },
-        )
+        match ended {
+            Err(error) if error.is_parse() => return Err(self.refuse(error.to_string())),
+            Err(_) => tokio::time::sleep(LINGER).await,
+            Ok(()) => {}
+        }
+        Ok(())
     }
 
     fn refuse(&self, why: String) -> io::Error {
