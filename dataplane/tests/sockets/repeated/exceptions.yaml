@@ -116,3 +116,7 @@ their targets have raw bytes, which are refused over HTTP/3:
 their client may leave before the relay has finished its handshake:
   - balancing::standby::standby_gets_no_request_whose_client_has_left
   - http::http1::client_disconnect_cancels_the_upstream_request
+
+the relay cannot send an invalid host, or a body without waiting for 100 Continue:
+  - guards::spellings::no_spelling_of_a_host_
+  - http::http2::http2_request_to_an_http1_backend
