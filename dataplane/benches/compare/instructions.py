@@ -27,6 +27,7 @@ def arguments(names: list[str]) -> argparse.Namespace:
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--record", action="store_true", help=f"write the figures of the counted cases to {RECORD.name}")
     mode.add_argument("--check", action="store_true", help=f"fail if a figure is more than 2 %% above that in {RECORD.name}")
+    mode.add_argument("--dataplane", help="count this build of postern-dataplane, which compiles faster; not for guards")
     args = parser.parse_args()
     if missing := [it for it in (args.postern, "valgrind", "vgdb", "nm", "objdump", "openssl", "taskset") if not shutil.which(it)]:
         parser.error(f"missing: {' '.join(missing)}")
@@ -55,13 +56,15 @@ def grown(name: str, counted: Figures, recorded: Figures) -> list[str]:
     return lines
 
 
-def count(postern: str, chosen: dict[str, cases.Case], recorded: dict[str, Figures], profiles: Path | None) -> dict[str, Figures]:
+def count(
+    postern: str, dataplane: str | None, chosen: dict[str, cases.Case], recorded: dict[str, Figures], profiles: Path | None,
+) -> dict[str, Figures]:
     """Counts the cases, and prints a row of a Markdown table after each."""
     guards = cases.guards()
     print(f"| case | per | {' | '.join(FIGURES)} | instructions added to plain |\n{'|---' * (3 + len(FIGURES))}|", flush=True)
     counted: dict[str, Figures] = {}
     for name, case in chosen.items():
-        exact = measure.count(postern, case, profiles / name.replace(" ", "") if profiles else None)
+        exact = measure.count(postern, dataplane, case, profiles / name.replace(" ", "") if profiles else None)
         counted[name] = {figure: round(value, None if value >= 1000 else 2) for figure, value in exact.items()}
         cells = [cell(value, recorded.get(name, {}).get(figure)) for figure, value in counted[name].items()]
         plain = counted.get("plain") if name in guards else None
@@ -74,17 +77,18 @@ def main() -> None:
     """Counts, and records or checks the figures."""
     known = cases.scenarios() | cases.guards()
     args = arguments(list(known))
-    recorded: dict[str, Figures] = json.loads(RECORD.read_text()) if RECORD.exists() else {}
+    recorded: dict[str, Figures] = json.loads(RECORD.read_text()) if RECORD.exists() and not args.dataplane else {}
     if args.profiles:
         args.profiles.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="postern-counts-") as folder:
-        postern = clock.stopped(args.postern, Path(folder))
-        if not postern:
+        stopped = clock.stopped(args.dataplane or args.postern, Path(folder))
+        if not stopped:
             message = "the clock can be stopped only in a program for x86-64 that has its symbols and is linked statically"
             if args.record or args.check:
                 sys.exit(f"{message}\nhint: `.ci/run programs` builds one")
             print(f"note: {message}, so these figures include timers", file=sys.stderr)
-        counted = count(postern or args.postern, {it: known[it] for it in args.case or known}, recorded, args.profiles)
+        postern, dataplane = (args.postern, stopped or args.dataplane) if args.dataplane else (stopped or args.postern, None)
+        counted = count(postern, dataplane, {it: known[it] for it in args.case or known}, recorded, args.profiles)
     if args.record:
         merged = recorded | counted
         lines = [f"  {json.dumps(name)}: {json.dumps(merged[name])}" for name in known if name in merged]

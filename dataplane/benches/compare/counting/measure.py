@@ -14,6 +14,7 @@ from pathlib import Path
 from string import Template
 
 import manifests
+import pod
 
 from counting import profile, turns
 from counting.backend import Backend
@@ -29,8 +30,8 @@ CALLGRIND = [
 
 def configure(folder: Path, case: Case) -> Path:
     """Writes the Gateway of the comparison with a new certificate, and the objects of the case."""
-    manifests.write_certificate(folder, "certificate", "key")
-    pair = {it: base64.b64encode((folder / it).read_bytes()).decode() for it in ("certificate", "key")}
+    manifests.write_certificate(folder, "server.certificate", "server.key")
+    pair = {it: base64.b64encode((folder / f"server.{it}").read_bytes()).decode() for it in ("certificate", "key")}
     template = Template((Path(__file__).parents[1] / "postern.yaml").read_text())
     gateway = template.substitute(pair, infrastructure=json.dumps(manifests.infrastructure(case.objects)))
     # A folder of its own, since Postern reads its files again when anything changes beside them.
@@ -38,12 +39,6 @@ def configure(folder: Path, case: Case) -> Path:
     file.parent.mkdir()
     file.write_text(gateway + manifests.text(case.objects))
     return file
-
-
-def free_ports() -> Ports:
-    """Two ports of the loopback address."""
-    with socket.create_server(("127.0.0.1", 0)) as plain, socket.create_server(("127.0.0.1", 0)) as tls:
-        return Ports(plain.getsockname()[1], tls.getsockname()[1])
 
 
 def listens(port: int) -> bool:
@@ -73,17 +68,18 @@ def serving(command: list[str], ports: Ports) -> Iterator[int]:
             process.kill()
 
 
-def count(postern: str, case: Case, keep: Path | None) -> dict[str, float]:
+def count(postern: str, dataplane: str | None, case: Case, keep: Path | None) -> dict[str, float]:
     """The figures of the worker thread for each response, after a warm-up. Its profile is copied to `keep`."""
     with tempfile.TemporaryDirectory(prefix="postern-counts-") as folder, closing(Backend(case.request)) as backend:
-        ports, pipes = free_ports(), f"--vgdb-prefix={folder}/vgdb"
+        ports, pipes = Ports(*pod.free_ports()), f"--vgdb-prefix={folder}/vgdb"
         command = [
-            *CALLGRIND, pipes, f"--callgrind-out-file={folder}/profile",
             postern, "serve", "-f", str(configure(Path(folder), case)), "--access-log",
             f"--backend=bench/web=http://127.0.0.1:{backend.port}", f"--bind=80=127.0.0.1:{ports.plain}",
             f"--bind=443=127.0.0.1:{ports.tls}", *["--all-parameters"] * bool(manifests.infrastructure(case.objects)),
         ]
-        with serving(command, ports) as pid:
+        if dataplane:
+            command = pod.command(dataplane, command, ports.plain, folder)
+        with serving([*CALLGRIND, pipes, f"--callgrind-out-file={folder}/profile", *command], ports) as pid:
             clients = [case.client(ports, case.request) for _ in range(case.clients)]
             # A dump ends the warm-up, since the command `zero` keeps the counts of system calls.
             for rounds, action in ((1, "instrumentation on"), (WARM_UP, "dump"), (case.rounds, "dump")):
