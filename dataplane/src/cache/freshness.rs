@@ -53,7 +53,7 @@ impl Freshness {
             }
             None => default_lifetime(response, terms).ok_or(Reason::NoLifetime)?,
         };
-        let may_be_stale = !control.has_directive(&DirectiveKey::NoCache);
+        let may_be_stale = !mentions(headers, header::CACHE_CONTROL, "no-cache");
         let with = |window: Option<Duration>| fresh + window.filter(|_| may_be_stale).unwrap_or_default();
         let while_revalidating = with(control.serve_stale_while_revalidate_duration());
         let on_error = with(control.serve_stale_if_error_duration());
@@ -126,9 +126,9 @@ fn check(response: &ResponseHeader, control: &CacheControl, terms: &Terms) -> Re
     })
 }
 
-/// RFC 9111 section 3.5 also accepts `must-revalidate`, but applications send that with personal responses.
+/// RFC 9111 section 3.5 also accepts `must-revalidate` and `s-maxage=0`, but applications send those with personal responses.
 fn is_for_all(control: &CacheControl) -> bool {
-    control.public() || control.has_directive(&DirectiveKey::SMaxAge)
+    control.public() || matches!(control.s_maxage(), Ok(Some(1..)))
 }
 
 /// Returns whether a status describes one request or its client, and not the resource.
@@ -137,8 +137,12 @@ fn is_about_request(status: StatusCode) -> bool {
 }
 
 fn mentions(headers: &HeaderMap, name: HeaderName, word: &str) -> bool {
-    let mut parts = headers.get_all(name).into_iter().flat_map(|line| line.as_bytes().windows(word.len()));
-    parts.any(|part| part.eq_ignore_ascii_case(word.as_bytes()))
+    occurrences(headers, name, word) > 0
+}
+
+fn occurrences(headers: &HeaderMap, name: HeaderName, word: &str) -> usize {
+    let parts = headers.get_all(name).into_iter().flat_map(|line| line.as_bytes().windows(word.len()));
+    parts.filter(|part| part.eq_ignore_ascii_case(word.as_bytes())).count()
 }
 
 /// Returns the lifetime that the backend states. One that cannot be read is zero.
@@ -147,10 +151,13 @@ fn explicit_lifetime(
     control: &CacheControl,
     date: SystemTime,
 ) -> Option<Duration> {
-    if mentions(&response.headers, header::CACHE_CONTROL, "no-cache") {
+    let count = |word: &str| occurrences(&response.headers, header::CACHE_CONTROL, word);
+    let lifetimes = count("s-maxage").max(count("max-age"));
+    // The parser takes the last of two lifetimes, which RFC 9111 section 4.2.1 does not permit.
+    if count("no-cache") > 0 || lifetimes > 1 {
         return Some(Duration::ZERO);
     }
-    if control.has_directive(&DirectiveKey::SMaxAge) || control.has_directive(&DirectiveKey::MaxAge) {
+    if lifetimes == 1 {
         return Some(control.fresh_duration().unwrap_or_default());
     }
     let until_expiry = || calculate_expires_header_time(response)?.duration_since(date).ok();

@@ -9,7 +9,7 @@ use postern_config::routing;
 use siphasher::sip128::{Hasher128 as _, SipHasher24};
 
 use crate::codec::forwarding::{Forwarding, is_forwarding_header};
-use crate::codec::{RequestHeader, target, via};
+use crate::codec::{RequestHeader, sanitize, target, via};
 
 /// A URL within a namespace. It groups the responses that an unsafe request invalidates, and decides no hit.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
@@ -110,6 +110,12 @@ impl Forwarded<'_> {
                 }
             }),
             None => self.head.headers.get_all(name).iter().for_each(|line| add(line.as_bytes())),
+        }
+        // A backend may read `X_User` as `X-User`. No value has the line feed that sets these apart.
+        for (other, line) in &self.head.headers {
+            if other != name && sanitize::is_same(other, name) {
+                add(&[b"\n".as_slice(), other.as_str().as_bytes(), b":", line.as_bytes()].concat());
+            }
         }
         match *name {
             header::VIA => add(via::entry(self.head.version).as_bytes()),

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use http::{HeaderName, HeaderValue, Method, header};
+use postern_config::access::spelling;
 use postern_config::{AuthService, ExternalAuth, ExternalCheck};
 
 use super::{Destination, MatchedRoute, Passage};
@@ -32,6 +33,20 @@ pub(crate) struct CacheRequest<'a> {
 /// Headers in which backends commonly take credentials.
 const CREDENTIALS: [&str; 7] =
     ["authorization", "api-key", "apikey", "private-token", "x-access-token", "x-api-key", "x-auth-token"];
+/// The beginnings of the headers in which a proxy in front names the user whom it has logged in.
+const IDENTITIES: [&str; 11] = [
+    "cf-access-",
+    "remote-",
+    "tailscale-user-",
+    "x-amzn-oidc-",
+    "x-auth-request-",
+    "x-authentik-",
+    "x-goog-authenticated-",
+    "x-goog-iap-",
+    "x-ms-client-principal",
+    "x-pomerium-",
+    "x-remote-user",
+];
 /// Headers with which frameworks let a GET stand for another method.
 const METHOD_OVERRIDES: [&str; 3] = ["x-http-method", "x-http-method-override", "x-method-override"];
 
@@ -71,8 +86,8 @@ impl<'a> CacheRequest<'a> {
                 header::CONTENT_TYPE if is_grpc(&self.head.headers) => return Err(Reason::Request),
                 header::UPGRADE if upgrade::is_requested(self.head) => return Err(Reason::Request),
                 header::IF_MATCH | header::IF_UNMODIFIED_SINCE => return Err(Reason::Request),
-                _ if METHOD_OVERRIDES.contains(&name.as_str()) => return Err(Reason::Method),
-                _ => terms.has_credentials |= CREDENTIALS.contains(&name.as_str()),
+                _ if is_among(name, &METHOD_OVERRIDES) => return Err(Reason::Method),
+                _ => terms.has_credentials |= is_among(name, &CREDENTIALS) || names_user(name),
             }
         }
         if has_body { Err(Reason::Request) } else { Ok(terms) }
@@ -179,6 +194,16 @@ impl<'a> CacheRequest<'a> {
                 .any(|filters| filters.computed.as_ref().is_some_and(|computed| computed.covers(name)));
         is_written && !is_incidental(name)
     }
+}
+
+fn is_among(name: &HeaderName, all: &[&str]) -> bool {
+    all.iter().any(|known| spelling::is_same(name.as_str(), known))
+}
+
+fn names_user(name: &HeaderName) -> bool {
+    IDENTITIES
+        .iter()
+        .any(|known| name.as_str().get(..known.len()).is_some_and(|start| spelling::is_same(start, known)))
 }
 
 /// Returns whether a header has the client's address or the ID of a request. With these in the key, nothing would be shared.

@@ -3,6 +3,7 @@
 mod collapsing;
 mod keys;
 mod memory;
+mod personal;
 mod stale;
 mod storing;
 
