@@ -32,8 +32,10 @@ pub(super) fn find(input: &Input, entry: &Entry) -> Option<String> {
         return None;
     }
     input.omission.clone().or_else(|| missing_parent(input, entry)).or_else(|| {
-let matters = |of: &Conditions<'_>, condition: &Condition| may_hide_requests(condition) && !is_unrelated(input, entry, of, condition);
-let Finding { subject, fact, .. } =
+        let matters = |of: &Conditions<'_>, condition: &Condition| {
+            may_hide_requests(condition) && !is_unrelated(input, entry, of, condition)
+        };
+        let Finding { subject, fact, .. } =
             conditions::findings(&input.translation.statuses, &matters).into_iter().next()?;
         Some(format!(
             "a cluster may serve more than these files: {subject}: {fact}. Fix what `postern status` reports, or try --assume and \
