@@ -330,7 +330,8 @@ def of_error_pages(found, messages, snippet, theirs, ours):
         if is_replaced and any(it.startswith("error responses are not replaced") for it in messages):
             return ["response |body|status"]
         # A snippet has returned the status, and nginx denies its page to the client.
-        return kept * (theirs.is_page_denied and f"return {ours.status}" in snippet)
+        harmless = [aspect for aspect in kept if aspect not in ("response location$", "response set-cookie$")]
+        return harmless * (theirs.is_page_denied and f"return {ours.status}" in snippet)
     if (not theirs.ingress or f"return {theirs.status}" in snippet) and not ours.calls and not is_page(ours):
         # A snippet has returned the status.
         return ["body", "response content-type$", *kept]
