@@ -1,6 +1,5 @@
 //! Makes the rules of each host, and reports what differs from ingress-nginx whatever the annotations ask for.
 
-use postern_api::ingress as fields;
 use postern_config::{Hostname, ObjectKey, PathMatch};
 
 use super::annotations::PREFIX;
@@ -98,7 +97,7 @@ impl Hosts<'_, '_> {
         let mut compared = Vec::new();
         for entry in &entries {
             let is_simplified = simplifies && matches!(entry.matches[..], [PathMatch::PathPrefix(_)]);
-            let Some(actions) = self.actions(server, entry, is_simplified, &mut rules.first) else {
+            let Some(actions) = self.actions(server, entry, is_simplified) else {
                 continue;
             };
             compared.extend(simplifies.then(|| (entry, actions.https.clone())));
@@ -118,8 +117,12 @@ impl Hosts<'_, '_> {
             }
             if !paths.is_empty() {
                 let rule = |action| Rule { source: entry.location.source, paths: paths.clone(), action };
-                rules.https.extend(actions.https.into_iter().map(rule));
-                rules.http.extend(actions.http.into_iter().map(rule));
+                if entry.adds_slash && !entry.is_special() && matches!(paths[..], [PathMatch::Exact(_)]) {
+                    rules.first.extend(actions.https.into_iter().map(rule));
+                } else {
+                    rules.https.extend(actions.https.into_iter().map(rule));
+                    rules.http.extend(actions.http.into_iter().map(rule));
+                }
             }
         }
         if simplifies {
@@ -151,13 +154,12 @@ impl Hosts<'_, '_> {
             && server.locations.iter().all(|location| !has_blocks(location) && is_open(location))
     }
 
-    /// Returns the actions of a location; `None` if it needs no rule. Adds the redirect for a missing slash to `first`.
+    /// Returns the actions of a location; `None` if it needs no rule.
     fn actions<'s>(
         &mut self,
         server: &'s Server<'s>,
         entry: &Entry<'s>,
         is_simplified: bool,
-        first: &mut Vec<Rule<'s>>,
     ) -> Option<Actions> {
         let (options, location) = (self.options, entry.location);
         let mut draft = Draft::new((options, self.cluster), server, location, is_simplified);
@@ -166,6 +168,7 @@ impl Hosts<'_, '_> {
             // The controller's own location has no Ingress whose annotations would apply.
             None if server.host.is_empty() && location.is_default => behavior::of_default_backend(&mut draft),
             Some((block, is_nested)) => behavior::of_block(&mut draft, block, is_nested),
+            None if entry.adds_slash => behavior::of_slash_redirect(&mut draft),
             None => behavior::of_location(&mut draft),
         }
         if let Some(fix) = &entry.obstacle {
@@ -205,18 +208,15 @@ impl Hosts<'_, '_> {
                 }
             }
         }
-        if entry.block.is_none() && !entry.is_special() {
-            let with_headers = |mut rule: Rule<'s>| {
-                rule.action.policies = behavior::of_slash_redirect(&draft);
-                rule
-            };
-            first.extend(without_slash(server, location).map(with_headers));
-            if location.is_root() && server.passthrough_of.is_some() {
-                let backends =
-                    if draft.report.obstacles().is_empty() { draft.main_backend.as_slice() } else { &[] };
-                let backends = if self.may_pass_through(server) { backends } else { &[] };
-                self.objects.add_passthrough(server, location.source, backends, self.report);
-            }
+        if entry.block.is_none()
+            && !entry.is_special()
+            && location.is_root()
+            && server.passthrough_of.is_some()
+        {
+            let backends =
+                if draft.report.obstacles().is_empty() { draft.main_backend.as_slice() } else { &[] };
+            let backends = if self.may_pass_through(server) { backends } else { &[] };
+            self.objects.add_passthrough(server, location.source, backends, self.report);
         }
         self.report.merge(draft.report);
         Some(actions)
@@ -244,20 +244,6 @@ impl Hosts<'_, '_> {
         let https = Vec::from_iter(first.iter().cloned().chain(https));
         self.objects.add_routes(server, &https, Some(&Vec::from_iter(first.into_iter().chain(http))));
     }
-}
-
-/// Returns the rule with which nginx redirects requests that lack the slash at the end of a path, unless another location has that path.
-fn without_slash<'a>(server: &Server<'_>, location: &Location<'a>) -> Option<Rule<'a>> {
-    let path = location.path.strip_suffix('/').filter(|path| !path.is_empty() && !server.has_expressions)?;
-    let mut blocks = server.snippet().iter().flat_map(|it| &it.blocks);
-    if server.locations.iter().any(|other| other.path == path)
-        || blocks.any(|block| block.path == path)
-        || !fields::is_normal(path)
-    {
-        return None;
-    }
-    let action = Action::of(behavior::redirect_to_path(&fields::escaped(&location.path), 301));
-    Some(Rule { source: location.source, paths: vec![PathMatch::Exact(fields::escaped(path))], action })
 }
 
 fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: bool, report: &mut Report) {

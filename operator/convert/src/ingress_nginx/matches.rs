@@ -39,6 +39,8 @@ pub(super) struct Entry<'a> {
     pub(super) start: String,
     /// The requests that it is limited to, if snippets have a script for them.
     pub(super) case: Option<Case<'a>>,
+    /// Whether it stands for the location's path without its final slash, which nginx redirects.
+    pub(super) adds_slash: bool,
 }
 
 /// Returns the locations of a host in the order in which nginx asks them. With `simplifies`, expressions become prefixes where they can.
@@ -119,7 +121,8 @@ fn ordered_entries<'a>(
             );
             inner.clear();
         }
-        prefixes.extend(inner.into_iter().chain([own]).map(|entry| (length, entry)));
+        let all = inner.into_iter().chain(Entry::without_slash(server, location)).chain([own]);
+        prefixes.extend(all.map(|entry| (length, entry)));
     }
     if !server.has_expressions {
         prefixes.sort_by_key(|(length, _)| Reverse(*length));
@@ -208,7 +211,25 @@ impl<'a> Entry<'a> {
             Some(_) => paths::around(path).to_ascii_lowercase(),
             None => paths::start(path),
         };
-        Self { location, block: None, matches, obstacle, start, case: None }
+        Self { location, block: None, matches, obstacle, start, case: None, adds_slash: false }
+    }
+
+    /// Returns the entry for requests that lack the slash at the end of a path, unless another location has their path.
+    fn without_slash(server: &Server<'_>, location: &'a Location<'a>) -> Option<Self> {
+        let path =
+            location.path.strip_suffix('/').filter(|path| !path.is_empty() && !server.has_expressions)?;
+        let mut blocks = server.snippet().iter().flat_map(|snippet| &snippet.blocks);
+        let is_taken =
+            server.locations.iter().any(|other| other.path == path) || blocks.any(|block| block.path == path);
+        (!is_taken && fields::is_normal(path)).then(|| Self {
+            location,
+            block: None,
+            matches: vec![PathMatch::Exact(fields::escaped(path))],
+            obstacle: None,
+            start: paths::start(path),
+            case: None,
+            adds_slash: true,
+        })
     }
 
     fn of_block(location: &'a Location<'a>, block: &'a Block, is_nested: bool) -> Self {
@@ -244,6 +265,7 @@ impl<'a> Entry<'a> {
             obstacle,
             start,
             case: None,
+            adds_slash: false,
         }
     }
 

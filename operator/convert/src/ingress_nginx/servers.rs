@@ -31,6 +31,8 @@ pub(super) struct Server<'a> {
     /// The first Ingress that names it.
     pub(super) first: &'a Source<'a>,
     pub(super) locations: Vec<Location<'a>>,
+    /// Repeated paths that ingress-nginx fails to drop. They get no requests, but their annotations count for the host.
+    repeated: Vec<Location<'a>>,
     /// The location whose app-root requests for `/` are redirected to.
     pub(super) start: Option<Location<'a>>,
     /// Whether ingress-nginx takes all paths for regular expressions.
@@ -38,7 +40,7 @@ pub(super) struct Server<'a> {
     /// The first Ingress with a `server-snippet`, or else the first one, which has that of the ConfigMap.
     pub(super) snippet_of: &'a Source<'a>,
     /// Whether the `server-snippet` of that Ingress is for this host.
-    has_own_snippet: bool,
+    pub(super) has_own_snippet: bool,
     /// An Ingress that asks for another `server-snippet` or `auth-tls-secret`, and may be the older one.
     pub(super) rival: Option<&'a Source<'a>>,
     /// The Ingress whose aliases are not served, because they are too many.
@@ -134,8 +136,10 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
     share_wildcards(&mut servers);
     let mut servers: Vec<Server<'a>> = servers.into_values().collect();
     for server in &mut servers {
+        server.add_unrewritten_paths();
         // The location of the controller's default backend has no Ingress whose annotations would apply.
         let own = server.locations.iter().filter(|it| !(server.host.is_empty() && it.is_default));
+        let own = own.chain(server.repeated.iter().filter(|_| options.is_drop_in));
         server.has_expressions = own.clone().any(|it| it.uses_regex() || it.target().is_some());
         let starts = own.filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
@@ -162,6 +166,7 @@ impl<'a> Server<'a> {
             has_tls: false,
             first,
             locations: Vec::new(),
+            repeated: Vec::new(),
             start: None,
             has_expressions: false,
             snippet_of: first,
@@ -229,6 +234,11 @@ impl<'a> Server<'a> {
 
     /// Adds a location, unless an older Ingress has the same path.
     fn add(&mut self, location: Location<'a>) {
+        // ingress-nginx looks only at the first location with the path.
+        let mut same = self.locations.iter().filter(|other| other.path == location.path).skip(1);
+        if same.any(|other| other.is_like(&location)) {
+            self.repeated.push(location.clone());
+        }
         match self.locations.iter_mut().find(|other| other.is_like(&location)) {
             Some(other) if other.is_default => *other = location,
             Some(other) if location.source.is_rival_of(other.source) => {
@@ -239,6 +249,15 @@ impl<'a> Server<'a> {
             Some(_) => {}
             None => self.locations.push(location),
         }
+    }
+
+    /// Adds the exact location of each prefix that is its own rewrite-target. ingress-nginx rewrites only what is below the prefix.
+    fn add_unrewritten_paths(&mut self) {
+        let split =
+            self.locations.iter().filter(|prefix| prefix.has_slash_added() && prefix.target().is_some());
+        let mut added = Vec::from_iter(split.map(|prefix| Location { is_exact: true, ..prefix.clone() }));
+        added.retain(|exact| !self.locations.iter().any(|other| other.is_like(exact)));
+        self.locations.extend(added);
     }
 
     /// Adds the location for all other paths if it is missing and the server's snippet has steps, which apply to those too.

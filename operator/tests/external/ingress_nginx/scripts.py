@@ -100,6 +100,13 @@ RECIPES: list[tuple[str, dict[str, str], str]] = [
     ("/b/(.*)", {SERVER: "rewrite ^/a/(.*) /b/x$1;", "rewrite-target": "/z/$1"}, "/a/y?q, /b/y"),
     ("/(?!inner|x$)(.*)", {"rewrite-target": "/z/$1"}, "/, /inne, /INNER/a, /%69nner, //inner, /x, /xy, /x%0A"),
     ("/b/((?!api).*)", {"rewrite-target": "/$1/z$uri"}, "/b/a?q, /b/api"),
+    ("/a", {"rewrite-target": "/a"}, "/a, /A, /ab, /ab/c, /a/, /A/b?q"),
+    ("/d/", {SERVER: "return 403;"}, "/d, /d/"),
+    ("/d/", {SERVER: "rewrite ^/d$ /new permanent;"}, "/d, /d/"),
+    ("/d/", {SERVER: "rewrite ^/d/(.*) /new/$1 permanent;", OWN: "return 410;"}, "/d?q, /d/"),
+    ("/d/", {SERVER: "rewrite ^/d$ /d/x last;"}, "/d"),
+    ("/d/", {SERVER: "if ($http_x_key) { return 403; } rewrite ^/e$ /d last;"}, "/d, /d X-Key:a, /e?q"),
+    ("/d/", {OWN: "if ($http_x_key) { return 403; } rewrite ^/d/e /d last;"}, "/d X-Key:a, /d/e"),
 ]
 
 CONDITIONS = ["$http_x_key", "$http_x_key = a", "$http_x_key !~ ^a", '$http_x_other = ""', "$request_method = PUT", "$https"]

@@ -1,4 +1,4 @@
-# The target is the path itself, but ingress-nginx compares it with `/app/`: the backend sees `/app`, whatever follows.
+# The target is the path itself, but ingress-nginx compares it with `/app/`: all below becomes `/app`, and `/apps` stays.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

@@ -24,9 +24,7 @@ pub(super) use self::backends::mark_shared_ports;
 pub use self::draft::DENIED;
 pub(super) use self::draft::{Draft, Filter, Need, Policies};
 pub(super) use self::headers::OWN_HOST;
-pub(super) use self::redirects::{
-    app_root, fixed_redirect, redirect_to_path, standard_redirect, to_other_host,
-};
+pub(super) use self::redirects::{app_root, fixed_redirect, standard_redirect, to_other_host};
 use self::script::scope::{Scope, add_input_headers, check_input_headers, deny_other_spellings};
 pub(super) use self::script::{Case, divide, may_divide};
 use self::script::{error_pages, exemptions, substitution};
@@ -96,19 +94,22 @@ pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     draft.policies.clone()
 }
 
-/// Returns the policies of the redirect that adds a slash to the path of a complete draft: those of the location without its guards,
-/// even if the server responds to all requests that have the slash.
-pub(super) fn of_slash_redirect(draft: &Draft<'_>) -> Policies {
-    let is_early = draft.case.as_ref().is_some_and(|case| case.is_early);
-    let traffic = if is_early && draft.options.replaces_nginx() {
-        let mut plain = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
-        plain.case = Some(Case::default());
-        of_location(&mut plain);
-        plain.policies.traffic
+/// Completes the draft of the redirect that adds a slash to a path. It follows the steps of the server, and has the headers of the
+/// location without its steps and guards.
+pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
+    let mut whole = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
+    whole.case = draft.case.clone();
+    of_location(&mut whole);
+    let server = draft.server.snippet().as_ref().ok();
+    let origin = draft::Origin { source: draft.server.snippet_of, name: "server-snippet" };
+    let scope = Scope::new(draft, &[(origin, server)], false);
+    steps::of_host(draft, &scope, server);
+    if draft.response.is_some() {
+        *draft = whole;
     } else {
-        draft.policies.traffic.clone()
-    };
-    Policies { traffic, ..Policies::default() }
+        draft.response = Some(redirects::to_slash(draft));
+        draft.policies.traffic = whole.policies.traffic;
+    }
 }
 
 /// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.

@@ -1,11 +1,14 @@
 //! Makes the filters that redirect: to HTTPS, to a fixed place, to the application's root, and to or from `www`.
 
 use http::Uri;
+use postern_api::ingress as fields;
+use postern_config::routing::RegexCombiner;
 use serde_json::{Value, json};
 
 use super::draft::Origin;
 use super::{Draft, Filter};
 use crate::ingress_nginx::annotations::{Annotations, is_unclear};
+use crate::ingress_nginx::snippet::{Flag, Step};
 use crate::ingress_nginx::{Options, Verdict, paths};
 
 /// What differs about a standard redirect to a path.
@@ -163,6 +166,16 @@ pub(in crate::ingress_nginx) fn to_other_host(host: &str, options: &Options) -> 
 /// Returns the filter that redirects `/` to the `app-root` of the draft's Ingress.
 pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter> {
     let root = draft.parsed("app-root", |root| root.starts_with('/').then_some(root))?;
+    let server = draft.server;
+    // The snippet of the ConfigMap comes after the redirect.
+    if server.has_own_snippet
+        && server.snippet().iter().flat_map(|snippet| &snippet.steps).any(may_concern_root)
+    {
+        draft.change(
+            "app-root",
+            "`/` is redirected before the `if`, `rewrite` and `return` of the server-snippet",
+        );
+    }
     if draft.options.is_portable && !root.contains(['?', '#', '$']) {
         draft.change("app-root", QUERY);
         return Some(redirect_to_path(root, 302));
@@ -174,8 +187,32 @@ pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter
     Some(own("app-root", "^", &location, 302, json!({ "keepQuery": false })))
 }
 
+/// Returns whether a step of a server may apply to `/`, or lead other requests there.
+fn may_concern_root(step: &Step) -> bool {
+    match step {
+        Step::Set { .. } => false,
+        Step::Redirect { pattern, .. } | Step::Rewrite { pattern, flag: Flag::Last | Flag::Break, .. } => {
+            let whole = paths::searched(pattern).ok();
+            whole.and_then(|whole| RegexCombiner::default().is_match(&whole, "/")).unwrap_or(true)
+        }
+        _ => true,
+    }
+}
+
+/// Returns the filter that redirects to the path of the draft's location, which ends with a slash.
+pub(super) fn to_slash(draft: &mut Draft<'_>) -> Filter {
+    let mut steps = draft.case.iter().flat_map(|case| &case.steps);
+    let with_query =
+        steps.find(|(_, step)| matches!(step, Step::Rewrite { target, .. } if target.contains('?')));
+    if let Some(&(origin, _)) = with_query {
+        let what = "the redirect to a final slash has the client's query instead of that of the `rewrite`";
+        draft.judge_at(origin, Verdict::Changed(what.into()));
+    }
+    redirect_to_path(&fields::escaped(&draft.location.path), 301)
+}
+
 /// Returns the standard filter that redirects to another path, with the request's query.
-pub(in crate::ingress_nginx) fn redirect_to_path(path: &str, status: u16) -> Filter {
+fn redirect_to_path(path: &str, status: u16) -> Filter {
     standard(json!({ "path": { "type": "ReplaceFullPath", "replaceFullPath": path }, "statusCode": status }))
 }
 

@@ -134,6 +134,19 @@ fn change<'a>(conversion: &'a Conversion, ingress: &str, annotation: &str) -> Op
 }
 
 #[test]
+fn redirect_that_ignores_a_step_of_the_server_is_reported() {
+    let is_changed = |annotation, snippet| {
+        let annotations = [("app-root", "/app/"), ("server-snippet", snippet)];
+        change(&converted(ingress("web", "/app/", &annotations)), "web", annotation).is_some()
+    };
+    assert!(is_changed("app-root", "return 403;"));
+    assert!(is_changed("app-root", "rewrite ^/(.*) https://new.example/$1;"));
+    assert!(!is_changed("app-root", "rewrite ^/old /new permanent;"));
+    assert!(is_changed("server-snippet", "rewrite ^/old$ /app?from=old last;"));
+    assert!(!is_changed("server-snippet", "rewrite ^/old$ /app last;"));
+}
+
+#[test]
 fn empty_list_under_the_old_name_is_ignored_and_an_empty_entry_is_reported() {
     let web = |list| converted(ingress("web", "/", &[("whitelist-source-range", list)]));
     assert!(reaches(&web(""), "HTTPRoute", "web"));

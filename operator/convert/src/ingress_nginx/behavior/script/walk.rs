@@ -154,11 +154,11 @@ fn may_refuse(step: &Step) -> bool {
         || body.steps.iter().any(|step| !matches!(step, Step::Set { .. } | Step::Return { status: 204, .. }))
 }
 
-/// Returns the snippet with the steps of a location. That of the controller's default backend has none.
+/// Returns the snippet with the steps of a location. The controller's default backend and the redirect to a slash have none.
 fn snippet_of<'a>(server: &Server<'_>, entry: &Entry<'a>) -> Option<&'a Snippet> {
     match entry.block {
         Some((block, _)) => Some(&block.snippet),
-        None if server.host.is_empty() && entry.location.is_default => None,
+        None if entry.adds_slash || (server.host.is_empty() && entry.location.is_default) => None,
         None => entry.location.source.snippet.as_ref().ok(),
     }
 }
