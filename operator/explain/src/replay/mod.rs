@@ -13,6 +13,7 @@ mod past;
 mod ranking;
 mod report;
 mod rewrites;
+mod rewriting;
 mod rules;
 mod ways;
 

@@ -7,16 +7,19 @@ use postern_config::{
 };
 use postern_dataplane::logs::{Logged, Proxy, Record};
 
-use crate::describe::{backend_refs, filters};
+use super::rewriting::{RewritingHosts, all_filters, rewrites_path};
 use crate::input::Input;
 
 /// The rewrites in the old manifests, or else in the new ones.
 #[derive(Default)]
 pub(super) struct Rewrites<'i> {
-    /// The routes that may have any, by `httproute/NAMESPACE/NAME`.
+    /// All routes, by `httproute/NAMESPACE/NAME`.
     routes: HashMap<String, (&'i RouteName, &'i [RouteRule])>,
     /// The hosts that they write.
     hosts: HashSet<String>,
+    pub(super) of_paths: RewritingHosts<'i>,
+    /// Whether an old rule [`is_unread`].
+    has_unread: bool,
     /// Only the old manifests can undo a rewrite. The new ones would confirm themselves.
     are_old: bool,
 }
@@ -25,6 +28,8 @@ pub(super) struct Rewrites<'i> {
 pub(super) struct Originals<'a> {
     /// The likeliest is the first. There are none if they cannot be listed.
     pub(super) records: Vec<Record<'a>>,
+    /// Whether the old manifests rule out any other request.
+    pub(super) are_all: bool,
     /// The rule that the line names.
     pub(super) rule: Option<(&'a RouteName, usize)>,
 }
@@ -38,15 +43,14 @@ struct EnvoyRoute<'a> {
 
 impl<'i> Rewrites<'i> {
     pub(super) fn new(old: Option<&'i Input>, new: &'i Input) -> Self {
-        let mut found = Self { are_old: old.is_some(), ..Self::default() };
-        for plan in old.unwrap_or(new).translation.plans.values() {
+        let source = old.unwrap_or(new);
+        let mut found =
+            Self { are_old: old.is_some(), of_paths: RewritingHosts::new(source), ..Self::default() };
+        for plan in source.translation.plans.values() {
             for (name, route) in plan.config.routes.iter() {
-                if route.rules.iter().any(|rule| found.may_rewrite_path(rule))
-                    || hosts(&route.rules).next().is_some()
-                {
-                    found.routes.insert(name.to_string().to_ascii_lowercase(), (name, &route.rules[..]));
-                    found.hosts.extend(hosts(&route.rules).map(ToString::to_string));
-                }
+                found.routes.insert(name.to_string().to_ascii_lowercase(), (name, &route.rules[..]));
+                found.hosts.extend(hosts(&route.rules).map(ToString::to_string));
+                found.has_unread |= found.are_old && route.rules.iter().any(is_unread);
             }
         }
         found
@@ -54,45 +58,41 @@ impl<'i> Rewrites<'i> {
 
     /// Returns `None` if the line has the request as it was sent.
     pub(super) fn undo<'a>(&'a self, record: &Record<'a>) -> Option<Originals<'a>> {
-        if record.proxy != Proxy::Envoy || record.endpoint == Logged::Absent {
+        // A request that has found no endpoint can be rewritten already.
+        let is_own_reply = record.endpoint == Logged::Absent && !matches!(record.status, Some(502..=504));
+        if record.proxy != Proxy::Envoy || is_own_reply {
             return None;
         }
-        let has_written_host = record.host.as_deref().is_some_and(|host| self.hosts.contains(host));
-        let name = record.route.value().or(record.backend.value());
-        let Some(named) = name.and_then(|name| EnvoyRoute::parse(name)) else {
-            return has_written_host.then(|| Originals { records: Vec::new(), rule: None });
-        };
-        let (route, rules) = self.routes.get(named.route).copied().unzip();
-        let mut rules = rules.unwrap_or_default();
-        let rule = rules.iter().find(|rule| rule.index == named.rule);
+        let named =
+            [&record.route, &record.backend].into_iter().find_map(|name| EnvoyRoute::parse(name.value()?));
+        let (route, rules) = named.as_ref().and_then(|named| self.routes.get(named.route)).copied().unzip();
+        let index = named.as_ref().map(|named| named.rule);
+        let rule = rules.unwrap_or_default().iter().find(|rule| Some(rule.index) == index);
+        let named_host = named.and_then(|named| named.host);
         // In the new manifests, the rule can have another index.
-        if let Some(rule) = rule.filter(|_| self.are_old) {
-            rules = std::slice::from_ref(rule);
-        }
+        let rules = if self.are_old { rule.map(std::slice::from_ref) } else { rules };
         let paths = match rules {
-            _ if named.host.is_none() && hosts(rules).next().is_some() => Vec::new(),
-            _ if !rules.iter().any(|rule| self.may_rewrite_path(rule)) => {
-                if named.host.is_none() || named.host.as_deref() == record.host.as_deref() {
-                    return None;
-                }
-                vec![record.path.to_string()]
-            }
-            [rule] if self.are_old => sent_paths(rule, &record.path),
-            _ => Vec::new(),
+            Some(rules) if named_host.is_none() && hosts(rules).next().is_some() => Vec::new(),
+            Some([rule]) if self.are_old => sent_paths(rule, &record.path),
+            Some(rules) if rules.iter().flat_map(all_filters).any(rewrites_path) => Vec::new(),
+            None if self.may_have_written(record, named_host.as_deref()) => Vec::new(),
+            _ => vec![record.path.to_string()],
         };
-        let host = named.host.map(Into::into).or_else(|| record.host.clone());
+        let host = named_host.map(Into::into).or_else(|| record.host.clone());
         let with_path = |path: String| Record { host: host.clone(), path: path.into(), ..record.clone() };
         Some(Originals {
             records: paths.into_iter().map(with_path).collect(),
+            are_all: self.are_old && (rule.is_some() || index.is_none()),
             rule: route.zip(rule.map(|rule| rule.index)),
         })
     }
 
-    /// An old rule that Postern cannot serve may have a filter of Envoy Gateway's own.
-    fn may_rewrite_path(&self, rule: &RouteRule) -> bool {
-        let is_unread = matches!(rule.action, RuleAction::Fail(_))
-            || all_filters(rule).any(|filter| matches!(filter, Filter::Fail(_)));
-        self.are_old && is_unread || all_filters(rule).any(rewrites_path)
+    /// Returns whether any rule can have written the host or the path of a line whose own rule is not known.
+    fn may_have_written(&self, record: &Record<'_>, named_host: Option<&str>) -> bool {
+        let logged = record.host.as_deref();
+        self.has_unread
+            || named_host.is_none() && logged.is_some_and(|host| self.hosts.contains(host))
+            || self.of_paths.may_have(named_host.or(logged))
     }
 }
 
@@ -109,12 +109,10 @@ impl<'a> EnvoyRoute<'a> {
     }
 }
 
-fn all_filters(rule: &RouteRule) -> impl Iterator<Item = &Filter> {
-    filters(rule).iter().chain(backend_refs(rule).iter().flat_map(|backend| &backend.filters))
-}
-
-fn rewrites_path(filter: &Filter) -> bool {
-    matches!(filter, Filter::UrlRewrite(UrlRewrite { path: Some(_), .. }) | Filter::RegexRewrite(_))
+/// An old rule that Postern cannot serve may have a filter of Envoy Gateway's own.
+fn is_unread(rule: &RouteRule) -> bool {
+    matches!(rule.action, RuleAction::Fail(_))
+        || all_filters(rule).any(|filter| matches!(filter, Filter::Fail(_)))
 }
 
 /// Returns the hosts that rules write into requests.
@@ -128,19 +126,27 @@ fn hosts(rules: &[RouteRule]) -> impl Iterator<Item = &Hostname> {
 /// Returns the paths for which a rule logs this one: itself with `enableEnvoyHeaders`, or the one that is rewritten to it.
 fn sent_paths(rule: &RouteRule, logged: &str) -> Vec<String> {
     let rewrites = Vec::from_iter(all_filters(rule).filter(|filter| rewrites_path(filter)));
-    let [Filter::UrlRewrite(UrlRewrite { path: Some(modifier), .. })] = rewrites[..] else {
-        return Vec::new();
+    let modifier = match rewrites[..] {
+        _ if is_unread(rule) => return Vec::new(),
+        [] => return vec![logged.to_owned()],
+        [Filter::UrlRewrite(UrlRewrite { path: Some(modifier), .. })] => modifier,
+        _ => return Vec::new(),
     };
     match (modifier, &Vec::from_iter(rule.matches.iter().map(|wanted| &wanted.path))[..]) {
         (PathModifier::ReplacePrefixMatch(written), [PathMatch::PathPrefix(prefix)]) => {
             let unchanged = below(logged, prefix).map(|_| logged.to_owned());
-            let restored = below(logged, written).map(|rest| match rest {
+            let (bare, rest) = (prefix.trim_end_matches('/'), below(logged, written));
+            let restored = rest.map(|rest| match rest {
                 "" => prefix.to_string(),
-                _ => [prefix.trim_end_matches('/'), rest].concat(),
+                _ => [bare, rest].concat(),
             });
-            // Both `/api` and `/api/` become `/`.
-            let bare = (logged == "/" && restored.is_some()).then(|| prefix.to_string());
-            unchanged.into_iter().chain(restored).chain(bare).collect()
+            // `/api` becomes the replacement itself, however the prefix ends.
+            let can_be_bare =
+                rest.is_some_and(|rest| rest.is_empty() || logged == "/" || logged == written.as_str());
+            let bare = (can_be_bare && !bare.is_empty()).then(|| bare.to_owned());
+            let mut paths = Vec::from_iter(unchanged.into_iter().chain(restored).chain(bare));
+            paths.dedup();
+            paths
         }
         (_, [PathMatch::Exact(path)]) => vec![path.to_string()],
         (PathModifier::ReplaceFullPath(written), _) if written.split('?').next() != Some(logged) => {

@@ -68,7 +68,7 @@ impl<'i> Versions<'i> {
 
     /// Calls `found` with the verdict on a line.
     pub(super) fn examine(&self, record: &Record<'_>, moment: Moment, found: &mut dyn FnMut(&Finding<'_>)) {
-        let Some(Originals { records, rule }) = self.rewrites.undo(record) else {
+        let Some(Originals { records, are_all, rule }) = self.rewrites.undo(record) else {
             return self.examine_as_sent(record, moment, found);
         };
         let Some((first, others)) = records.split_first() else {
@@ -86,12 +86,12 @@ impl<'i> Versions<'i> {
                 of_others.push(finding.likeness.clone())
             });
         }
-        self.examine_as_sent(first, moment, &mut |finding| match of_others
-            .iter()
-            .all(|other| other.agrees_with(&finding.likeness))
-        {
-            true => found(finding),
-            false => found(&Finding { likeness: Likeness::Lacks(ORIGINAL), ..*finding }),
+        self.examine_as_sent(first, moment, &mut |finding| {
+            let agree = of_others.iter().all(|other| other.agrees_with(&finding.likeness));
+            match agree && (are_all || finding.likeness != Likeness::Same) {
+                true => found(finding),
+                false => found(&Finding { likeness: Likeness::Lacks(ORIGINAL), ..*finding }),
+            }
         });
     }
 

@@ -57,3 +57,52 @@ fn name_of_the_route_restores_the_host() {
     let folder = unchanged("replay-host", "hostname: inner.test", &log);
     expect(&folder, AGAINST, 0, &["1 same, 0 different, 2 undecided", "lacks the original URL"]);
 }
+
+/// Returns a route that sends all paths to `shop/api`, whose endpoint is the logged one.
+fn rest() -> String {
+    let slice = "---\n{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, ports: [{port: 8080}], \
+        metadata: {name: api, namespace: shop, labels: {kubernetes.io/service-name: api}}, endpoints: [{addresses: [10.1.0.7]}]}\n";
+    route("rest", "", TO_API).replace("/rest}", "/}") + slice
+}
+
+#[test]
+fn line_whose_rule_is_unknown_is_not_taken_for_the_request() {
+    let named = line("shop.test", "/items");
+    let changes =
+        [("route_name", "other"), ("shop/a/", "shop/earlier/"), ("shop/a/rule/0", "shop/rest/rule/1")];
+    let log = changes.map(|(from, to)| named.replace(from, to)).concat();
+    let new = shop(&[rewriting(STRIP).replace(TO_API, TO_NEXT), rest()]);
+    let folder = Folder::with("replay-unknown-rule", &[("new.yaml", &new), ("log", &log)]);
+    let undecided = ["3 undecided", "lacks the original URL"];
+    for hostnames in ["[shop.test]", "['*.test']", "[]"] {
+        folder.write("old.yaml", shop(&[rewriting(STRIP).replace("[shop.test]", hostnames), rest()]));
+        expect(&folder, AGAINST, 3, &undecided);
+    }
+    expect(&folder, "replay log -f new.yaml", 3, &undecided);
+    // No rule of the host rewrites, but two lines are of other manifests.
+    folder.write("old.yaml", shop(&[rewriting(STRIP).replace("shop.test", "other.test"), rest()]));
+    expect(&folder, AGAINST, 0, &["1 same, 0 different, 2 undecided"]);
+}
+
+#[test]
+fn new_manifests_do_not_show_that_nothing_was_rewritten() {
+    let new = shop(&[route("a", "", TO_NEXT), rest()]);
+    let folder =
+        Folder::with("replay-lost-rewrite", &[("new.yaml", &new), ("log", &line("shop.test", "/items"))]);
+    expect(&folder, "replay log -f new.yaml", 3, &["1 undecided", "lacks the original URL", "--against"]);
+    folder.write("log", line("shop.test", "/a"));
+    expect(&folder, "replay log -f new.yaml", 1, &["1 different"]);
+}
+
+#[test]
+fn prefix_without_its_slash_is_tried() {
+    let exact = route("b", "", TO_NEXT).replace("/b}", "/a, type: Exact}");
+    let folder = unchanged("replay-bare-prefix", STRIP, "");
+    for (prefix, written) in [("/a/}", "/"), ("/a/}", "/v2"), ("/a/}", "/v2/"), ("/a}", "/v2/")] {
+        let old = rewriting(&STRIP.replace('/', written)).replace("/a}", prefix);
+        folder.write("log", line("shop.test", written));
+        folder.write("old.yaml", shop(std::slice::from_ref(&old)));
+        folder.write("new.yaml", shop(&[old, exact.clone()]));
+        expect(&folder, AGAINST, 3, &["1 undecided", "lacks the original URL"]);
+    }
+}
