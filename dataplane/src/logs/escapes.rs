@@ -4,17 +4,28 @@ use memchr::{memchr, memchr2};
 
 use super::Text;
 
+/// Many values end within so many bytes, where a loop is faster than a call.
+const SHORT_VALUE: usize = 6;
+
 /// Returns where a delimiter first occurs, outside of escapes if there are any.
 pub(super) fn find(text: &[u8], delimiter: &[u8], has_escapes: bool) -> Option<usize> {
     let (first, mut place) = (*delimiter.first()?, 0);
     loop {
-        place += memchr2(first, b'\\', text.get(place..)?)?;
-        // Delimiters have a few bytes, for which a call of `memcmp` takes longer than a loop.
-        if text[place..].iter().take(delimiter.len()).eq(delimiter) {
+        let rest = text.get(place..)?;
+        let near = rest.iter().take(SHORT_VALUE).position(|byte| *byte == first || *byte == b'\\');
+        place += near.or_else(|| memchr2(first, b'\\', rest))?;
+        if without_prefix(&text[place..], delimiter).is_some() {
             return Some(place);
         }
         place += if has_escapes && text[place] == b'\\' { 2 } else { 1 };
     }
+}
+
+/// Returns what follows a delimiter. Those have a few bytes, for which a call of `memcmp` takes longer than a loop.
+#[inline]
+pub(super) fn without_prefix<'t>(text: &'t [u8], delimiter: &[u8]) -> Option<&'t [u8]> {
+    let (start, rest) = text.split_at_checked(delimiter.len())?;
+    start.iter().zip(delimiter).all(|(byte, wanted)| byte == wanted).then_some(rest)
 }
 
 /// Returns a value as text.

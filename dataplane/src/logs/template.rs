@@ -1,10 +1,12 @@
 //! Reads lines by a template in the syntax of nginx's `log_format`. A value ends where the text after its variable begins.
 
+use std::ops::Range;
+
 use postern_config::monitoring::{MAX_TEMPLATE, Part, Variable, parts};
 
-use super::escapes::{find, text};
+use super::escapes::{find, text, without_prefix};
 use super::fields::{Draft, Field, present};
-use super::{Line, Proxy};
+use super::{Line, Proxy, Text};
 
 /// Why lines cannot be read by a format.
 #[derive(Debug, Eq, PartialEq, thiserror::Error)]
@@ -109,33 +111,39 @@ impl Template {
 
     /// Reads a line, unless it has another format.
     pub(super) fn read<'a>(&'a self, line: &'a [u8]) -> Option<Line<'a>> {
-        let values = self.split(line)?;
+        let places = self.split(line)?;
+        // Few lines have escapes or invalid bytes, and one check of a line is faster than one of each value.
+        let plain = str::from_utf8(line).ok().filter(|_| memchr::memchr(b'\\', line).is_none());
+        let value_at = |place: Range<usize>| match plain.and_then(|plain| plain.get(place.clone())) {
+            Some(value) => Text::Borrowed(value),
+            None => text(&line[place], self.has_escapes()),
+        };
         let mut draft = Draft::new(self.proxy);
-        for (slot, value) in self.slots.iter().zip(values) {
+        for (slot, place) in self.slots.iter().zip(places) {
             if let Some(name) = &slot.header {
-                let value = present(text(value, self.has_escapes()));
+                let value = present(value_at(place.clone()));
                 // Traefik writes the same dash for a header that it drops from the log, as it does by default.
                 if self.proxy != Proxy::Traefik || value.as_deref().is_some_and(|value| value != "REDACTED") {
                     draft.record.headers.push((name.as_str().into(), value));
                 }
             }
             if let Some(field) = slot.field {
-                draft.set(field, text(value, self.has_escapes()))?;
+                draft.set(field, value_at(place))?;
             }
         }
         Some(draft.finish())
     }
 
-    /// Returns the value of each slot.
-    fn split<'a>(&self, line: &'a [u8]) -> Option<Vec<&'a [u8]>> {
-        let mut rest = line.strip_prefix(self.start.as_bytes())?;
-        let mut values = Vec::with_capacity(self.slots.len());
+    /// Returns where the value of each slot is.
+    fn split(&self, line: &[u8]) -> Option<Vec<Range<usize>>> {
+        let mut rest = without_prefix(line, self.start.as_bytes())?;
+        let mut places = Vec::with_capacity(self.slots.len());
         for (index, slot) in self.slots.iter().enumerate() {
-            let (value, after) = rest.split_at(self.length(index, rest)?);
-            values.push(value);
-            rest = after.strip_prefix(slot.after.as_bytes())?;
+            let (start, length) = (line.len() - rest.len(), self.length(index, rest)?);
+            places.push(start..start + length);
+            rest = without_prefix(&rest[length..], slot.after.as_bytes())?;
         }
-        rest.trim_ascii().is_empty().then_some(values)
+        rest.trim_ascii().is_empty().then_some(places)
     }
 
     /// Returns the length of a slot's value at the start of `rest`.

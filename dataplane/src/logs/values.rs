@@ -53,7 +53,7 @@ pub(super) fn split_timestamp(line: &[u8]) -> Option<(&[u8], &[u8])> {
 /// Reads an address, with or without a port. A list has none: the log does not say which entry the proxy trusted.
 pub(super) fn address(text: &str) -> Option<IpAddr> {
     // As the first field of a line, it includes any prefix, such as that of syslog.
-    let word = text.rsplit(' ').next().filter(|_| !text.contains(','))?;
+    let word = (!text.contains(',')).then(|| last_try(text))?;
     let address = word.parse::<IpAddr>().or_else(|_| word.parse::<SocketAddr>().map(|socket| socket.ip()));
     Some(address.ok()?.to_canonical())
 }
@@ -68,7 +68,7 @@ pub(super) fn part<'a>(text: &Text<'a>, range: Range<usize>) -> Text<'a> {
 
 /// Returns the value of the last try. nginx separates tries with `, `, and internal redirects with ` : `.
 pub(super) fn last_try(text: &str) -> &str {
-    text.rsplit(' ').next().unwrap_or(text)
+    text.bytes().rposition(|byte| byte == b' ').map_or(text, |space| &text[space + 1..])
 }
 
 /// Returns the host of an authority. nginx writes `_` for a request without one.

@@ -61,22 +61,30 @@ pub enum Outcome {
 
 /// A rule of a compiled configuration.
 #[derive(Clone)]
-pub struct RuleRef(pub(super) Arc<RuleName>);
+pub struct RuleRef {
+    /// A copy, which is read while the reference count is fetched. A later read would miss the processor's caches again.
+    id: u32,
+    name: Arc<RuleName>,
+}
 
 impl RuleRef {
+    pub(super) fn new(name: &Arc<RuleName>) -> Self {
+        Self { id: name.id, name: Arc::clone(name) }
+    }
+
     /// Returns the route.
     pub fn route(&self) -> &RouteName {
-        &self.0.route
+        &self.name.route
     }
 
     /// Returns the index of the rule in its object.
     pub fn index(&self) -> usize {
-        self.0.index
+        self.name.index
     }
 
     /// Returns a number that no other rule of the Gateway has.
     pub fn id(&self) -> u32 {
-        self.0.id
+        self.id
     }
 }
 

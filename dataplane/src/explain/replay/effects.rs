@@ -62,7 +62,7 @@ impl Replayed<'_> {
                 });
                 if !is_other_match {
                     decision.may_differ.get_or_insert_with(|| part.into());
-                    decision.rivals.push(RuleRef(Arc::clone(rule)));
+                    decision.rivals.push(RuleRef::new(rule));
                 }
             });
         });
@@ -132,7 +132,7 @@ impl Effects for Replayed<'_> {
     }
 
     fn matched(&mut self, matched: &MatchedRoute, candidate: &Candidate<Arc<Action>>, passage: &Passage<'_>) {
-        self.decision.rule = Some(RuleRef(Arc::clone(&matched.action.rule)));
+        self.decision.rule = Some(RuleRef::new(&matched.action.rule));
         self.decision.match_index = candidate.match_index();
         self.find_rivals(Some(candidate), passage);
         if let Some(part) =

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 
 use postern_config::routing::RouteTable;
-use postern_config::{BackendKey, Config, ObjectKey, RouteRule, RuleAction, Scheme};
+use postern_config::{BackendKey, Config, ObjectKey, Protocol, RouteRule, RuleAction, Scheme};
 use postern_dataplane::explain::Explainer;
 use postern_dataplane::explain::replay::{Attempt, Decision, Evidence, Field, Moment, Outcome, RuleRef};
 
@@ -94,6 +94,28 @@ pub(super) fn run<'g>(
     best.or_else(without_listener).unwrap_or_default()
 }
 
+/// Returns whether a [`run`] would get past the handshake; `None` if that depends on the Gateway.
+pub(super) fn is_open(gateways: &[Gateway<'_>], attempt: &Attempt<'_>) -> Option<bool> {
+    let mut each = gateways
+        .iter()
+        .filter_map(|gateway| Some(connects(gateway.protocol(gateway.listener(attempt)?), attempt.scheme)));
+    let first = each.next().unwrap_or_else(|| {
+        connects(None, attempt.scheme)
+            && gateways.iter().any(|gateway| gateway.serves(attempt.port, attempt.scheme))
+    });
+    each.all(|other| other == first).then_some(first)
+}
+
+/// Returns whether a client can send a request to a listener with this protocol, or to a port that has none for its host.
+fn connects(protocol: Option<&Protocol>, scheme: Scheme) -> bool {
+    let Some(protocol) = protocol else { return scheme == Scheme::Http };
+    !protocol.is_layer4()
+        && match scheme {
+            Scheme::Http => !protocol.begins_with_tls(),
+            Scheme::Https => protocol.termination().is_some_and(|(certificates, _)| !certificates.is_empty()),
+        }
+}
+
 impl Gateway<'_> {
     /// Returns whether it has a port, and that is for the scheme.
     pub(super) fn serves(&self, port: u16, scheme: Scheme) -> bool {
@@ -106,6 +128,10 @@ impl Gateway<'_> {
         Some(&**self.table.port(attempt.port)?.listener(attempt.host)?.name())
     }
 
+    fn protocol(&self, listener: &str) -> Option<&Protocol> {
+        self.config.listeners.get(listener).map(|found| &found.protocol)
+    }
+
     fn run<'g>(
         &'g self,
         listener: Option<&'g str>,
@@ -113,13 +139,8 @@ impl Gateway<'_> {
         attempt: &Attempt<'_>,
     ) -> Run<'g> {
         let mut run = Run { gateway: Some(self), listener, ..Run::default() };
-        let protocol = listener.and_then(|name| self.config.listeners.get(name)).map(|found| &found.protocol);
-        let termination = protocol.and_then(|protocol| protocol.termination());
-        let connects = match attempt.scheme {
-            Scheme::Http => !protocol.is_some_and(|protocol| protocol.begins_with_tls()),
-            Scheme::Https => termination.is_some_and(|(certificates, _)| !certificates.is_empty()),
-        };
-        if !connects || protocol.is_some_and(|protocol| protocol.is_layer4()) {
+        let protocol = listener.and_then(|name| self.protocol(name));
+        if !connects(protocol, attempt.scheme) {
             return run;
         }
         run.decision = self.decide(evidence, attempt);
@@ -130,8 +151,8 @@ impl Gateway<'_> {
             run.decision.may_differ = run.decision.may_differ.or(other.may_differ);
             run.others.push(other.outcome);
         }
-        if termination
-            .and_then(|(_, validation)| validation)
+        if protocol
+            .and_then(|protocol| protocol.termination()?.1)
             .is_some_and(|validation| validation.is_required())
         {
             run.decision.may_refuse = Some(Field::Named("client certificate"));

@@ -61,7 +61,8 @@ impl<'i> Ranking<'i> {
                 next += 1;
             }
         }
-        let versions = Versions::new(new, Some(old), given)?;
+        let mut versions = Versions::new(new, Some(old), given)?;
+        versions.needs_old_runs = true;
         Ok(Self { versions, changes: all, counts: vec![0; next], requests: 0, uncertain: 0 })
     }
 

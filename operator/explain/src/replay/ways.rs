@@ -33,6 +33,8 @@ pub(super) struct Versions<'i> {
     names: Names,
     rewrites: Rewrites<'i>,
     given: Given,
+    /// Whether each way gets its old run, also where that cannot change the verdict.
+    pub(super) needs_old_runs: bool,
 }
 
 /// One host and scheme that a request can have had.
@@ -63,6 +65,7 @@ impl<'i> Versions<'i> {
             names: Names::new(old.unwrap_or(new), new),
             rewrites: Rewrites::new(old, new),
             given,
+            needs_old_runs: false,
         })
     }
 
@@ -138,34 +141,61 @@ impl<'i> Versions<'i> {
         };
         let logged = record.https.map(|https| if https { Scheme::Https } else { Scheme::Http });
         let known = logged.or(self.given.scheme).or_else(of_port);
+        let schemes = [Scheme::Https, Scheme::Http].into_iter();
+        let attempts =
+            schemes.filter(|scheme| known.is_none_or(|known| known == *scheme)).flat_map(|scheme| {
+                let port = self.port(record, scheme);
+                hosts.iter().map(move |host| Attempt {
+                    host,
+                    scheme,
+                    port,
+                    backend_ref: 0,
+                    moment: Moment::Uncounted,
+                })
+            });
+        if let Some(attempt) = self.only_open(attempts.clone()) {
+            return vec![Way::new(attempt)];
+        }
         let (mut ways, mut best) = (Vec::with_capacity(1), (false, false));
-        for scheme in [Scheme::Https, Scheme::Http]
-            .into_iter()
-            .filter(|scheme| known.is_none_or(|known| known == *scheme))
-        {
-            let port = self.port(record, scheme);
-            for host in hosts {
-                let attempt = Attempt { host, scheme, port, backend_ref: 0, moment: Moment::Uncounted };
-                let old = self.old.as_ref().map(|old| gateways::run(old, evidence, &attempt));
-                let is_explained = old.as_ref().is_some_and(|old| explains(past, old));
-                let fit =
-                    (is_explained, old.as_ref().is_some_and(|old| old.decision.outcome != Outcome::Closed));
-                if fit > best {
-                    best = fit;
-                    ways.clear();
-                }
-                if fit == best {
-                    ways.push(Way {
-                        attempt,
-                        old,
-                        is_explained,
-                        new: Run::default(),
-                        likeness: Likeness::Same,
-                    });
-                }
+        for mut way in attempts.map(Way::new) {
+            self.run_old(&mut way, past, evidence);
+            let fit = (
+                way.is_explained,
+                way.old.as_ref().is_some_and(|old| old.decision.outcome != Outcome::Closed),
+            );
+            if fit > best {
+                best = fit;
+                ways.clear();
+            }
+            if fit == best {
+                ways.push(way);
             }
         }
         ways
+    }
+
+    /// Returns the attempt that the old listeners leave, if they close all others.
+    fn only_open<'a>(&self, attempts: impl Iterator<Item = Attempt<'a>>) -> Option<Attempt<'a>> {
+        let (old, mut only) = (self.old.as_ref()?, None);
+        for attempt in attempts {
+            if gateways::is_open(old, &attempt)? && only.replace(attempt).is_some() {
+                return None;
+            }
+        }
+        only
+    }
+
+    fn run_old<'a>(&'a self, way: &mut Way<'a>, past: &Past<'_>, evidence: &Evidence<'_>) {
+        way.old = self.old.as_ref().map(|old| gateways::run(old, evidence, &way.attempt));
+        way.is_explained = way.old.as_ref().is_some_and(|old| explains(past, old));
+    }
+
+    /// Returns whether the log alone shows that a way is the same. Of a request that reaches the logged backend, the old
+    /// manifests could only add that it got another path.
+    fn is_confirmed(&self, way: &Way<'_>) -> bool {
+        way.likeness == Likeness::Same
+            && way.new.outcomes().all(|outcome| matches!(outcome, Outcome::Forward { target: None, .. }))
+            && !self.rewrites.of_paths.may_have(Some(way.attempt.host))
     }
 
     /// Most proxies log the port of their container, which counts only if a listener has it.
@@ -181,8 +211,11 @@ impl<'i> Versions<'i> {
         for way in ways {
             let moment = if counted.is_some() { Moment::Uncounted } else { moment };
             way.new = gateways::run(&self.new, evidence, &Attempt { moment, ..way.attempt });
-            way.likeness =
-                judge(past, &evidence.target, &way.new, way.old.as_ref().filter(|_| way.is_explained));
+            way.judge(past, evidence);
+            if way.old.is_none() && self.old.is_some() && (self.needs_old_runs || !self.is_confirmed(way)) {
+                self.run_old(way, past, evidence);
+                way.judge(past, evidence);
+            }
             let rule = way.new.decision.rule.as_ref().map(RuleRef::id);
             match &counted {
                 _ if !way.new.decision.is_limited => {}
@@ -192,6 +225,17 @@ impl<'i> Versions<'i> {
                 Some((first, ..)) => way.likeness = Likeness::Lacks(telling_apart(first, &way.attempt)),
             }
         }
+    }
+}
+
+impl<'a> Way<'a> {
+    fn new(attempt: Attempt<'a>) -> Self {
+        Self { attempt, old: None, is_explained: false, new: Run::default(), likeness: Likeness::Same }
+    }
+
+    fn judge(&mut self, past: &Past<'_>, evidence: &Evidence<'_>) {
+        self.likeness =
+            judge(past, &evidence.target, &self.new, self.old.as_ref().filter(|_| self.is_explained));
     }
 }
 

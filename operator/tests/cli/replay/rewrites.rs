@@ -106,3 +106,21 @@ fn prefix_without_its_slash_is_tried() {
         expect(&folder, AGAINST, 3, &["1 undecided", "lacks the original URL"]);
     }
 }
+
+#[test]
+fn rewrite_in_one_version_differs_although_the_log_names_the_backend() {
+    let plain = shop(&[route("a", "", TO_API)]);
+    let folder =
+        Folder::with("replay-one-rewrite", &[("plain.yaml", &plain), ("log", &super::line("/a/items"))]);
+    for hostnames in ["[shop.test]", "['*.test']", "[]"] {
+        folder.write("strip.yaml", shop(&[rewriting(STRIP).replace("[shop.test]", hostnames)]));
+        for versions in ["plain.yaml --against strip.yaml", "strip.yaml --against plain.yaml"] {
+            expect(
+                &folder,
+                &format!("replay log FORMAT -f {versions}"),
+                1,
+                &["1 different", "with another path"],
+            );
+        }
+    }
+}

@@ -23,8 +23,8 @@ pub enum Part<'a> {
 /// Returns the unknown header that decides whether a request is a CORS preflight.
 pub fn unknown_of_preflight(method: &Method, is_known: &dyn Fn(Part<'_>) -> bool) -> Option<Part<'static>> {
     static NAMES: [http::HeaderName; 2] = [ORIGIN, ACCESS_CONTROL_REQUEST_METHOD];
-    let mut parts = NAMES.iter().map(|name| Part::Header(name.as_str()));
-    parts.find(|part| *method == Method::OPTIONS && !is_known(*part))
+    let names = NAMES.iter().filter(|_| *method == Method::OPTIONS);
+    names.map(|name| Part::Header(name.as_str())).find(|part| !is_known(*part))
 }
 
 impl<A> ListenerTable<A> {
