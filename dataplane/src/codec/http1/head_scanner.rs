@@ -228,7 +228,7 @@ pub(super) fn line_end(bytes: &[u8]) -> Result<Option<usize>, &'static str> {
 }
 
 /// Returns a number in decimal, unless it has so many digits that it may be too large for others.
-pub(super) fn parse_length(text: &[u8]) -> Option<u64> {
+pub(in crate::codec) fn parse_length(text: &[u8]) -> Option<u64> {
     let is_number = (1..=18).contains(&text.len()) && text.iter().all(u8::is_ascii_digit);
     is_number.then(|| text.iter().fold(0, |number, digit| number * 10 + u64::from(digit - b'0')))
 }

@@ -9,7 +9,7 @@ use bytes::Bytes;
 use futures::FutureExt as _;
 use h2::Reason;
 use http::request::Parts;
-use http::{HeaderValue, Method, Version, header};
+use http::{Method, Version, header};
 use tokio::time::sleep;
 
 use super::Code;
@@ -22,6 +22,7 @@ use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
 use crate::codec::fault::Fault;
 use crate::codec::headers::{ResponseHead, section};
+use crate::codec::http1::head_scanner::parse_length;
 use crate::codec::refused::Remains;
 use crate::codec::transform::BodyTransform;
 use crate::settings::Limits;
@@ -219,18 +220,14 @@ pub(crate) fn check(head: &mut Parts, limit: u32) -> Result<Option<u64>, Fault> 
                 return Err(Fault::Malformed("HTTP/3 allows no header about the connection"));
             }
             "content-length" => {
-                let number =
-                    number(value).filter(|number| length.is_none_or(|earlier: u64| earlier == *number));
+                let number = parse_length(value.as_bytes())
+                    .filter(|number| length.is_none_or(|earlier: u64| earlier == *number));
                 length = Some(number.ok_or(Fault::Malformed("Content-Length is not a number"))?);
             }
             _ => {}
         }
     }
     Ok(length)
-}
-
-fn number(value: &HeaderValue) -> Option<u64> {
-    value.to_str().ok().filter(|digits| !digits.starts_with('+'))?.parse().ok()
 }
 
 #[cold]

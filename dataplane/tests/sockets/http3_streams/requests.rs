@@ -65,6 +65,7 @@ async fn invalid_heads_get_400() {
         &[("te", "gzip")],
         &[("content-length", "")],
         &[("content-length", "+0")],
+        &[("content-length", "0000000000000000000")],
         &[("content-length", "1"), ("content-length", "0")],
         &[("host", "b")],
         &[("host", "a"), ("host", "b")],
