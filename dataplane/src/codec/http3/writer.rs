@@ -1,5 +1,6 @@
 //! Writes a response to a QUIC stream. Its head and small chunks are gathered, and large chunks are not copied.
 
+use std::cell::Cell;
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker, ready};
 
@@ -14,8 +15,15 @@ use crate::net::quic::{SendStream, StreamError};
 
 /// Smaller chunks are copied. QUIC keeps a chunk until it is acknowledged, and with it the whole buffer that it is a part of.
 const MIN_SHARED: usize = 16 * 1024;
-/// Room for a usual head and a small body. A stream that pauses keeps no more.
-const USUAL_TEXT: usize = 1024;
+/// Room for a usual head and a small body.
+const USUAL_TEXT: usize = 2048;
+/// The largest buffer that is used again.
+const MAX_SPARE: usize = 2 * MIN_SHARED;
+
+thread_local! {
+    /// Most frames are written and flushed at once. So the streams of a worker can share a buffer, which stays in the CPU's cache.
+    static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
 
 /// The sending half of a request's stream. The request and the writer of its response share it, in one task. Dropping both resets an
 /// unfinished stream.
@@ -55,7 +63,6 @@ impl Http3Writer {
     /// Accepts an interim or final head. `ended` says that it is all of the response.
     pub(super) fn head(&self, response: &ResponseHead<'_>, head_only: bool, ended: bool) {
         let mut outgoing = lock(&self.0);
-        outgoing.text.reserve(USUAL_TEXT);
         fields::write_response(outgoing.tail(), response, head_only);
         if ended {
             outgoing.state = State::Ending;
@@ -110,8 +117,9 @@ impl Http3Writer {
             let taken = ready!(stream.poll_write_slice(cx, text))?;
             text.drain(..taken);
         }
-        if text.capacity() > USUAL_TEXT {
-            *text = Vec::new();
+        let emptied = std::mem::take(text);
+        if (USUAL_TEXT..=MAX_SPARE).contains(&emptied.capacity()) {
+            SPARE.set(emptied);
         }
         if !chunk.is_empty() {
             ready!(stream.poll_write(cx, chunk))?;
@@ -156,6 +164,10 @@ impl Http3Writer {
 impl Outgoing {
     /// Returns where the next frame goes.
     fn tail(&mut self) -> &mut Vec<u8> {
+        if self.text.capacity() == 0 {
+            self.text = SPARE.take();
+            self.text.reserve(USUAL_TEXT);
+        }
         if !self.chunk.is_empty() {
             self.text.extend_from_slice(&std::mem::take(&mut self.chunk));
         }
