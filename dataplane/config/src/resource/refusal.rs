@@ -11,8 +11,9 @@ use serde::de::DeserializeOwned;
 use serde_json::{Error, Map, Value};
 
 use crate::{
-    AccessPolicy, Backend, Certificate, Fault, Guards, Layer4Route, Listener, Port, PrivateKey, Protocol,
-    Resource, ResourceKey, Route, RouteMatch, RouteRule, RuleAction,
+    AccessPolicy, Backend, Certificate, Config, Fault, Guards, Layer4Route, Listener, Port, PrivateKey,
+    Protocol, Resource, ResourceKey, ResponseCache, Route, RouteMatch, RouteRule, RuleAction, TrafficField,
+    TrafficPolicy,
 };
 
 /// Why a resource is refused, and what to serve in its place.
@@ -83,6 +84,7 @@ impl Refusal {
                 (message, Some(Resource::AccessPolicy(name.clone(), policy.into())))
             }
             // Settings protect no access. The previous ones are closer to what their author wants than the defaults are.
+            // `Config::turn_off_caches_of` has the exception.
             ResourceKey::BackendSettings(_)
             | ResourceKey::TrafficPolicy(_)
             | ResourceKey::ListenerPolicies(_)
@@ -145,7 +147,10 @@ impl Resource {
             Self::Balancing(key, _) => Self::Balancing(key.clone(), Arc::default()),
             Self::Zones(key, _) => Self::Zones(key.clone(), Arc::default()),
             Self::BackendSettings(key, _) => Self::BackendSettings(key.clone(), Arc::default()),
-            Self::TrafficPolicy(key, _) => Self::TrafficPolicy(key.clone(), Arc::default()),
+            Self::TrafficPolicy(key, policy) => {
+                let rest = policy.cache.map(|_| without_cache(TrafficPolicy::default()));
+                Self::TrafficPolicy(key.clone(), rest.unwrap_or_default().into())
+            }
             Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
             Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
             Self::RateLimitPolicy(key, _) => Self::RateLimitPolicy(key.clone(), Arc::default()),
@@ -170,6 +175,29 @@ impl Resource {
             | Self::Metrics(..) => self.clone(),
         }
     }
+}
+
+impl Config {
+    /// Turns off the cache for the targets of the TrafficPolicies that are `refused`, since each may have done that itself.
+    pub fn turn_off_caches_of<'k>(&mut self, refused: impl Iterator<Item = &'k ResourceKey>) {
+        for key in refused {
+            if let ResourceKey::TrafficPolicy(name) = key
+                && self.traffic_policies.values().any(|policy| policy.cache.is_some())
+            {
+                let previous = self.traffic_policies.get(name).map(|policy| TrafficPolicy::clone(policy));
+                self.traffic_policies
+                    .insert(name.clone(), Arc::new(without_cache(previous.unwrap_or_default())));
+            }
+        }
+    }
+}
+
+fn without_cache(mut policy: TrafficPolicy) -> TrafficPolicy {
+    policy.cache = Some(ResponseCache { max_object: 0, default_ttl: None });
+    if !policy.enforce.contains(&TrafficField::Cache) {
+        policy.enforce.push(TrafficField::Cache);
+    }
+    policy
 }
 
 /// Returns the route with failing rules in place of those that cannot be parsed, and the reasons.

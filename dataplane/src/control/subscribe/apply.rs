@@ -53,6 +53,7 @@ impl Subscriber {
         }
         let mut config = Config::clone(&self.held.config);
         config.apply(delta);
+        config.turn_off_caches_of(refused.keys());
         if let Some(log) = self.log.as_ref().filter(|_| config.log_level != self.held.config.log_level) {
             // Fails only if nothing is logged any more.
             let _ = log.reload(log_filter(&config));
