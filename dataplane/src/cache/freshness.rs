@@ -106,7 +106,7 @@ fn check(response: &ResponseHeader, control: &CacheControl, terms: &Terms) -> Re
     let is_unknown =
         control.has_directive(&DirectiveKey::MustUnderstand) && status.canonical_reason().is_none();
     // The parser skips what follows a missing comma, and `private="name"` overwrites `private`. Neither may lift a ban.
-    Err(if mentions(headers, header::CACHE_CONTROL, "no-store") {
+    Err(if mentions(headers, header::CACHE_CONTROL, "no-store") || bans_gateways(headers) {
         Reason::NoStore
     } else if mentions(headers, header::CACHE_CONTROL, "private") {
         Reason::Private
@@ -124,6 +124,18 @@ fn check(response: &ResponseHeader, control: &CacheControl, terms: &Terms) -> Re
     } else {
         return Ok(());
     })
+}
+
+/// Returns whether a header for CDNs or nginx forbids reuse. The lifetime in `Cache-Control` is then meant for the browser.
+fn bans_gateways(headers: &HeaderMap) -> bool {
+    let bans = |name: &'static str| {
+        ["max-age=0", "no-cache", "no-store", "private"]
+            .iter()
+            .any(|word| mentions(headers, HeaderName::from_static(name), word))
+    };
+    bans("cdn-cache-control")
+        || bans("surrogate-control")
+        || headers.get_all("x-accel-expires").iter().any(|seconds| seconds == "0")
 }
 
 /// RFC 9111 section 3.5 also accepts `must-revalidate` and `s-maxage=0`, but applications send those with personal responses.

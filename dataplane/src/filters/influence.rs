@@ -15,7 +15,7 @@ pub(crate) struct Computed {
 }
 
 /// Returns a number that nothing else has been compiled with. It is never 0.
-pub(super) fn next_edition() -> u64 {
+pub(crate) fn next_edition() -> u64 {
     static NEXT: AtomicU64 = AtomicU64::new(1);
     NEXT.fetch_add(1, Relaxed)
 }

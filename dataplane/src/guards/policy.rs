@@ -14,7 +14,7 @@ use crate::codec::RequestHeader;
 use crate::codec::fault::Fault;
 use crate::codec::sanitize::remove_header;
 use crate::codec::target::{Rewrites, routed};
-use crate::filters::Filters;
+use crate::filters::{Filters, next_edition};
 use crate::net::LogLimit;
 
 /// The checks of a policy.
@@ -33,6 +33,8 @@ pub(crate) struct Policy {
     pub(crate) own_service: Option<OwnService>,
     /// The headers that its service replaces.
     pub(crate) replaced_headers: HeaderList,
+    /// Changes with each edit if it identifies clients, since it then decides which headers are in a cache key. Otherwise 0.
+    pub(crate) edition: u64,
     /// Why it cannot be honored.
     pub(crate) fault: Option<String>,
     log_limit: LogLimit,
@@ -83,6 +85,7 @@ impl Policy {
         });
         Self {
             name: name.into(),
+            edition: if methods.is_empty() && external.is_none() { 0 } else { next_edition() },
             settings: Arc::clone(settings),
             checks: checks.unwrap_or_default(),
             may_forbid: settings.authorization.is_some()

@@ -10,7 +10,7 @@ use postern_config::{AuthService, ExternalAuth, ExternalCheck};
 use super::{Destination, MatchedRoute, Passage};
 use crate::backend::{Backend, begins_login};
 use crate::cache::{Key, KeyHasher, Terms};
-use crate::codec::headers::list;
+use crate::codec::headers::{identifies_client, list};
 use crate::codec::sanitize::is_of_proxies;
 use crate::codec::{RequestHeader, raw_target, target, upgrade};
 use crate::filters::traffic::CachePolicy;
@@ -30,23 +30,6 @@ pub(crate) struct CacheRequest<'a> {
     has_session: bool,
 }
 
-/// Headers in which backends commonly take credentials.
-const CREDENTIALS: [&str; 7] =
-    ["authorization", "api-key", "apikey", "private-token", "x-access-token", "x-api-key", "x-auth-token"];
-/// The beginnings of the headers in which a proxy in front names the user whom it has logged in.
-const IDENTITIES: [&str; 11] = [
-    "cf-access-",
-    "remote-",
-    "tailscale-user-",
-    "x-amzn-oidc-",
-    "x-auth-request-",
-    "x-authentik-",
-    "x-goog-authenticated-",
-    "x-goog-iap-",
-    "x-ms-client-principal",
-    "x-pomerium-",
-    "x-remote-user",
-];
 /// Headers with which frameworks let a GET stand for another method.
 const METHOD_OVERRIDES: [&str; 3] = ["x-http-method", "x-http-method-override", "x-method-override"];
 
@@ -87,7 +70,7 @@ impl<'a> CacheRequest<'a> {
                 header::UPGRADE if upgrade::is_requested(self.head) => return Err(Reason::Request),
                 header::IF_MATCH | header::IF_UNMODIFIED_SINCE => return Err(Reason::Request),
                 _ if is_among(name, &METHOD_OVERRIDES) => return Err(Reason::Method),
-                _ => terms.has_credentials |= is_among(name, &CREDENTIALS) || names_user(name),
+                _ => terms.has_credentials |= identifies_client(name),
             }
         }
         if has_body { Err(Reason::Request) } else { Ok(terms) }
@@ -108,6 +91,7 @@ impl<'a> CacheRequest<'a> {
             hasher.number(list.map_or(0, |list| list.edition));
         }
         hasher.number(self.policy.editions_in_force);
+        self.policies().for_each(|policy| hasher.number(policy.edition));
         hasher.number(backend.origin());
         let flags = [terms.has_credentials, terms.has_cookies, self.inbound.is_trusted_proxy];
         hasher.bytes(&flags.map(u8::from));
@@ -198,12 +182,6 @@ impl<'a> CacheRequest<'a> {
 
 fn is_among(name: &HeaderName, all: &[&str]) -> bool {
     all.iter().any(|known| spelling::is_same(name.as_str(), known))
-}
-
-fn names_user(name: &HeaderName) -> bool {
-    IDENTITIES
-        .iter()
-        .any(|known| name.as_str().get(..known.len()).is_some_and(|start| spelling::is_same(start, known)))
 }
 
 /// Returns whether a header has the client's address or the ID of a request. With these in the key, nothing would be shared.

@@ -1,5 +1,6 @@
 //! Request and response heads as they are sent: without hop-by-hop headers, and framed anew.
 
+mod credentials;
 mod lines;
 mod response;
 pub(super) mod section;
@@ -7,6 +8,7 @@ pub(super) mod section;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Version, header, uri};
 use postern_config::{AppProtocol, Scheme};
 
+pub(crate) use self::credentials::identifies_client;
 pub(crate) use self::lines::HeaderLines;
 pub(super) use self::lines::place;
 pub(crate) use self::response::{ResponseHead, ResponseHeaders};

@@ -13,6 +13,7 @@ use ring::digest::{Context, SHA256};
 
 use super::{FilteredRequest, grpc_service};
 use crate::codec::attributes::Attributes;
+use crate::codec::headers::identifies_client;
 use crate::codec::target;
 use crate::filters::callout::{Callout, CalloutResponse};
 
@@ -119,11 +120,12 @@ impl ResponseCache {
         }
         let mut key = self.partition.key(request);
         key.add(&attributes.expand(&self.settings.key)?);
-        for name in ["authorization", "cookie"] {
-            for value in callout.head.headers.get_all(name) {
-                key.add(name.as_bytes());
-                key.add(value.as_bytes());
-            }
+        let is_personal = |name: &HeaderName| name == header::COOKIE || identifies_client(name);
+        let mut personal = Vec::from_iter(callout.head.headers.iter().filter(|(name, _)| is_personal(name)));
+        personal.sort_by(|(left, _), (right, _)| left.as_str().cmp(right.as_str()));
+        for (name, value) in personal {
+            key.add(name.as_str().as_bytes());
+            key.add(value.as_bytes());
         }
         key.into_slot(Lifetimes::OfStatuses(&self.settings))
     }
