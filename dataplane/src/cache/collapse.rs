@@ -43,14 +43,13 @@ pub(crate) enum Waited {
     InVain,
 }
 
-/// How long requests wait for a fetch, from its start.
-const MAX_WAIT: Duration = Duration::from_secs(10);
 /// How many keys each shard of the predictor remembers.
 const KEYS_PER_SHARD: usize = 512;
 
 impl Collapser {
-    pub(super) fn new() -> Self {
-        Self { locks: CacheLock::new(MAX_WAIT), predictor: Predictor::new(KEYS_PER_SHARD, None) }
+    /// Requests wait for a fetch for up to `max_wait` from its start.
+    pub(super) fn new(max_wait: Duration) -> Self {
+        Self { locks: CacheLock::new(max_wait), predictor: Predictor::new(KEYS_PER_SHARD, None) }
     }
 
     /// Returns whether the next response is expected to serve other requests too.
@@ -106,7 +105,7 @@ impl Drop for Lead {
 }
 
 impl Follower {
-    /// Waits for the fetch, for at most [`MAX_WAIT`].
+    /// Waits for the fetch, for a limited time.
     pub(crate) async fn wait(self) -> Waited {
         self.0.wait().await;
         match self.0.lock_status() {

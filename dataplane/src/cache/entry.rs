@@ -8,7 +8,6 @@ use tokio::time::Instant;
 use super::body::Body;
 use super::freshness::{Freshness, Terms};
 use super::memory::allocated;
-use crate::codec::RequestHeader;
 use crate::codec::headers::{ResponseHead, ResponseHeaders, list};
 use crate::codec::http1::header_case;
 use crate::codec::http1::response_head::ReceivedHead;
@@ -103,24 +102,6 @@ impl Entry {
             route: None,
             received: &self.text,
         }
-    }
-
-    /// Replaces the validators of a request with its own. Returns `false` and changes nothing if it has none.
-    pub(crate) fn ask_if_modified(&self, request: &mut RequestHeader) -> bool {
-        let validators = [(header::IF_NONE_MATCH, "etag"), (header::IF_MODIFIED_SINCE, "last-modified")]
-            .map(|(condition, name)| (condition, self.head.headers.values(name).next()));
-        // A 304 stands for a 200, so it would not confirm an error or a redirect.
-        if !self.head.status.is_success() || validators.iter().all(|(_, value)| value.is_none()) {
-            return false;
-        }
-        for (condition, value) in validators {
-            request.remove_header(&condition);
-            if let Some(value) = value {
-                // Inserting fails only for invalid names and values.
-                let _ = request.insert_header(condition, value);
-            }
-        }
-        true
     }
 
     /// Returns its head with the headers of a 304, judged again.

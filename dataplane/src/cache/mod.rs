@@ -10,6 +10,7 @@ mod key;
 mod memory;
 mod selection;
 mod store;
+mod validation;
 
 use std::sync::{Arc, LazyLock};
 
@@ -22,21 +23,28 @@ pub(crate) use self::key::{Forwarded, Key, KeyHasher};
 pub(crate) use self::selection::{Selection, whole_length};
 use self::store::Store;
 pub(crate) use self::store::Ticket;
+pub(crate) use self::validation::Validators;
+use crate::settings::Limits;
+
+/// Most pods have no cache policy, and never need the tables of a collapser.
+type MakeCollapser = Box<dyn FnOnce() -> Arc<Collapser> + Send>;
 
 /// The cache that all workers share.
 pub(crate) struct Cache {
     pub(crate) store: Arc<Store>,
-    pub(crate) collapser: LazyLock<Arc<Collapser>>,
+    pub(crate) collapser: LazyLock<Arc<Collapser>, MakeCollapser>,
     /// Has the secret of this process, and no input yet.
     pub(crate) hasher: KeyHasher,
 }
 
 impl Cache {
-    /// Creates an empty cache of `size` bytes. The default size depends on the process's `memory_limit`.
-    pub(crate) fn new(size: Option<usize>, memory_limit: Option<u64>) -> Self {
+    /// Creates an empty cache. Its default size depends on the process's `memory_limit`.
+    pub(crate) fn new(limits: &Limits, memory_limit: Option<u64>) -> Self {
+        let wait = limits.cache_wait;
+        let make: MakeCollapser = Box::new(move || Arc::new(Collapser::new(wait)));
         Self {
-            store: Arc::new(Store::new(size, memory_limit)),
-            collapser: LazyLock::new(|| Arc::new(Collapser::new())),
+            store: Arc::new(Store::new(limits.cache_memory, memory_limit)),
+            collapser: LazyLock::new(make),
             hasher: KeyHasher::random(),
         }
     }

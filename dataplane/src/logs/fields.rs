@@ -59,6 +59,8 @@ pub(super) enum Field {
 #[derive(Default)]
 pub(super) struct Draft<'a> {
     pub(super) record: Record<'a>,
+    /// Whether the line is about a fetch of the cache, which no client has sent.
+    is_background: bool,
     end: Option<Duration>,
     decoded_path: Option<Text<'a>>,
     namespace: Option<Text<'a>>,
@@ -108,6 +110,7 @@ impl<'a> Draft<'a> {
             Field::BackendSeconds => record.backend_duration = seconds(last_try(&value)),
             Field::BodyBytes => record.body_bytes = value.parse().ok(),
             Field::Cache => {
+                self.is_background = value.eq_ignore_ascii_case("background");
                 record.is_cached =
                     ["hit", "stale", "updating"].iter().any(|word| value.eq_ignore_ascii_case(word));
             }
@@ -173,7 +176,19 @@ impl<'a> Draft<'a> {
 
     /// Fills in what follows from several fields, and checks that the line is about a request.
     pub(super) fn finish(self) -> Line<'a> {
-        let Self { mut record, end, decoded_path, namespace, ingress, service, service_port } = self;
+        if self.is_background {
+            return Line::Other;
+        }
+        let Self {
+            mut record,
+            is_background: _,
+            end,
+            decoded_path,
+            namespace,
+            ingress,
+            service,
+            service_port,
+        } = self;
         if let Some(end) = end {
             record.time = Some(end.saturating_sub(record.duration.unwrap_or_default()));
         }

@@ -153,7 +153,7 @@ pub enum Unreadable {
 pub enum Line<'a> {
     /// An HTTP request.
     Request(Record<'a>),
-    /// An empty line, a message of the proxy, or a TCP or UDP connection.
+    /// An empty line, a message of the proxy, a fetch of its cache, or a TCP or UDP connection.
     Other,
     /// Anything else.
     Unreadable(Unreadable),

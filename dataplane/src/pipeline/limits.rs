@@ -1,5 +1,7 @@
 //! Applies the RateLimitPolicies of a request, before and after its AccessPolicies.
 
+use std::sync::Arc;
+
 use postern_config::access::HeaderList;
 
 use super::{Effects, Passage, Pipeline};
@@ -9,6 +11,7 @@ use crate::codec::attributes::Attributes;
 use crate::codec::fault::Fault;
 use crate::codec::target::Rewrites;
 use crate::guards::Chain;
+use crate::guards::counters::Permit;
 use crate::guards::limits::{Clients, CountedRequest, Phase, Usage};
 use crate::guards::withheld::Withheld;
 use crate::state::State;
@@ -38,6 +41,18 @@ impl Counting<'_> {
         let Self { arrival: &arrival, at_listener, rewrites, clients, .. } = *self;
         let as_sent = self.as_sent.as_deref();
         CountedRequest { attributes: Attributes { head, arrival }, at_listener, as_sent, rewrites, clients }
+    }
+}
+
+impl Passage<'_> {
+    /// Lets a fetch of the cache hold the request's places in limits on concurrent requests. They are free once both have ended.
+    pub(crate) fn share_permits(&mut self, fetch: &mut Passage<'_>) {
+        if !self.permits.is_empty() {
+            self.filters.extensions.insert(Arc::<[Permit]>::from(std::mem::take(&mut self.permits)));
+        }
+        if let Some(shared) = self.filters.extensions.get::<Arc<[Permit]>>() {
+            fetch.filters.extensions.insert(Arc::clone(shared));
+        }
     }
 }
 

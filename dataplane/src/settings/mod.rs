@@ -214,6 +214,8 @@ pub struct Limits {
     /// Bytes of memory for cached responses. `None` stands for 64 MiB, or an eighth of the memory limit of `Settings::cgroups` if
     /// that is less.
     pub cache_memory: Option<usize>,
+    /// How long cache misses wait for the fetch of another request, from its start.
+    pub cache_wait: Duration,
     /// Time to connect to an endpoint, and after that for the TLS handshake if there is one.
     pub connect: Duration,
     /// How long a service may take to decide on a request for a filter. Without a decision, the request fails.
@@ -368,6 +370,7 @@ impl Default for Limits {
             mirrors: 170,
             compression_memory: None,
             cache_memory: None,
+            cache_wait: Duration::from_secs(10),
             connect: Duration::from_secs(5),
             callout: Duration::from_secs(10),
             upstream_connections: connections,

@@ -61,7 +61,7 @@ impl Shared {
         let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
         let endpoint_connections = ConnectionLimit::new(limits.upstream_connections);
         let bodies = BodyBudget::new(limits, memory_limit(&settings.cgroups));
-        let cache = Cache::new(limits.cache_memory, memory_limit(&settings.cgroups));
+        let cache = Cache::new(limits, memory_limit(&settings.cgroups));
         let (adapted, observed) = (Arc::clone(&cache.store), Arc::clone(&cache.store));
         let adapt = move |percent, limit| adapted.adapt(percent, Some(limit));
         let overload = Overload::watch(std::mem::take(&mut settings.cgroups), &connections, &bodies, adapt)?;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use http::HeaderValue;
+use http::{HeaderValue, StatusCode};
 
 /// How a request under a cache policy was served.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -10,8 +10,10 @@ pub(crate) enum CacheOutcome {
     Hit,
     /// A hit after a wait for the fetch of another request.
     Collapsed,
-    /// A stale response, during its revalidation or in place of an error.
+    /// A stale response without a request to the backend: another fetch renews it, or has just failed to.
     Stale,
+    /// A stale response in place of the backend's error with this status, or of no response.
+    StaleOnError(Option<StatusCode>),
     /// The backend has confirmed the stored response.
     Revalidated,
     /// The backend was asked. Its response is stored unless there is a `reason`.
@@ -20,6 +22,8 @@ pub(crate) enum CacheOutcome {
         reason: Option<Reason>,
     },
     Bypass(Reason),
+    /// A fetch that no client has waited for. Its response is stored unless there is a reason.
+    Background(Option<Reason>),
 }
 
 /// Why a response is not stored. `docs/reference/cache.md` explains each.
@@ -63,24 +67,27 @@ impl CacheOutcome {
     pub(crate) fn result(self) -> &'static str {
         match self {
             Self::Hit | Self::Collapsed => "hit",
-            Self::Stale => "stale",
+            Self::Stale | Self::StaleOnError(_) => "stale",
             Self::Revalidated => "revalidated",
             Self::Miss { .. } => "miss",
             Self::Bypass(_) => "bypass",
+            Self::Background(_) => "background",
         }
     }
 
     /// Returns the value of the log field `cache_reason`.
     pub(crate) fn reason(self) -> Option<&'static str> {
         match self {
-            Self::Miss { reason: Some(reason), .. } | Self::Bypass(reason) => Some(reason.name()),
+            Self::Miss { reason: Some(reason), .. }
+            | Self::Bypass(reason)
+            | Self::Background(Some(reason)) => Some(reason.name()),
             _ => None,
         }
     }
 
     /// Returns whether the client has got a stored response that the backend has not just confirmed.
     pub(crate) fn is_hit(self) -> bool {
-        matches!(self, Self::Hit | Self::Collapsed | Self::Stale)
+        matches!(self, Self::Hit | Self::Collapsed | Self::Stale | Self::StaleOnError(_))
     }
 
     /// Returns the value of nginx's `$upstream_cache_status`.
@@ -97,10 +104,17 @@ impl CacheOutcome {
             Self::Hit => "postern; hit",
             Self::Collapsed => "postern; fwd=miss; collapsed",
             Self::Stale => "postern; hit; detail=stale",
+            Self::StaleOnError(status) => {
+                let status =
+                    status.map(|status| format!("; fwd-status={}", status.as_u16())).unwrap_or_default();
+                let value =
+                    HeaderValue::try_from(format!("postern; fwd=stale{status}; detail=stale_if_error"));
+                return value.unwrap_or_else(|_| HeaderValue::from_static("postern; fwd=stale"));
+            }
             Self::Revalidated => "postern; fwd=stale; fwd-status=304",
             Self::Miss { was_stale: false, reason: None } => "postern; fwd=miss; stored",
             Self::Miss { was_stale: true, reason: None } => "postern; fwd=stale; stored",
-            Self::Miss { was_stale: false, .. } => "postern; fwd=miss",
+            Self::Miss { was_stale: false, .. } | Self::Background(_) => "postern; fwd=miss",
             Self::Miss { was_stale: true, .. } => "postern; fwd=stale",
             Self::Bypass(_) => "postern; fwd=bypass",
         };

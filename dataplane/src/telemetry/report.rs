@@ -63,7 +63,7 @@ pub(crate) struct Report<'a> {
 }
 
 /// What the settings add to the report on a request.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Sender {
     /// The client, if proxies have named it in `X-Forwarded-For`.
     pub(crate) forwarded: Option<Client>,

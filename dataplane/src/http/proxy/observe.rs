@@ -14,6 +14,7 @@ use crate::codec::{RequestHeader, raw_target, target};
 use crate::http::context::ConnectionContext;
 use crate::pipeline::Passage;
 use crate::settings::ProxyProtocolPorts;
+use crate::telemetry::cache::CacheOutcome;
 use crate::telemetry::observation::{AttemptOutcome, Observation, Observed, Observer};
 use crate::telemetry::report::Report;
 
@@ -98,6 +99,8 @@ pub(super) fn report(
         is_aborted,
     };
     shared.metrics.record(report);
-    shared.metrics.record_observed(&request);
+    if !matches!(report.cache(), Some(CacheOutcome::Background(_))) {
+        shared.metrics.record_observed(&request);
+    }
     shared.access_log.write_observed(&request);
 }

@@ -127,7 +127,7 @@ impl RequestRecord {
     }
 
     /// Reports a request to metrics, the access log and its trace. Returns how it ended.
-    fn report(
+    pub(super) fn report(
         &mut self,
         request: &RequestHeader,
         context: &ConnectionContext,

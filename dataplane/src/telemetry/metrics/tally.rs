@@ -11,6 +11,7 @@ use super::limits::LimitKey;
 use super::{
     BackendSeries, Key, MAX_SERIES, NO_RULE, OVERFLOW, OVERFLOW_NAME, Series, Served, method, version,
 };
+use crate::telemetry::cache::CacheOutcome;
 use crate::telemetry::report::Report;
 
 /// Counts by labels.
@@ -31,6 +32,14 @@ pub(super) struct Tally {
 
 impl Tally {
     pub(super) fn record(&mut self, report: &Report<'_>) {
+        let mut is_hit = false;
+        if let (Some(outcome), Some(rule)) = (report.cache(), report.rule) {
+            if matches!(outcome, CacheOutcome::Background(_)) {
+                return self.record_backend(report);
+            }
+            self.record_cached(rule, outcome);
+            is_hit = outcome.is_hit();
+        }
         let key = Key {
             rule: report.rule.map_or(NO_RULE, |rule| rule.id),
             status: report.status,
@@ -53,14 +62,16 @@ impl Tally {
         series.duration.observe(report.times.total, trace, settings);
         series.request_bytes += report.request_bytes;
         series.response_bytes += report.response_bytes;
-        if let (Some(outcome), Some(rule)) = (report.cache(), report.rule) {
-            self.record_cached(rule, outcome);
-            // Hits would hide the errors of a backend.
-            if outcome.is_hit() {
-                return;
-            }
+        // Hits would hide the errors of a backend.
+        if !is_hit {
+            self.record_backend(report);
         }
+    }
+
+    #[inline(always)]
+    fn record_backend(&mut self, report: &Report<'_>) {
         if let Some(backend) = report.backend {
+            let (settings, max) = (self.settings, self.max_series());
             let mut room = max.saturating_sub(self.response_series);
             self.update_backend(backend, |series| series.record(report, settings, &mut room));
             self.response_series = max - room;

@@ -15,7 +15,7 @@ use super::outbound::{Attempts, Outbound};
 use super::{Cached, Lookup};
 use crate::backend::Latest;
 use crate::backend::upstream::Upstream;
-use crate::cache::{Draft, Entry, GrowingBody, Lead, Ticket, Waited, whole_length};
+use crate::cache::{Draft, Entry, GrowingBody, Lead, Ticket, Validators, Waited, whole_length};
 use crate::codec::downstream::{Detached, Interim};
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
@@ -64,17 +64,23 @@ const MAX_INTERIMS: usize = 4;
 
 /// Starts the fetch of a client, which has time `until` then.
 pub(super) fn start(
-    request: &Cached<'_, '_, '_>,
+    request: &mut Cached<'_, '_, '_>,
     latest: Local<Latest>,
     lead: Option<Lead>,
     stale: Option<Arc<Entry>>,
     until: Instant,
 ) -> Pending {
-    spawn(request, latest, ticket(request), lead, stale, Some(until))
+    let ticket = ticket(request);
+    spawn(request, latest, ticket, lead, stale, Some(until))
 }
 
 /// Revalidates a response in the background, unless its namespace has too many such fetches.
-pub(super) fn refresh(request: &Cached<'_, '_, '_>, latest: Local<Latest>, lead: Lead, stale: Arc<Entry>) {
+pub(super) fn refresh(
+    request: &mut Cached<'_, '_, '_>,
+    latest: Local<Latest>,
+    lead: Lead,
+    stale: Arc<Entry>,
+) {
     let ticket = ticket(request);
     if ticket.enter_background() {
         spawn(request, latest, ticket, Some(lead), Some(stale), None);
@@ -92,7 +98,7 @@ fn ticket(request: &Cached<'_, '_, '_>) -> Arc<Ticket> {
 
 /// `until` is `None` if no client waits.
 fn spawn(
-    request: &Cached<'_, '_, '_>,
+    request: &mut Cached<'_, '_, '_>,
     latest: Local<Latest>,
     ticket: Arc<Ticket>,
     lead: Option<Lead>,
@@ -118,7 +124,7 @@ fn spawn(
     tokio::spawn(async move {
         tokio::select! {
             biased;
-            () = fetch.run(until) => {}
+            () = fetch.run(until) => fetch.outbound.report(),
             () = unwanted => {}
         }
     });
@@ -127,31 +133,41 @@ fn spawn(
 
 impl Fetch {
     async fn run(&mut self, mut until: Option<Instant>) {
+        let was_stale = self.stale.is_some();
         loop {
             let request = self.outbound.downstream.request_mut();
             if until.is_none() {
                 // The cache itself asks for all of the response.
                 request_filter(request, None);
             }
-            let asked_about = self.stale.clone().filter(|stale| stale.ask_if_modified(request));
+            let validators = self.stale.as_deref().and_then(Validators::of);
+            if let Some(validators) = &validators {
+                validators.write_into(request);
+            }
             let sent = Instant::now();
             let received = match self.outbound.send(until).await {
                 Ok(received) => received,
                 Err(stop) => return self.fail(stop),
             };
             let status = received.upstream.head().status;
-            if let Some(stale) = asked_about.filter(|_| status == StatusCode::NOT_MODIFIED) {
-                return self.confirm(&stale, *received, sent);
+            if matches!(status.as_u16(), 500 | 502..=504) && self.answer_with_stale(Some(status)) {
+                return self.outbound.finish(*received, &Ok(()));
             }
-            if matches!(status.as_u16(), 500 | 502..=504) && self.answer_with_stale() {
-                return self.finish(*received, &Ok(()));
+            if validators.is_some() {
+                Validators::remove_from(self.outbound.downstream.request_mut());
             }
-            let stale = self.stale.take();
-            if let Some(stale) = stale.as_ref().filter(|_| !status.is_server_error()) {
-                self.ticket.discard(stale);
+            let answered = validators.filter(|_| status == StatusCode::NOT_MODIFIED);
+            if let Some(stale) = self.stale.take().filter(|_| !status.is_server_error()) {
+                if answered.as_ref().is_some_and(|asked| asked.are_confirmed_by(&received.upstream.head())) {
+                    return self.confirm(&stale, *received, sent);
+                }
+                self.ticket.discard(&stale);
             }
-            let was_stale = stale.is_some();
-            drop(stale);
+            if answered.is_some() {
+                // The 304 is about a response that the cache does not have.
+                self.outbound.finish(*received, &Ok(()));
+                continue;
+            }
             let reason = match self.admit(&received, sent) {
                 Ok((draft, body)) => return self.fill(received, draft, body, was_stale).await,
                 Err(reason) => reason,
@@ -160,6 +176,8 @@ impl Fetch {
             if reason != Reason::Partial || until.take().is_none() {
                 return self.release(Err(reason));
             }
+            self.outbound.not_stored = Some(reason);
+            self.outbound.report();
             if self.lead.is_none() {
                 // The next request leads, and fetches the whole response.
                 return self.release(Ok(true));
@@ -216,7 +234,7 @@ impl Fetch {
         let draft = stale.updated(&received.upstream.head(), &self.lookup.terms, sent);
         let verdict = self.check_source(&received).and(draft.verdict);
         let entry = draft.complete(stale.body.clone()).map(Arc::new);
-        self.finish(received, &Ok(()));
+        self.outbound.finish(received, &Ok(()));
         let stored = verdict.and_then(|_| self.store(entry.as_ref()));
         self.ticket.discard(stale);
         self.release(stored);
@@ -225,7 +243,7 @@ impl Fetch {
     }
 
     fn fail(&mut self, stop: Stop) {
-        if matches!(stop, Stop::Fault(Fault::ClientGone)) || self.answer_with_stale() {
+        if matches!(stop, Stop::Fault(Fault::ClientGone)) || self.answer_with_stale(None) {
             return;
         }
         self.wake(Waited::Failed);
@@ -236,16 +254,22 @@ impl Fetch {
     }
 
     /// Replaces an error with the stale response if `stale-if-error` permits that. Returns whether it did.
-    fn answer_with_stale(&mut self) -> bool {
-        let Some(stale) = self.stale.take_if(|stale| stale.freshness.covers_errors()) else { return false };
+    fn answer_with_stale(&mut self, status: Option<StatusCode>) -> bool {
+        // The store is asked again: an unsafe request, an edit or another fetch may have removed the response meanwhile.
+        let mut key = self.lookup.key;
+        let stored = self.outbound.context.shared.cache.store.find(&mut key, self.outbound.forwarded());
+        let Some(stale) = stored.filter(|entry| self.stale.is_some() && entry.freshness.covers_errors())
+        else {
+            return false;
+        };
         self.wake(Waited::Failed);
-        self.answer(Ok(Answer::Stored(stale, CacheOutcome::Stale)));
+        self.answer(Ok(Answer::Stored(stale, CacheOutcome::StaleOnError(status))));
         true
     }
 
     /// Gives the client its answer, if it still waits for one.
     pub(super) fn answer(&mut self, answer: Result<Answer, Fault>) {
-        if let Some(client) = self.client.take() {
+        if let Some(client) = self.client.take().filter(|client| !client.is_closed()) {
             let _ = client.send((self.outbound.attempts(), answer));
         }
     }
@@ -259,6 +283,7 @@ impl Fetch {
 
     /// Tells the requests that wait, and later ones, what [`Self::store`] has returned or would return.
     pub(super) fn release(&mut self, stored: Result<bool, Reason>) {
+        self.outbound.not_stored = stored.err();
         let is_shared = match stored {
             Err(Reason::Invalidated) => return self.wake(Waited::Done),
             stored => stored == Ok(true),
@@ -271,9 +296,5 @@ impl Fetch {
         if let Some(lead) = self.lead.take() {
             lead.end(result);
         }
-    }
-
-    pub(super) fn finish(&self, received: Received, ended: &Result<(), Fault>) {
-        received.finish(ended, &self.outbound.lineage, &self.outbound.context.shared);
     }
 }

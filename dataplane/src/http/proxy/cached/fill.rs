@@ -90,18 +90,19 @@ impl Fetch {
         let (end, stored) = match collected {
             Ok(Collected::Overflow(chunk, reason)) => (End::Overflow(chunk, received), Err(reason)),
             Ok(Collected::All(Some(trailers))) => {
-                self.finish(*received, &Ok(()));
+                self.outbound.finish(*received, &Ok(()));
                 (End::Trailers(Box::new(trailers)), Err(Reason::Stream))
             }
             Ok(Collected::All(None)) => {
-                self.finish(*received, &Ok(()));
+                self.outbound.finish(*received, &Ok(()));
                 let body = take(&mut progress.body).freeze(&self.ticket);
                 let stored = self.store(fill.draft.complete(body.clone()).map(Arc::new).as_ref());
                 (End::Whole(body), stored)
             }
             Err(fault) => {
-                self.finish(*received, &Err(fault.clone()));
+                self.outbound.finish(*received, &Err(fault.clone()));
                 (progress.end, progress.reason) = (Some(End::Broken(fault)), Some(Reason::Incomplete));
+                self.outbound.not_stored = progress.reason;
                 return self.wake(Waited::Failed);
             }
         };

@@ -33,7 +33,8 @@ impl Cached<'_, '_, '_> {
         let answer = self.obtain(latest, until).await;
         deadlines.pause(Instant::now());
         // A stale response may follow the end of the request's time, so it gets as much again.
-        let is_stale = matches!(answer, Ok(Answer::Stored(_, CacheOutcome::Stale)));
+        let is_stale =
+            matches!(answer, Ok(Answer::Stored(_, CacheOutcome::Stale | CacheOutcome::StaleOnError(_))));
         deadlines.set_request(if is_stale { Instant::now() } else { began }, Some(until - began));
         match answer? {
             Answer::Stored(entry, outcome) => {

@@ -21,19 +21,27 @@ use crate::codec::fault::Fault;
 use crate::http::context::ConnectionContext;
 use crate::pipeline::{OwnedDestination, Passage, Stop};
 use crate::state::local::Local;
+use crate::telemetry::cache::{CacheOutcome, Reason};
 use crate::telemetry::observation::Observation;
+use crate::telemetry::report::ABORTED;
 
 /// All that it takes to send a request.
 pub(super) struct Outbound {
     pub(super) downstream: Downstream,
     pub(super) context: Arc<ConnectionContext>,
-    /// Has only the rewrites and the settings of TrafficPolicies.
+    /// Has only the rewrites, the settings of TrafficPolicies, the places in limits, and who has sent the request.
     pub(super) passage: Passage<'static>,
     destination: OwnedDestination,
     pub(super) latest: Local<Latest>,
     pub(super) lineage: Local<Lineage>,
     pub(super) deadlines: Deadlines,
     record: RequestRecord,
+    /// The observation of the request before any attempt.
+    observation: Option<Observation>,
+    /// When the attempts began that no line of the access log has yet.
+    unreported: Option<Instant>,
+    /// Why the last response is not stored.
+    pub(super) not_stored: Option<Reason>,
 }
 
 /// What the client's report says about the backend.
@@ -49,11 +57,14 @@ pub(super) struct Attempts {
 }
 
 impl Outbound {
-    pub(super) fn new(request: &Cached<'_, '_, '_>, latest: Local<Latest>, detached: Detached) -> Self {
+    pub(super) fn new(request: &mut Cached<'_, '_, '_>, latest: Local<Latest>, detached: Detached) -> Self {
         let context = Arc::clone(request.live.context);
         let mut passage = Passage::new(&context.inbound);
         passage.rewrites = request.passage.rewrites.clone();
         passage.filters.traffic = request.passage.filters.traffic.clone();
+        passage.filters.arrival = request.passage.filters.arrival;
+        passage.sender = request.passage.sender.clone();
+        request.passage.share_permits(&mut passage);
         let record = RequestRecord {
             upload: Upload::new(false, &context),
             backend: Some(request.lineage.clone()),
@@ -70,12 +81,34 @@ impl Outbound {
             lineage: request.lineage.clone(),
             deadlines: Deadlines::new(),
             record,
+            observation: request.live.downstream.request().extensions.get().cloned(),
+            unreported: None,
+            not_stored: None,
         }
     }
 
     /// Sends the request, and waits for the response head. Without `until`, it has the whole timeout of its rule.
     pub(super) async fn send(&mut self, until: Option<Instant>) -> Result<Box<Received>, Stop> {
-        let Self { downstream, context, passage, destination, latest, lineage, deadlines, record } = self;
+        if self.unreported.is_none() {
+            self.unreported = Some(Instant::now());
+            if let Some(observation) = self.observation.clone() {
+                self.downstream.request_mut().extensions_mut().insert(observation);
+            }
+        }
+        self.not_stored = Some(Reason::Incomplete);
+        (self.record.status, self.record.connect, self.record.progress.first_byte) = (0, None, None);
+        let ended = self.call(until).await;
+        let (status, reason) = match &ended {
+            Ok(received) => (Some(received.upstream.head().status), None),
+            Err(Stop::Reply(reply)) => (Some(reply.status), None),
+            Err(Stop::Fault(fault)) => (fault.status(), Some(fault.reason())),
+        };
+        (self.record.status, self.record.reason) = (status.map_or(0, |status| status.as_u16()), reason);
+        ended
+    }
+
+    async fn call(&mut self, until: Option<Instant>) -> Result<Box<Received>, Stop> {
+        let Self { downstream, context, passage, destination, latest, lineage, deadlines, record, .. } = self;
         let (now, destination) = (Instant::now(), destination.get()?);
         let (timeouts, idle) = passage.filters.timeouts(&destination.rule.timeouts);
         let idle = IdleTimeout::of_request(context.limits(), timeouts).replaced_by(idle);
@@ -105,11 +138,39 @@ impl Outbound {
         Forwarded { head: self.downstream.request(), forwarding }
     }
 
+    /// Ends the exchange of a response.
+    pub(super) fn finish(&mut self, received: Received, ended: &Result<(), Fault>) {
+        self.record.reason = ended.as_ref().err().map(Fault::reason);
+        received.finish(ended, &self.lineage, &self.context.shared);
+    }
+
+    /// Writes the attempts that no client has taken to the access log and the metrics of the backend.
+    pub(super) fn report(&mut self) {
+        let (Some(began), Ok(destination)) = (self.unreported.take(), self.destination.get()) else { return };
+        let mut passage = Passage::new(&self.context.inbound);
+        (passage.matched, passage.filters.arrival) = (destination.matched, self.passage.filters.arrival);
+        (passage.rewrites, passage.sender) = (self.passage.rewrites.clone(), self.passage.sender.clone());
+        passage.sender.get_or_insert_default().cache = Some(CacheOutcome::Background(self.not_stored));
+        self.record.report(self.downstream.request(), &self.context, &passage, began);
+    }
+
+    /// Hands the attempts over to the report of the client.
     pub(super) fn attempts(&mut self) -> Attempts {
+        self.unreported = None;
         let RequestRecord { endpoint, tries, is_sent, connect, .. } = self.record;
         let observation = self.downstream.request_mut().extensions_mut().remove();
         let (first_byte, time_left) = (self.record.progress.first_byte, self.deadlines.attempt_left());
         Attempts { endpoint, tries, is_sent, connect, first_byte, observation, time_left }
+    }
+}
+
+impl Drop for Outbound {
+    fn drop(&mut self) {
+        if self.unreported.is_some() {
+            (self.record.reason, self.record.is_aborted) = (Some(ABORTED), true);
+            let context = Arc::clone(&self.context);
+            context.shared.report_aborted(|| self.report());
+        }
     }
 }
 
