@@ -124,29 +124,47 @@ fn losses(old: &Config, new: &Config) -> Vec<String> {
             all.push(format!("backend {plain} is reached without the TLS of its filter"));
         }
     }
-    let limits = body_limits(old, &before);
-    for (rule, limit) in body_limits(new, &after) {
-        if limits.get(&rule).is_some_and(|before| limit > *before) {
+    let limits = size_limits(old, &before);
+    for (rule, now) in size_limits(new, &after) {
+        let Some(before) = limits.get(&rule) else { continue };
+        if now.request_body > before.request_body {
             all.push(format!("{rule:?} accepts larger bodies"));
+        }
+        if now.cached > before.cached {
+            all.push(format!("{rule:?} caches more"));
         }
     }
     all
 }
 
-/// Returns the largest body of each rule that forwards requests, by listener, route and index.
-fn body_limits(config: &Config, tables: &ShieldTables) -> BTreeMap<(String, RouteName, usize), u64> {
+/// The largest bodies that a rule accepts and caches.
+struct Sizes {
+    request_body: u64,
+    cached: u64,
+}
+
+/// Returns the sizes of each rule that forwards requests, by listener, route and index.
+fn size_limits(config: &Config, tables: &ShieldTables) -> BTreeMap<(String, RouteName, usize), Sizes> {
     let mut limits = BTreeMap::new();
     for listener in tables.rules.ports().flat_map(|(_, port)| port.listeners()) {
         let name = listener.name().to_string();
         let rules = listener.candidates().map(|candidate| candidate.rule());
         for rule in rules.filter(|rule| rule.action().get(&name).is_some_and(|shields| !shields.is_closed)) {
-            let levels = config.traffic_levels(&name, Some((rule.route(), rule.rule().index)));
-            let limit = inherit(levels, |policy| {
+            let levels = || config.traffic_levels(&name, Some((rule.route(), rule.rule().index)));
+            let limit = inherit(levels(), |policy| {
                 let policy = config.traffic_policies.get(policy)?;
                 Some((policy.request_body?, policy.enforce.contains(&TrafficField::RequestBody)))
             });
-            let bytes = limit.map(|limit| limit.value).filter(|bytes| *bytes > 0).unwrap_or(u64::MAX);
-            limits.insert((name.clone(), rule.route().clone(), rule.rule().index), bytes);
+            let cache = inherit(levels(), |policy| {
+                let policy = config.traffic_policies.get(policy)?;
+                Some((policy.cache?.max_object, policy.enforce.contains(&TrafficField::Cache)))
+            });
+            let cached = cache.map_or(0, |cache| cache.value);
+            let request_body = limit.map(|limit| limit.value).filter(|bytes| *bytes > 0).unwrap_or(u64::MAX);
+            limits.insert(
+                (name.clone(), rule.route().clone(), rule.rule().index),
+                Sizes { request_body, cached },
+            );
         }
     }
     limits

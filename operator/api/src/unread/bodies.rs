@@ -1,32 +1,33 @@
-//! The stand-in for a TrafficPolicy that limits request bodies, or gives them the length that a backend needs. Its other settings
-//! protect nothing, and are left out.
+//! What stands in for the settings of a TrafficPolicy that limit request bodies, or give them the length that a backend needs.
 
 use serde::Deserialize;
 
 use super::Unread;
-use super::policies::Targets;
+use super::policies::{Targets, traffic_policy};
 use crate::kinds::AnyObject;
 use crate::types::{Quantity, RequestBodyLimit, TrafficPolicySpec, TrafficSetting};
 
 /// The words that show that a TrafficPolicy has such a setting.
-pub(super) const BODY_WORDS: &[&str] = &["requestBody", "requestBuffer"];
+const BODY_WORDS: &[&str] = &["requestBody", "requestBuffer"];
 /// The body limit in bytes that stands for one which cannot be read. A limit of 0 would permit every size.
 pub const SMALLEST_BODY_LIMIT: u8 = 1;
 
-/// Returns a policy with the same body settings, or one that refuses bodies if those settings or the targets cannot be told. `None` if
-/// the settings certainly restrict nothing.
-pub(super) fn stand_in(policy: &Unread, targets: Targets) -> Option<AnyObject> {
-    let settings = match body_settings(policy) {
-        Some(settings) if Targets::of(policy).is_some() && policy.namespace().is_some() => settings,
-        Some(settings) if !restricts(&settings) => return None,
-        _ => refusal(policy.words.has_any(&["enforce"])),
-    };
-    Some(with_targets(policy, targets, settings))
+/// Returns the same body settings, or ones that refuse bodies if those settings or the targets cannot be told. `None` if the policy
+/// certainly restricts nothing.
+pub(super) fn stand_in(policy: &Unread) -> Option<TrafficPolicySpec> {
+    if !policy.words.has_any(BODY_WORDS) && policy.value["spec"].is_object() {
+        return None;
+    }
+    match body_settings(policy) {
+        Some(settings) if Targets::of(policy).is_some() && policy.namespace().is_some() => Some(settings),
+        Some(settings) if !restricts(&settings) => None,
+        _ => Some(refusal(policy.words.has_any(&["enforce"]))),
+    }
 }
 
 /// Returns a TrafficPolicy that refuses all bodies at these targets because of `cause`.
 pub(super) fn refusing_bodies(cause: &Unread, targets: Targets) -> AnyObject {
-    with_targets(cause, targets, refusal(true))
+    traffic_policy(cause, targets, refusal(true))
 }
 
 /// Returns whether a policy limits or buffers bodies.
@@ -48,15 +49,6 @@ fn refusal(is_enforced: bool) -> TrafficPolicySpec {
         enforce: Vec::from_iter(is_enforced.then_some(TrafficSetting::RequestBody)),
         ..TrafficPolicySpec::default()
     }
-}
-
-fn with_targets(cause: &Unread, targets: Targets, settings: TrafficPolicySpec) -> AnyObject {
-    AnyObject::TrafficPolicy(cause.with_spec(TrafficPolicySpec {
-        target_refs: targets.references,
-        target_selectors: targets.selectors,
-        unknown: cause.marker(),
-        ..settings
-    }))
 }
 
 fn body_settings(policy: &Unread) -> Option<TrafficPolicySpec> {

@@ -5,6 +5,7 @@
 //! a wider one. A reload first puts back what was valid before: see [`LastValid`](crate::manifest::LastValid).
 
 mod bodies;
+mod caches;
 mod config_maps;
 pub(crate) mod empty;
 mod policies;

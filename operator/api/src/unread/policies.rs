@@ -3,8 +3,7 @@
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::bodies::{self, BODY_WORDS};
-use super::{Mistake, Unread, Words, items};
+use super::{Mistake, Unread, Words, bodies, caches, items};
 use crate::kinds::{AnyObject, KindInfo, WrongShape};
 use crate::types::{
     AccessPolicySpec, BackendPolicySpec, BackendSetting, BackendTlsPolicySpec, BackendTlsValidation,
@@ -111,11 +110,26 @@ pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
             options: Default::default(),
             unknown: policy.marker(),
         })),
-        TrafficPolicySpec::KIND if policy.words.has_any(BODY_WORDS) || !policy.value["spec"].is_object() => {
-            bodies::stand_in(policy, targets)?
+        // Its other settings protect nothing, and are left out.
+        TrafficPolicySpec::KIND => {
+            let mut settings = bodies::stand_in(policy);
+            if caches::may_be_set(policy) {
+                caches::turn_off(settings.get_or_insert_default());
+            }
+            traffic_policy(policy, targets, settings?)
         }
         _ => return None,
     })
+}
+
+/// Returns a TrafficPolicy that gives these targets `settings` because of `cause`.
+pub(super) fn traffic_policy(cause: &Unread, targets: Targets, settings: TrafficPolicySpec) -> AnyObject {
+    AnyObject::TrafficPolicy(cause.with_spec(TrafficPolicySpec {
+        target_refs: targets.references,
+        target_selectors: targets.selectors,
+        unknown: cause.marker(),
+        ..settings
+    }))
 }
 
 /// Returns an AccessPolicy that refuses all requests of these targets because of `cause`.

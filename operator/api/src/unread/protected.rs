@@ -5,7 +5,7 @@ use std::cell::OnceCell;
 use postern_config::ObjectKey;
 
 use super::policies::{GUARD_KINDS, TLS_WORDS};
-use super::{Unread, Words, bodies};
+use super::{Unread, Words, bodies, caches};
 use crate::kinds::{AnyDescendant, AnyRoute, DescendantObject, ObjectSet, Role};
 use crate::types::Listener;
 
@@ -64,7 +64,7 @@ impl<'a> Protected<'a> {
                 refuses_by_itself(words)
                     || is_target()
                     || self.may_have_lost_guard(unread)
-                    || self.has_body_limit(unread)
+                    || self.is_restricted(unread)
             }
             Role::ListenerSet => {
                 words.has_any(GUARD_FILTERS) || is_target() || self.needs_listener_set(words, name)
@@ -117,12 +117,17 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a TrafficPolicy restricts the bodies of a route.
-    fn has_body_limit(&self, route: &Unread) -> bool {
+    /// Returns whether a TrafficPolicy restricts the bodies of a route, or exempts it from a cache.
+    fn is_restricted(&self, route: &Unread) -> bool {
         let (Some(kind), Some(namespace), Some(name)) = (route.kind, route.namespace(), route.name()) else {
             return false;
         };
-        let restricts = |policy: &AnyDescendant<'_>| matches!(policy.object, DescendantObject::TrafficPolicy(traffic) if bodies::restricts(&traffic.spec));
+        let restricts = |policy: &AnyDescendant<'_>| match policy.object {
+            DescendantObject::TrafficPolicy(traffic) => {
+                bodies::restricts(&traffic.spec) || caches::is_off(&traffic.spec)
+            }
+            _ => false,
+        };
         let key = ObjectKey::new(namespace, name);
         self.objects.descendants().filter(restricts).any(|policy| targets(&policy, kind.kind, &key))
     }

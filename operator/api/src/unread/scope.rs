@@ -13,7 +13,7 @@ use super::policies::{
     BACKEND_KINDS, GUARDED_KINDS, Targets, reference_to, refusing_backends, refusing_clients,
 };
 use super::protected::{Protected, may_have_backend_tls};
-use super::{UNREADABLE, Unread};
+use super::{UNREADABLE, Unread, caches};
 use crate::kinds::{AnyObject, AnyRoute, ObjectSet, Role};
 use crate::types::{AccessPolicySpec, BackendPolicySpec, Kind, ParentReference, TrafficPolicySpec};
 
@@ -25,6 +25,8 @@ enum Wider {
     AllGateways,
     /// The requests with a body, at all Gateways.
     Bodies,
+    /// The caches of all Gateways.
+    Caches,
     /// The backends of one namespace, or of all.
     Backends(Option<String>),
 }
@@ -48,6 +50,12 @@ pub(crate) fn close(objects: &mut ObjectSet, documents: &[&Unread]) -> Closed {
     for (index, policy) in policies {
         let Some(stand_in) = policy.stand_in() else { continue };
         scopes.extend((!policy.only_audits()).then(|| (index, beyond_policy(policy, &stand_in))));
+        let has_cache =
+            matches!(&stand_in, AnyObject::TrafficPolicy(traffic) if traffic.spec.cache.is_some());
+        // The name decides between policies with the same target.
+        if has_cache && (policy.namespace().and(policy.name()).is_none() || Targets::of(policy).is_none()) {
+            scopes.push((index, Wider::Caches));
+        }
         closed.replace(objects, (index, policy), stand_in);
     }
     let before = objects.clone();
@@ -58,6 +66,9 @@ pub(crate) fn close(objects: &mut ObjectSet, documents: &[&Unread]) -> Closed {
         }
         if unread.kind.is_none() && bodies::may_restrict(unread) {
             scopes.push((index, Wider::Bodies));
+        }
+        if unread.kind.is_none() && caches::may_exempt(unread, &before) {
+            scopes.push((index, Wider::Caches));
         }
         if protected.depends_on(unread) {
             let stand_in = unread.stand_in().filter(|_| unread.namespace().is_some());
@@ -89,7 +100,8 @@ fn beyond_policy(policy: &Unread, stand_in: &AnyObject) -> Wider {
         (AnyObject::BackendTlsPolicy(_), Some(own)) if Targets::of(policy).is_none() => {
             Wider::Backends(Some(own.into()))
         }
-        (AnyObject::TrafficPolicy(_), None) => Wider::Bodies,
+        (AnyObject::TrafficPolicy(traffic), None) if bodies::restricts(&traffic.spec) => Wider::Bodies,
+        (AnyObject::TrafficPolicy(_), None) => Wider::Nothing,
         (_, None) => Wider::AllGateways,
         _ => Wider::Nothing,
     }
@@ -142,16 +154,20 @@ impl Closed {
     fn widen(&mut self, objects: &mut ObjectSet, documents: &[&Unread], scopes: Vec<(usize, Wider)>) {
         let (mut all_gateways, mut all_backends) = (None, None);
         let (mut named_objects, mut backends) = (BTreeMap::new(), BTreeMap::new());
-        let mut all_bodies = None;
+        let (mut all_bodies, mut all_caches) = (None, false);
         for (index, scope) in scopes {
             match scope {
                 Wider::Nothing => {}
                 Wider::Objects(names) => named_objects.extend(names.into_iter().map(|name| (name, index))),
                 Wider::AllGateways => all_gateways = all_gateways.or(Some(index)),
                 Wider::Bodies => all_bodies = all_bodies.or(Some(index)),
+                Wider::Caches => all_caches = true,
                 Wider::Backends(Some(namespace)) => _ = backends.insert(namespace, index),
                 Wider::Backends(None) => all_backends = all_backends.or(Some(index)),
             }
+        }
+        if all_caches {
+            caches::turn_all_off(objects);
         }
         let mut clients = BTreeMap::new();
         for ((kind, key), index) in named_objects {

@@ -19,6 +19,7 @@ const PROTECTING: &[(&str, &str)] = &[
     ("HTTPRoute", "spec.rules.filters.externalAuth"),
     ("HTTPRoute", "spec.rules.matches"),
     ("RateLimitPolicy", "spec"),
+    ("TrafficPolicy", "spec.cache"),
     ("TrafficPolicy", "spec.requestBody"),
     ("XBackend", "spec.tls"),
 ];

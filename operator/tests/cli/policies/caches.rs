@@ -64,3 +64,29 @@ fn route_shows_the_key_and_the_terms() {
     assert_eq!(cache("GET http://a.test/api", &careful())["hasCredentials"], true);
     assert!(cache("GET http://a.test/cart", &shop("{maxObject: 0}", "{ttl: 1s}")).is_null());
 }
+
+#[test]
+fn mistake_in_an_exemption_turns_off_the_cache_and_nothing_else() {
+    let settings =
+        format!("{}, cache: {{maxObject: 0}}, timeouts: {{request: 5s}}", target("HTTPRoute", "api"));
+    let exemption = object("TrafficPolicy", "personal", &settings);
+    for (right, wrong, keeps_others) in [
+        ("timeouts", "timeots", true),
+        ("cache", "cahce", true),
+        ("maxObject", "maxObjet", true),
+        ("maxObject: 0", "maxObject: null", true),
+        ("{maxObject: 0}", "null", true),
+        ("{maxObject: 0}", "false", true),
+        ("targetRefs", "targetRfs", false),
+        ("namespace", "namespce", false),
+        ("5s}", "5s", false),
+    ] {
+        let input = careful() + &exemption.replace(right, wrong);
+        let explained = |request: &str| seen(&format!("route -f - {request} -o json"), &input);
+        let is_cached =
+            |path: &str| explained(&format!("GET http://a.test{path}")).contains("hasCredentials");
+        assert_eq!((is_cached("/api"), is_cached("/cart")), (false, keeps_others), "{wrong}");
+        let upload = explained("POST http://a.test/cart -H Content-Length:9");
+        assert!(upload.contains("shop/cart:") && !upload.contains("body_too_large"), "{wrong}: {upload}");
+    }
+}

@@ -30,7 +30,7 @@ pub(crate) fn fields(kind: &str) -> &'static [&'static str] {
         ],
         "BackendPolicy" => &["tls"],
         "HTTPFilter" => &["claims.jwt.audiences", "claims.jwt.types"],
-        "TrafficPolicy" => &["requestBody"],
+        "TrafficPolicy" => &["cache", "cache.maxObject", "requestBody"],
         _ => &[],
     }
 }

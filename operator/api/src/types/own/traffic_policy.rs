@@ -227,6 +227,10 @@ pub struct CacheSettings {
     #[serde(rename = "defaultTTL", default, skip_serializing_if = "Option::is_none")]
     #[schemars(schema_with = "values::duration")]
     pub default_ttl: Option<String>,
+    /// Fields of a newer API.
+    #[serde(flatten)]
+    #[schemars(skip)]
+    pub unknown: UnknownFields,
 }
 
 /// Some clients, by their `User-Agent`.

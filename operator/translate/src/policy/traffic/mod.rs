@@ -117,12 +117,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
     }
     for name in spec.unknown.keys().take(MAX_ENTRIES) {
         invalid.add(match unread::cause(&spec.unknown) {
-            Some(why) if settings.request_body == Some(SMALLEST_BODY_LIMIT.into()) => {
-                format!("the policy cannot be read, so requests with a body get 413: {why}")
-            }
-            Some(why) => {
-                format!("the policy cannot be read, and only its settings for request bodies apply: {why}")
-            }
+            Some(why) => format!("the policy cannot be read, {}: {why}", effect_of_stand_in(&settings)),
             None => format!("the field `{name}` is not known and has no effect: remove it"),
         });
     }
@@ -130,6 +125,16 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         settings: Arc::new(settings),
         invalid: joined(&invalid.all),
         unresolved: joined(&unresolved),
+    }
+}
+
+/// Describes the settings that stand in for those of a policy that cannot be read.
+fn effect_of_stand_in(settings: &config::TrafficPolicy) -> &'static str {
+    match (settings.request_body == Some(SMALLEST_BODY_LIMIT.into()), settings.cache.is_some()) {
+        (true, true) => "so nothing is cached, and requests with a body get 413",
+        (true, false) => "so requests with a body get 413",
+        (false, true) => "so nothing is cached, and only its settings for request bodies apply",
+        (false, false) => "and only its settings for request bodies apply",
     }
 }
 

@@ -128,6 +128,10 @@ pub(super) fn compression(wanted: &CompressionSettings) -> Result<Compression, S
 }
 
 pub(super) fn cache(wanted: &CacheSettings) -> Result<ResponseCache, String> {
+    // It may narrow who shares a response.
+    if let Some(name) = wanted.unknown.keys().next() {
+        return Err(format!("the field `cache.{name:.200}` is not known: remove it"));
+    }
     let max_object = wanted.max_object.as_ref().map(|max| match size("cache.maxObject", max)? {
         bytes @ ..=ResponseCache::LARGEST_MAX_OBJECT => Ok(bytes),
         _ => Err(format!("`cache.maxObject` is `{max}`: use at most 1Gi")),
