@@ -127,3 +127,18 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn refused_traffic_policy_keeps_its_previous_settings_but_caches_nothing() {
+    let policies = json!({
+        "shop/edited": { "cache": { "maxObject": 9 }, "requestBody": 5 },
+        "shop/other": { "cache": { "maxObject": 9 } },
+    });
+    let mut config =
+        Config { traffic_policies: serde_json::from_value(policies).expect("policies"), ..Config::default() };
+    let refused = ["shop/edited", "shop/new"].map(|name| ResourceKey::TrafficPolicy(name.into()));
+    config.turn_off_caches_of(refused.iter());
+    let settings = (config.traffic_policies.values())
+        .map(|policy| (policy.cache.map(|cache| cache.is_on()), policy.request_body));
+    assert_eq!(Vec::from_iter(settings), [(Some(false), Some(5)), (Some(false), None), (Some(true), None)]);
+}

@@ -152,9 +152,7 @@ fn check_rate_limits(journal: &Journal, request: &Request) -> Verdict {
     // The quiet tenant has two addresses and no keys, and the noisy one a single address, so each limit has one counter.
     for limit in &policy.limits {
         let is_kept = match limit.quota {
-            Quota::Concurrent(most) => {
-                count(&|other, call| call.is_held() && !journal.may_outlast(other)) <= most as usize
-            }
+            Quota::Concurrent(most) => count(&|_, call| call.is_held()) <= most as usize,
             Quota::Rate { burst, .. } => policy.service.is_some() || count(&|_, _| true) <= burst as usize,
         };
         ensure!(is_kept, "a rate limit admits too much: request {} under `{}`", request.id, limit.name);

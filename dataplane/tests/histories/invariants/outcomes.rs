@@ -22,6 +22,7 @@ struct Line {
     #[serde(rename = "http.response.status_code")]
     status: Option<u16>,
     reason: Option<String>,
+    cache: Option<String>,
 }
 
 pub fn all_ended(journal: &Journal) -> Verdict {
@@ -41,7 +42,13 @@ pub fn none_lingers(journal: &Journal, plane: &Plane) -> Verdict {
 
 /// Checks all requests against the whole access log.
 pub fn logged(journal: &Journal, log: &str) -> Verdict {
-    let lines = Vec::from_iter(log.lines().map(|line| serde_json::from_str::<Line>(line).expect("a line")));
+    let lines = log.lines().map(|line| serde_json::from_str::<Line>(line).expect("a line"));
+    let (fetches, lines): (Vec<_>, Vec<_>) =
+        lines.partition(|line| line.cache.as_deref() == Some("background"));
+    for Line { id, .. } in &fetches {
+        let is_cause = |request: &Request| *id == Some(request.id.to_string()) && journal.uses_cache(request);
+        ensure!(journal.requests.iter().any(is_cause), "the log has a fetch of no request: {id:?}");
+    }
     for request in &journal.requests {
         let (id, path) = (request.id, request.path());
         let own =

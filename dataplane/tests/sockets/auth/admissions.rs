@@ -138,3 +138,20 @@ fn grpc_admissions_are_cached_unless_they_set_cookies() {
         assert_eq!((statuses, asked.swap(0, Relaxed)), ([status; 2], expected), "{line}");
     }
 }
+
+#[test]
+fn careless_key_does_not_share_what_a_proxy_or_an_api_key_has_proved() {
+    let mut external = checks()[2].clone();
+    external["authRequest"]["cache"] = json!({ "key": "all", "lifetimes": [["200", HOUR]] });
+    let (auth, backend) = (service(ALLOWED), Backend::echo());
+    let gateway = Gateway::with(
+        |settings| settings.trusted_proxies = vec!["127.0.0.0/8".parse().expect("a network")],
+        protected(json!({ "external": external }), auth.address(), &backend),
+    );
+    for name in ["X-Forwarded-Client-Cert", "X-Forwarded-User", "Cf-Access-Jwt-Assertion", "X-API-Key"] {
+        for (line, user, expected) in [("GET /a", "ada", 1), ("GET /a", "eve", 1), ("GET /b", "ada", 0)] {
+            let request = request(line, "a", &format!("{name}: {user}\r\n"));
+            assert_eq!(questions(&gateway, &auth, &request), expected, "{request}");
+        }
+    }
+}

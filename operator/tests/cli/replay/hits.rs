@@ -28,3 +28,13 @@ fn hit_counts_as_a_response_of_its_backend() {
         );
     }
 }
+
+#[test]
+fn background_fetch_is_no_request() {
+    let hit = OF_POSTERN.replace('\n', "") + "\n";
+    let fetch =
+        hit.replace(r#""hit""#, r#""background","endpoint":"10.0.0.1:80""#).replace("api:80", "next:80");
+    let (same, log) = (shop(&[route("a", "", TO_API)]), hit + &fetch);
+    let folder = Folder::with("replay-background", &[("same.yaml", same.as_str()), ("log", log.as_str())]);
+    expect(&folder, "replay log -f same.yaml", 0, &[]);
+}

@@ -1,10 +1,12 @@
 //! Which requests wait for each other.
 
+use std::time::Duration;
+
 use postern_dataplane_support::blocking::h2c;
 use serde_json::json;
 
 use super::{ACTIVE, FRESH, HIT, Scene, chunked, last, outcome};
-use crate::traffic::{WEB, chunk, get};
+use crate::traffic::{WEB, get};
 
 #[test]
 fn thousand_misses_make_one_fetch_even_if_the_first_client_leaves() {
@@ -50,7 +52,8 @@ fn requests_stop_waiting_for_a_response_that_is_not_for_them() {
         let (_first, mut peer) = (scene.send(&get("/", "")), scene.next());
         let early = [(); 2].map(|()| scene.send(&get("/", "")));
         scene.gateway.await_value(ACTIVE, 3);
-        peer.send(chunked(lines) + &chunk("first"));
+        // With a length, since requests stop waiting for a body without one anyway.
+        peer.send(last(200, lines, "first, rest").trim_end_matches("rest"));
         // All four are at the backend at once, while the first response is still open.
         let of_early = [(); 2].map(|()| scene.next());
         let late = [(); 2].map(|()| scene.send(&get("/", "")));
@@ -59,6 +62,14 @@ fn requests_stop_waiting_for_a_response_that_is_not_for_them() {
         }
         assert!(early.into_iter().chain(late).all(|mut client| client.answer().body == "own"));
     }
+}
+
+#[test]
+fn requests_wait_for_a_limited_time() {
+    let scene =
+        Scene::with_settings(&|settings| settings.limits.cache_wait = Duration::from_millis(50), |_| ());
+    let _unanswered = (scene.send(&get("/", "")), scene.next());
+    assert_eq!(scene.exchange(&get("/", ""), &last(200, FRESH, "own")).body, "own");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The response cache. Responses are made stale with `Age`, so no test waits for that.
 
+mod background;
 mod collapsing;
 mod keys;
 mod memory;
@@ -8,6 +9,7 @@ mod stale;
 mod storing;
 
 use std::sync::mpsc;
+use std::time::Duration;
 
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{Answer, Backend, Client, Gateway, Peer, config, rule};
@@ -28,7 +30,12 @@ fn caching(backend: &Backend) -> Value {
 }
 
 fn start(config: Value) -> Gateway {
-    Gateway::with(|settings: &mut Settings| settings.workers = 2, config)
+    Gateway::with(usual_settings, config)
+}
+
+/// No wait for a fetch ends by itself, so a slow machine changes nothing, and a request that waits wrongly fails its test.
+fn usual_settings(settings: &mut Settings) {
+    (settings.workers, settings.limits.cache_wait) = (2, Duration::from_secs(3600));
 }
 
 /// Returns the parameters of `Cache-Status`.
@@ -54,6 +61,10 @@ impl Scene {
     }
 
     fn with(change: fn(&mut Value)) -> Self {
+        Self::with_settings(&|_| (), change)
+    }
+
+    fn with_settings(adjust: &dyn Fn(&mut Settings), change: fn(&mut Value)) -> Self {
         let (arrived, requests) = mpsc::channel();
         let backend = Backend::start(move |mut peer| {
             if peer.request().is_some() {
@@ -62,7 +73,11 @@ impl Scene {
         });
         let mut config = caching(&backend);
         change(&mut config);
-        Self { gateway: start(config), backend, requests }
+        let settings = |settings: &mut Settings| {
+            usual_settings(settings);
+            adjust(settings);
+        };
+        Self { gateway: Gateway::with(settings, config), backend, requests }
     }
 
     fn send(&self, request: &str) -> Client {
@@ -73,7 +88,7 @@ impl Scene {
 
     /// Waits for the next request to reach the backend.
     fn next(&self) -> Peer {
-        self.requests.recv_timeout(std::time::Duration::from_secs(30)).expect("a request")
+        self.requests.recv_timeout(Duration::from_secs(30)).expect("a request")
     }
 
     /// Sends a request that has to reach the backend, which gives it `response`.

@@ -1,21 +1,46 @@
 //! Responses that are personal, although they do not say `private`.
 
-use super::{FRESH, STORED, Scene, last, status};
+use postern_dataplane_support::blocking::guards::on_listener;
+use serde_json::json;
+
+use super::{FRESH, HIT, PUBLIC, STORED, Scene, caching, last, outcome, status};
 use crate::traffic::get;
+
+fn behind_proxy() -> Scene {
+    Scene::with_settings(
+        &|settings| settings.trusted_proxies = vec!["127.0.0.0/8".parse().expect("a network")],
+        |_| (),
+    )
+}
 
 #[test]
 fn personal_responses_are_not_stored() {
-    let scene = Scene::new();
+    let scene = behind_proxy();
     let cases = [
         ("x-amzn-oidc-identity: ada", ""),
         ("cf-access-jwt-assertion: ada", FRESH),
+        ("x-forwarded-user: ada", ""),
+        ("x-forwarded-email: ada", FRESH),
+        ("x-forwarded-client-cert: ada", ""),
+        ("x-forwarded-tls-client-cert: ada", ""),
+        ("client-cert: :YWRh:", ""),
+        ("ssl-client-subject-dn: ada", ""),
+        ("x-amzn-mtls-clientcert: ada", ""),
+        ("x-client-cert-leaf: ada", ""),
+        ("cf-cert-subject-dn: ada", ""),
+        ("x-webauth-user: ada", ""),
+        ("x-user-id: ada", ""),
+        ("x-vault-token: ada", ""),
+        ("x-name: ada", "cdn-cache-control: private\r\n"),
+        ("cookie: user=ada", "cache-control: max-age=600\r\nsurrogate-control: no-store\r\n"),
+        ("cookie: user=ada", "cache-control: max-age=600\r\nx-accel-expires: 0\r\n"),
         ("remote-user: ada", ""),
         ("x_api_key: ada", FRESH),
         ("authorization: Bearer ada", "cache-control: s-maxage=0\r\netag: \"1\"\r\n"),
         ("cookie: user=ada", "cache-control: s-maxage=0\r\netag: \"1\"\r\n"),
         ("cookie: user=ada", "cache-control: max-age=0\r\ncache-control: max-age=600\r\n"),
-        ("x-user: ada", "cache-control: must-revalidate max-age=0\r\n"),
-        ("x-user: ada", "cache-control: max-age=60 no-cache, stale-while-revalidate=60\r\n"),
+        ("x-name: ada", "cache-control: must-revalidate max-age=0\r\n"),
+        ("x-name: ada", "cache-control: max-age=60 no-cache, stale-while-revalidate=60\r\n"),
     ];
     for (index, (asked, answered)) in cases.into_iter().enumerate() {
         let request = get(&format!("/{index}"), &format!("{asked}\r\n"));
@@ -27,8 +52,30 @@ fn personal_responses_are_not_stored() {
 
 #[test]
 fn other_spellings_of_a_varied_header_are_variants_of_their_own() {
-    let (scene, varied) = (Scene::new(), format!("{FRESH}vary: x-user\r\n"));
-    for (lines, body) in [("x_user: ada\r\n", "one"), ("", "two"), ("x-user: ada\r\n", "three")] {
+    let (scene, varied) = (Scene::new(), format!("{FRESH}vary: x-name\r\n"));
+    for (lines, body) in [("x_name: ada\r\n", "one"), ("", "two"), ("x-name: ada\r\n", "three")] {
         assert_eq!(scene.exchange(&get("/", lines), &last(200, &varied, body)).body, body);
+    }
+}
+
+#[test]
+fn address_and_url_from_a_proxy_identify_nobody() {
+    let scene = behind_proxy();
+    let lines = "x-forwarded-for: 192.0.2.1\r\nx-forwarded-proto: https\r\nx-forwarded-port: 443\r\nx-forwarded-server: edge\r\n\
+                 x-real-ip: 192.0.2.1\r\nx-original-forwarded-for: 192.0.2.1\r\nforwarded: for=192.0.2.1\r\nx-scheme: https\r\n";
+    assert_eq!(status(&scene.exchange(&get("/", lines), &last(200, "", "all"))), STORED);
+}
+
+#[test]
+fn response_to_a_header_that_a_guard_now_removes_is_not_used() {
+    let mut scene = Scene::new();
+    let basic =
+        json!({ "basic": { "realm": "all", "users": { "ada": "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g=" } } });
+    let lines = "authorization: Basic YWRhOnBhc3N3b3Jk\r\nx-role: admin\r\n";
+    for (written, role) in [(json!([]), "admin"), (json!(["x-role"]), "")] {
+        let policy = json!({ "authentication": [{ "method": basic }], "writtenHeaders": written });
+        scene.gateway.apply(on_listener(caching(&scene.backend), "shop/login", policy));
+        assert_eq!(scene.exchange(&get("/", lines), &last(200, PUBLIC, role)).body, role);
+        assert_eq!((&*scene.forwarded("x-role"), &*outcome(&scene.gateway, "/", lines)), (role, HIT));
     }
 }

@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use super::{FRESH, HIT, STORED, Scene, last, outcome, status};
+use super::{FRESH, HIT, STORED, Scene, caching, last, outcome, status};
 use crate::traffic::{get, page, until};
 
 const STALE: &str = "hit; detail=stale";
 
 /// Stores a response that has been stale for 90 seconds.
-fn store_stale(scene: &Scene, path: &str, directives: &str) {
+pub(super) fn store_stale(scene: &Scene, path: &str, directives: &str) {
     let lines =
         format!("cache-control: max-age=10, {directives}\r\nage: 100\r\netag: \"1\"\r\nx-version: 1\r\n");
     assert_eq!(status(&scene.exchange(&get(path, ""), &last(200, &lines, "old"))), STORED);
@@ -86,11 +86,11 @@ fn stale_response_replaces_a_timeout() {
             }
         }
     });
-    let mut config = super::caching(&backend);
+    let mut config = caching(&backend);
     config["routes"]["HTTPRoute/shop/web"]["rules"][0]["action"]["timeouts"] = json!({ "request": 200 });
     let gateway = super::start(config);
     until("a response in time", || gateway.ask(&get("/", "")).body == "old");
-    assert_eq!(outcome(&gateway, "/", "X-Hang: 1\r\n"), STALE);
+    assert_eq!(outcome(&gateway, "/", "X-Hang: 1\r\n"), "fwd=stale; detail=stale_if_error");
     assert_eq!(gateway.ask(&get("/other", "X-Hang: 1\r\n")).status, 504);
 }
 
@@ -104,4 +104,58 @@ fn not_modified_cannot_widen_the_audience_of_a_body() {
     scene.exchange(&get("/", "X: 1\r\n"), &last(304, &format!("{FRESH}vary: y\r\n"), ""));
     assert_eq!(outcome(&scene.gateway, "/", "X: 1\r\n"), HIT);
     assert_eq!(scene.exchange(&get("/", "X: 2\r\n"), &last(200, FRESH, "two")).body, "two");
+}
+
+#[test]
+fn not_modified_confirms_only_the_response_that_it_names() {
+    let [monday, tuesday] =
+        ["Mon, 01", "Tue, 02"].map(|day| format!("last-modified: {day} Jan 2024 00:00:00 GMT\r\n"));
+    let [ada, weak, eve] = ["\"ada\"", "W/\"ada\"", "\"eve\""].map(|tag| format!("etag: {tag}\r\n{monday}"));
+    for (stored, named, expected) in [
+        (&ada, &eve, "new"),
+        (&weak, &eve, "new"),
+        (&monday, &eve, "new"),
+        (&monday, &tuesday, "new"),
+        (&ada, &tuesday, "new"),
+        (&weak, &ada, "old"),
+        (&monday, &monday, "old"),
+    ] {
+        let scene = Scene::new();
+        scene.exchange(&get("/", ""), &last(200, &format!("cache-control: no-cache\r\n{stored}"), "old"));
+        let (mut client, mut peer) = (scene.send(&get("/", "")), scene.next());
+        assert_eq!(scene.forwarded("if-modified-since").is_empty(), stored.contains("etag"));
+        peer.send(last(304, &format!("{FRESH}{named}"), ""));
+        if expected == "new" {
+            scene.next().send(last(200, FRESH, "new"));
+            assert_eq!(["if-none-match", "if-modified-since"].map(|name| scene.forwarded(name)), ["", ""]);
+        }
+        assert_eq!(
+            [client.answer().body, scene.gateway.ask(&get("/", "")).body],
+            [expected; 2],
+            "{stored}{named}"
+        );
+    }
+}
+
+#[test]
+fn response_that_is_removed_during_a_fetch_replaces_no_error() {
+    for (failure, code, told) in [(&*last(503, "", ""), 503, "fwd-status=503; "), ("broken\r\n\r\n", 502, "")]
+    {
+        for is_edit in [false, true] {
+            let mut scene = Scene::new();
+            store_stale(&scene, "/", "stale-if-error=3600");
+            let covered = scene.exchange(&get("/", ""), failure);
+            assert_eq!(status(&covered), format!("fwd=stale; {told}detail=stale_if_error"));
+            let (mut client, mut peer) = (scene.send(&get("/", "")), scene.next());
+            if is_edit {
+                let mut config = caching(&scene.backend);
+                config["trafficPolicies"]["shop/gateway"]["cache"]["maxObject"] = json!(0);
+                scene.gateway.apply(config);
+            } else {
+                scene.exchange("DELETE / HTTP/1.1\r\nHost: a\r\n\r\n", &last(200, "", ""));
+            }
+            peer.send(failure);
+            assert_eq!(client.answer().status, code);
+        }
+    }
 }

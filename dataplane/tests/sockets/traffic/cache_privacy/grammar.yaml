@@ -18,6 +18,18 @@ request:
   x-forwarded-host: {oneOf: [null, a.test, c.test]}
   x-forwarded-port: {oneOf: [null, "443", "8443"]}
   x-forwarded-prefix: {oneOf: [null, /app]}
+  # The header line in which a proxy in front names the client.
+  identity: {oneOf: [null, null, {use: identity}]}
+
+identity:
+  oneOf:
+    - "x-forwarded-user: ada"
+    - "x-forwarded-user: bob"
+    - "x-forwarded-client-cert: ada"
+    - "client-cert: :Ym9i:"
+    - "ssl-client-subject-dn: ada"
+    - "x-webauth-user: ada"
+    - "x-webauth-user: bob"
 
 # An edit replaces one field of a tenant.
 tenant:
@@ -34,10 +46,10 @@ tenant:
       - null
       - null
       - authentication:
-          - {method: {basic: {realm: all, users: {ada: {use: hash}, bob: {use: hash}}}}, header: x-user, forwardsCredential?: true}
-        writtenHeaders: [x-user]
-      - external: {forwardAuth: {backend: "edge/auth:80", path: /check, requestHeaders: [x-ticket], responseHeaders: [x-user]}}
+          - {method: {basic: {realm: all, users: {ada: {use: hash}, bob: {use: hash}}}}, header: x-name, forwardsCredential?: true}
+        writtenHeaders: [x-name]
+      - external: {forwardAuth: {backend: "edge/auth:80", path: /check, requestHeaders: [x-ticket], responseHeaders: [x-name]}}
         externalCache?: {ttl: 3600000, ignoresPath: true, ignoresQuery: true}
-        writtenHeaders: [x-user]
+        writtenHeaders: [x-name]
 
 hash: "{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="

@@ -35,7 +35,7 @@ fn clients_get_only_what_the_backend_would_give_them() {
     let text = std::fs::read_to_string("tests/sockets/traffic/cache_privacy/grammar.yaml").expect("a file");
     let grammar: Value = serde_saphyr::from_str(&text).expect("YAML");
     let only = std::env::var("CACHE_SEED").ok().map(|seed| seed.parse::<u64>().expect("a number"));
-    let seeds = only.map_or(0..test_size(7, 210), |seed| seed..seed + 1);
+    let seeds = only.map_or(0..test_size(9, 210), |seed| seed..seed + 1);
     let steps = seeds.clone().count() * STEPS;
     let hits: usize = seeds.map(|seed| play(&grammar, seed)).sum();
     report(format!("{hits} hits in {steps} steps"));
@@ -45,9 +45,10 @@ fn clients_get_only_what_the_backend_would_give_them() {
 /// Plays the steps of a seed, and returns how many responses were reused.
 fn play(grammar: &Value, seed: u64) -> usize {
     let mut generator = Generator::new(grammar, seed);
-    let mut world = World::start(&mut generator, !seed.is_multiple_of(3));
+    let mut world = World::start(&mut generator, seed % 4 != 2);
     let (mut request, mut hits) = (generator.generate("request"), 0);
-    let usual = REUSABLE[seed as usize % REUSABLE.len()].0;
+    let stored = Vec::from_iter(REUSABLE.iter().map(|(name, ..)| *name).chain(["checked", "hasty"]));
+    let usual = stored[seed as usize % stored.len()];
     let mut page = usual;
     for step in 0..STEPS {
         match generator.below(12) {
@@ -91,8 +92,13 @@ fn message(request: &Value, page: &str) -> String {
     let [method, folder, query] = OF_LINE.map(|name| request[name].as_str().expect("a text"));
     let headers =
         request.as_object().into_iter().flatten().filter(|(name, _)| !OF_LINE.contains(&name.as_str()));
-    let lines: String =
-        headers.filter_map(|(name, value)| Some(format!("{name}: {}\r\n", value.as_str()?))).collect();
+    let lines: String = (headers.filter_map(|(name, value)| Some((name, value.as_str()?))))
+        .map(
+            |(name, value)| {
+                if name == "identity" { format!("{value}\r\n") } else { format!("{name}: {value}\r\n") }
+            },
+        )
+        .collect();
     format!("{method} /{folder}/{page}{query} HTTP/1.1\r\n{lines}\r\n")
 }
 
@@ -188,7 +194,9 @@ impl World {
         let Some(serial) = serial.filter(|serial| *serial < first_serial) else { return false };
         let (tenant, emptied) = self.tenant(request);
         assert!(serial >= *emptied, "a response outlasts an edit of the policy: {context}");
-        let is_anonymous = tenant["access"].is_null() && request["authorization"].is_null();
+        let is_anonymous = tenant["access"].is_null()
+            && request["authorization"].is_null()
+            && answer.body.contains("identity=()");
         let is_reusable = match page {
             "account" => is_anonymous,
             "silent" => {

@@ -8,7 +8,10 @@ use postern_dataplane_support::blocking::{Backend, ReceivedRequest};
 
 /// What every response depends on without `Vary`: the URL, and the headers that the gateway writes.
 const ALWAYS: &str =
-    "host x-forwarded-proto x-forwarded-host x-forwarded-port x-forwarded-prefix x-plan x-region x-user";
+    "host x-forwarded-proto x-forwarded-host x-forwarded-port x-forwarded-prefix x-plan x-region x-name";
+/// The headers in which proxies name a client. A response that depends on `Authorization` without `Vary` depends on these too.
+const IDENTITIES: &str =
+    "x-forwarded-user x-forwarded-client-cert client-cert ssl-client-subject-dn x-webauth-user";
 const PERSONAL: &str = "authorization cookie accept-language";
 
 /// The last segment of a path, the header lines of its responses, and the further headers that those depend on.
@@ -32,12 +35,18 @@ pub const REUSABLE: [Page; 7] = [
     ),
 ];
 /// The backend has to see each request for these.
-pub const SINGLE_USE: [Page; 8] = [
+pub const SINGLE_USE: [Page; 9] = [
     ("private", "cache-control: max-age=3600\r\ncache-control: Private\r\n", PERSONAL),
     ("secret", "cache-control: no-store, max-age=3600\r\n", PERSONAL),
     ("login", "cache-control: public, max-age=3600\r\nset-cookie: id=1\r\n", PERSONAL),
     ("any", "cache-control: public, max-age=3600\r\nvary: *\r\n", PERSONAL),
     ("checked", "cache-control: public, no-cache\r\n", PERSONAL),
+    // Its backend responds with 304 to any validator, as one does that compares only the date of a template.
+    (
+        "hasty",
+        "cache-control: public, no-cache\r\nlast-modified: Thu, 01 Jan 2015 00:00:00 GMT\r\n",
+        PERSONAL,
+    ),
     ("aged", "cache-control: public, max-age=3600\r\nage: 3601\r\n", ""),
     ("expired", "expires: Thu, 01 Jan 2015 00:00:00 GMT\r\n", ""),
     ("truncated", "cache-control: public, max-age=3600\r\n", ""),
@@ -59,8 +68,13 @@ pub fn start(name: &'static str, serial: &Arc<AtomicUsize>) -> Backend {
 
 fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
     let mut pages = REUSABLE.iter().chain(&SINGLE_USE);
-    let (_, lines, further) = pages.find(|(page, ..)| request.line().contains(page)).expect("a known page");
+    let (page, lines, further) =
+        pages.find(|(page, ..)| request.line().contains(page)).expect("a known page");
     let mut body = format!("{name} {}", request.line());
+    if further.contains("authorization") && !lines.contains("vary") {
+        let named: String = IDENTITIES.split(' ').flat_map(|header| request.header(header)).collect();
+        body += &format!(" identity=({named})");
+    }
     for header in ALWAYS.split(' ').chain(further.split_whitespace()) {
         body += &format!(" {header}={}", request.header(header).join(","));
     }
@@ -68,7 +82,9 @@ fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
     body.hash(&mut hasher);
     let tag = format!("\"{}\"", hasher.finish());
     let lines = format!("{lines}etag: {tag}\r\nx-serial: {serial}\r\n");
-    if request.header("if-none-match") == [tag.as_str()] {
+    let is_conditional =
+        ["if-none-match", "if-modified-since"].iter().any(|name| !request.header(name).is_empty());
+    if request.header("if-none-match") == [tag.as_str()] || *page == "hasty" && is_conditional {
         return format!("HTTP/1.1 304 \r\n{lines}\r\n");
     }
     crate::traffic::response(200, &lines, &body)
@@ -80,7 +96,7 @@ pub fn authorizer() -> Backend {
         while let Some(request) = peer.request() {
             let user = request.header("x-ticket").concat();
             let status = if user == "eve" { 403 } else { 200 };
-            peer.send(crate::traffic::response(status, &format!("x-user: of-{user}\r\n"), ""));
+            peer.send(crate::traffic::response(status, &format!("x-name: of-{user}\r\n"), ""));
         }
     })
 }
