@@ -15,6 +15,7 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
+use crate::limit::Limit;
 use crate::server::{Addresses, GUARDED, MAX_BODY, MIRRORED, QUEUED, UNREAD};
 use crate::{http1, http2, http3, tls, uploads};
 
@@ -23,6 +24,8 @@ pub struct Attack {
     /// The number of clients, each with one connection at a time.
     clients: usize,
     run: Arc<Run>,
+    /// It lasts at least until it has reached this.
+    pub limit: Option<Limit>,
 }
 
 /// What the client with a number does, until its connection fails or is closed.
@@ -46,14 +49,18 @@ const PAUSE: Duration = Duration::from_millis(20);
 
 /// Returns all attacks. The uploads stand apart from each other, because the allocator keeps freed memory for a second or two,
 /// which would count for the next attack.
-pub fn all() -> Vec<Attack> {
+pub fn all(duration: Duration) -> Vec<Attack> {
+    use Limit::{Noticed, Refusals, Series};
     use Port::{BelowTls, Cleartext, Eager, Http2, Tls};
+    // Handshakes expire, so only a machine with time to spare fills their table.
+    let handshakes = if duration.as_secs() > 1 { Refusals("handshakes") } else { Noticed(&http3::RETRIES) };
+    let windows = Series("postern_receive_buffers_limited_total{peer=\"client\"}");
     vec![
         attack("idle connections", 3000, Cleartext, http1::silence),
         attack("idle connections over TLS", 500, Tls, http1::silence),
         attack("unfinished ClientHellos", 3000, BelowTls, tls::unfinished_client_hello),
         attack("abandoned handshakes", 20, BelowTls, tls::abandoned_handshake),
-        over_quic("unfinished handshakes of HTTP/3", 20, http3::unfinished_handshake),
+        over_quic("unfinished handshakes of HTTP/3", 20, http3::unfinished_handshake, handshakes),
         attack("unfinished request lines", 1000, Cleartext, http1::half_a_line),
         attack("half-closed connections", 200, Cleartext, http1::half_closed),
         attack("slow heads", 500, Cleartext, http1::slow_head),
@@ -64,14 +71,19 @@ pub fn all() -> Vec<Attack> {
         attack("slow readers", 300, Cleartext, http1::slow_reader),
         attack("slow readers over TLS", 100, Tls, http1::slow_reader),
         attack("slow readers over HTTP/2", 3, Http2, http2::slow_readers),
-        over_quic("unread responses over HTTP/3", 3, http3::unread_responses),
+        over_quic(
+            "unread responses over HTTP/3",
+            http3::READERS,
+            http3::unread_responses,
+            Noticed(&http3::STALLED),
+        ),
         attack("requests ahead, no reading", 50, Cleartext, http1::pipelining),
         attack("chunks of a byte", 4, Cleartext, http1::tiny_chunks),
         attack("uploads to authorize", 100, Cleartext, |io| uploads::over_http1(io, GUARDED)),
-        over_quic("oversized heads over HTTP/3", 2, http3::oversized_heads),
-        over_quic("oversized frames over HTTP/3", 4, http3::oversized_unknown_frames),
-        over_quic("unread uploads over HTTP/3", 1, http3::unread_uploads),
-        over_quic("rapid reset over HTTP/3", 4, http3::rapid_reset),
+        over_quic("oversized heads over HTTP/3", 2, http3::oversized_heads, Refusals("head_too_large")),
+        over_quic("oversized frames over HTTP/3", 4, http3::oversized_unknown_frames, Refusals("frames")),
+        over_quic("unread uploads over HTTP/3", 1, http3::unread_uploads, windows),
+        over_quic("rapid reset over HTTP/3", 4, http3::rapid_reset, Refusals("resets")),
         attack("rapid reset", 4, Http2, http2::rapid_reset),
         attack("resets by the server (MadeYouReset)", 4, Http2, http2::made_you_reset),
         attack("malformed requests over HTTP/2", 4, Http2, http2::malformed),
@@ -110,14 +122,19 @@ where
         let speak = Arc::clone(&speak);
         async move { speak(connect(addresses, port, number).await?).await }.boxed()
     };
-    Attack { name, clients, run: Arc::new(run) }
+    Attack { name, clients, run: Arc::new(run), limit: None }
 }
 
-fn over_quic<F>(name: &'static str, clients: usize, run: fn(SocketAddr) -> F) -> Attack
+fn over_quic<F>(name: &'static str, clients: usize, run: fn(SocketAddr) -> F, limit: Limit) -> Attack
 where
     F: Future<Output = io::Result<()>> + Send + 'static,
 {
-    Attack { name, clients, run: Arc::new(move |addresses: Addresses, _| run(addresses.quic).boxed()) }
+    Attack {
+        name,
+        clients,
+        run: Arc::new(move |addresses: Addresses, _| run(addresses.quic).boxed()),
+        limit: Some(limit),
+    }
 }
 
 impl Attack {

@@ -9,6 +9,7 @@ mod attack;
 mod http1;
 mod http2;
 mod http3;
+mod limit;
 mod policies;
 mod server;
 mod sockets;
@@ -62,8 +63,9 @@ async fn well_behaved_clients_are_served_during_attacks() {
     report(format!("{files} open files and {} MiB", mib(server.take_peaks().0)));
     let mut outcomes = Vec::new();
     let wanted = std::env::var("ATTACKS").unwrap_or_default();
-    for attack in attack::all().into_iter().filter(|attack| attack.name.contains(&wanted)) {
-        outcomes.push(observe(&attack, Duration::from_secs(seconds), &server, &visitors, files).await);
+    let duration = Duration::from_secs(seconds);
+    for attack in attack::all(duration).into_iter().filter(|attack| attack.name.contains(&wanted)) {
+        outcomes.push(observe(&attack, duration, &server, &visitors, files).await);
     }
     report_table(&outcomes);
     let faults: Vec<_> = outcomes.iter().filter(|it| !it.is_harmless()).map(Outcome::failures).collect();
@@ -81,9 +83,13 @@ async fn observe(
 ) -> Outcome {
     visitors.take();
     server.take_peaks();
+    let before = if let Some(limit) = attack.limit { limit.count(server).await } else { 0 };
     let (ticks, attackers) = (Ticks::now(), attack.start(server.addresses()));
     // Responses count once the attack is in full swing, and it lasts until there are enough.
     sleep(duration / 2).await;
+    if let Some(limit) = attack.limit {
+        assert!(limit.is_reached(server, before).await, "{}: the limit was not reached", attack.name);
+    }
     tokio::join!(sleep(duration / 2), visitors.await_answers());
     server.measure();
     let (during, open_files, stolen) = (visitors.take(), server.open_files(), ticks.stolen_since());

@@ -6,13 +6,14 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::time::{Duration, Instant};
 
 use postern_config::{Filter, Http3, RouteRule, RuleAction};
+use postern_dataplane::admin::{self, Readiness};
 use postern_dataplane::{Limits, Settings};
 use postern_dataplane_support::child::{self, Child};
 use postern_dataplane_support::{
     CertificateAuthority, ConfigBuilder, ControlGroup, Origin, rule, serve, settings,
 };
 use serde_json::{Value, json};
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::Notify;
 
 use crate::policies;
@@ -106,6 +107,17 @@ impl Server {
         }
     }
 
+    /// Returns the whole response of the admin port, with its head.
+    pub async fn metrics(&self) -> String {
+        let mut tcp = tokio::net::TcpStream::connect(self.child.addresses[3]).await.expect("the admin port");
+        tcp.write_all(b"GET /metrics HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n")
+            .await
+            .expect("open");
+        let mut response = String::new();
+        tcp.read_to_string(&mut response).await.expect("a response");
+        response
+    }
+
     pub fn open_files(&self) -> usize {
         self.child.open_files()
     }
@@ -188,5 +200,9 @@ async fn serve_in_a_child() {
     let group = std::env::var_os(GROUP).expect("run by another test").into();
     let settings = Settings { limits, cgroups: vec![group], ..settings([80, 443]) };
     let (plane, applied) = serve(settings, policies::added_to(&config)).await;
-    child::serve(plane, &[applied.open[&80.into()], applied.open[&443.into()], applied.http3[&443]]).await;
+    let (plane, (_readiness, ready)) = (Arc::new(plane), tokio::sync::watch::channel(Readiness::Ready));
+    let admin =
+        admin::start(([127, 0, 0, 1], 0).into(), Arc::downgrade(&plane), ready).await.expect("a port");
+    child::serve(plane, &[applied.open[&80.into()], applied.open[&443.into()], applied.http3[&443], admin])
+        .await;
 }

@@ -28,9 +28,11 @@ pub(crate) struct Windows {
     receive: usize,
     /// An estimate: quinn does not tell. It decides only when the window grows.
     unread: usize,
-    send: usize,
+    pub(super) send: usize,
     send_claim: Option<Claim>,
     has_blocked: bool,
+    /// Whether the budget has ever kept the receive window from growing.
+    was_limited: bool,
 }
 
 /// Returns the window that so many stalled streams cannot use up. quinn announces credit only in eighths of it.
@@ -56,6 +58,7 @@ impl Windows {
             send: SEND_WINDOW,
             send_claim: None,
             has_blocked: false,
+            was_limited: false,
         }
     }
 
@@ -90,11 +93,14 @@ impl Windows {
 
     fn grow_receive(&mut self, quinn: &mut Connection, streams: usize) {
         let wanted = receive_window(streams).min(2 * self.receive);
-        if wanted > self.receive
-            && self.budget.from_clients.try_take(wanted - self.receive, self.receive - RECEIVE_WINDOW)
-        {
+        if wanted <= self.receive {
+            return;
+        }
+        if self.budget.from_clients.try_take(wanted - self.receive, self.receive - RECEIVE_WINDOW) {
             self.receive = wanted;
             quinn.set_receive_window(var_int(wanted as u64));
+        } else if !std::mem::replace(&mut self.was_limited, true) {
+            self.budget.from_clients.count_limited();
         }
     }
 

@@ -3,6 +3,7 @@
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::SocketAddr;
 use std::process::{Child as Process, ChildStdout, Command, Stdio};
+use std::sync::Arc;
 use std::time::Duration;
 
 use postern_dataplane::Plane;
@@ -87,10 +88,11 @@ pub fn origin() -> SocketAddr {
 }
 
 /// Says where the child listens, and serves until its input ends.
-pub async fn serve(plane: Plane, addresses: &[SocketAddr]) {
+pub async fn serve(plane: impl Into<Arc<Plane>>, addresses: &[SocketAddr]) {
     let addresses: Vec<_> = addresses.iter().map(ToString::to_string).collect();
     writeln!(std::io::stdout(), "listening on {}", addresses.join(" ")).expect("a reader");
     let ended = tokio::task::spawn_blocking(|| std::io::stdin().read(&mut [0; 1]));
     let _ = ended.await;
-    plane.drain(Duration::from_secs(1)).await;
+    let plane: Arc<Plane> = plane.into();
+    Arc::into_inner(plane).expect("no other owner").drain(Duration::from_secs(1)).await;
 }

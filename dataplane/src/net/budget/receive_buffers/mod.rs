@@ -108,6 +108,11 @@ impl ReceiveBudget {
         self.used.fetch_update(Relaxed, Relaxed, add).is_ok()
     }
 
+    /// Counts a connection whose buffer or window could not grow.
+    pub(in crate::net) fn count_limited(&self) {
+        self.limited.fetch_add(1, Relaxed);
+    }
+
     /// Returns bytes that [`Self::try_take`] has claimed.
     pub(in crate::net) fn give_back(&self, bytes: usize) {
         self.used.fetch_sub(bytes, Relaxed);
@@ -231,7 +236,7 @@ impl ReceiveMeter {
 
     fn stop_tuning(&mut self, tuning: Tuning) {
         if std::mem::replace(&mut self.tuning, tuning) == Tuning::Automatic {
-            self.budget.limited.fetch_add(1, Relaxed);
+            self.budget.count_limited();
         }
     }
 
