@@ -54,7 +54,7 @@ impl Site {
         let mut config = Config::clone(&builder.build());
         config.set_http3(Default::default());
         let (plane, applied) = serve(settings, config.into()).await;
-        Self { plane, address: applied.open[&443.into()], log, manual, _origins: [web, echo] }
+        Self { plane, address: applied.http3[&443], log, manual, _origins: [web, echo] }
     }
 
     async fn client(&self) -> Http3 {

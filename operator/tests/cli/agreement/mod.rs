@@ -97,10 +97,10 @@ fn compare(world: &World, seed: u64, is_http3: bool) -> Vec<Outcome> {
     let line = format!("-f all.yaml --all-parameters --access-log --bind {port}=127.0.0.1:0 {FLAGS}");
     let mut server = Server::start_in(&folder.0, words(&line));
     let page = Page::start(&format!("-f '{}' {FLAGS}", folder.0.join("all.yaml").display()));
-    let address = server.listener("shop/edge");
+    let (address, udp) = server.listener_with_http3("shop/edge");
     let connection = is_http3.then(|| {
         let tls = any_certificate::client(&[]);
-        world.runtime.block_on(Http3::connect(address, &tls, SERVER_NAME)).expect("a handshake")
+        world.runtime.block_on(Http3::connect(udp.expect("HTTP/3"), &tls, SERVER_NAME)).expect("a handshake")
     });
     let runs = Vec::from_iter((0..REQUESTS_PER_SET).map(|_| {
         let request = Request::generate(&mut generator, is_http3);

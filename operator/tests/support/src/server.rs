@@ -50,11 +50,21 @@ impl Server {
     /// Reads the next listener line, which must name this listener, such as `shop/web http`, and returns its
     /// address.
     pub fn listener(&mut self, name: &str) -> SocketAddr {
+        self.listener_with_http3(name).0
+    }
+
+    /// Returns the same, and the address of HTTP/3 if that is offered. Another test may have the number of the TCP port for UDP.
+    pub fn listener_with_http3(&mut self, name: &str) -> (SocketAddr, Option<SocketAddr>) {
         let line = self.line();
         assert!(line.contains(name), "expected {name} in `{line}`");
         let url = line.split_whitespace().next().expect("a line has words");
         let (_, address) = url.split_once("://").expect("a URL");
-        address.parse().expect("an address")
+        let tcp: SocketAddr = address.parse().expect("an address");
+        let udp = line.split_once(", HTTP/3").map(|(_, rest)| match rest.strip_prefix(" on port ") {
+            Some(port) => SocketAddr::new(tcp.ip(), port.trim_end_matches(')').parse().expect("a port")),
+            None => tcp,
+        });
+        (tcp, udp)
     }
 
     /// Waits until standard error contains `text`.
