@@ -22,10 +22,16 @@ pub(super) fn service(
     mut metadata: ObjectMeta,
 ) -> Option<Service> {
     let of_http3 = config.http3_offers().ports();
-    let ports = Vec::from_iter(ports(config).into_iter().map(|port| {
+    let all = ports(config);
+    // Kubernetes would reject the whole Service for a node port that two UDP ports have.
+    let udp = all.iter().filter(|port| port.transport == Transport::Udp);
+    let taken = BTreeSet::from_iter(udp.filter_map(|port| node_port(*port, parameters)));
+    let ports = Vec::from_iter(all.into_iter().map(|port| {
         // Whatever leads clients to the node port of HTTPS finds HTTP/3 under the same number.
-        let of_https =
-            || node_port(port.number.into(), parameters).filter(|_| of_http3.contains(&port.number));
+        let of_https = || {
+            node_port(port.number.into(), parameters)
+                .filter(|fixed| of_http3.contains(&port.number) && !taken.contains(fixed))
+        };
         entry(port, kind, node_port(port, parameters).or_else(of_https))
     }));
     if ports.is_empty() {

@@ -13,7 +13,7 @@ kind: PosternParameters
 metadata: {name: nodes, namespace: edge}
 spec:
   dataPlane: {http3: {}}
-  daemonSet: {ports: [443, 444, 445]}
+  daemonSet: {ports: [443, 444, 445, 446]}
   service:
     type: NodePort
     nodePorts:
@@ -21,9 +21,11 @@ spec:
     - {port: 444, nodePort: 30444}
     - {port: 444, protocol: UDP, nodePort: 31444}
     - {port: 445, nodePort: 30445}
+    - {port: 446, nodePort: 31444}
   patches: {service: {spec: {ports: [{port: 443, name: https}]}}}
 ---
-# HTTP/3 has the node port of HTTPS unless it has its own, and a UDP listener does not. The patch renames only the TCP port.
+# HTTP/3 has the node port of HTTPS unless it has its own or that is taken, and a UDP listener does not.
+# The patch renames only the TCP port.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: edge, generation: 1}
@@ -33,6 +35,7 @@ spec:
   - {name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
   - {name: b, port: 444, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
   - {name: c, port: 445, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+  - {name: d, port: 446, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
   - {name: udp, port: 445, protocol: UDP}
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -49,7 +52,7 @@ spec:
   dataPlane: {http3: {}}
   existingService: {namespace: edge, name: old, gateway: behind, selector: {app: old}}
 ---
-# The existing Service lacks UDP for port 443.
+# The existing Service lacks UDP for port 443, has it under another number for 8443, and for 8444, which offers no HTTP/3.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: behind, namespace: edge, generation: 1}
@@ -58,13 +61,21 @@ spec:
   listeners:
   - {name: a, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
   - {name: b, port: 444, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+  - {name: c, port: 8443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+  - {name: d, port: 8444, protocol: HTTPS, tls: {certificateRefs: [{name: tls}], options: {postern.dev/alpn: http/1.1}}}
 ---
 apiVersion: v1
 kind: Service
 metadata: {name: old, namespace: edge}
 spec:
   selector: {app: old}
-  ports: [{name: a, port: 443, targetPort: https}, {name: b, port: 444}, {name: c, port: 444, protocol: UDP}]
+  ports:
+  - {name: a, port: 443, targetPort: https}
+  - {name: b, port: 444}
+  - {name: c, port: 444, protocol: UDP}
+  - {name: d, port: 445, targetPort: 8443}
+  - {name: e, port: 445, targetPort: 8443, protocol: UDP}
+  - {name: f, port: 443, targetPort: 8444, protocol: UDP}
 ---
 apiVersion: v1
 kind: Secret

@@ -60,7 +60,7 @@ fn http3_stays_on_while_parameters_are_invalid() {
     snapshot.observed = Observed::Known([(key.clone(), running)].into_iter().collect());
     let after = translate(&snapshot).plans;
     let plan = after.get(&key).filter(|plan| plan.workload.is_none()).expect("it is left as it is");
-    assert_eq!(Vec::from_iter(plan.config.http3_offers().ports()), [443, 444]);
+    assert_eq!(Vec::from_iter(plan.config.http3_offers().ports()), [443, 444, 446]);
 }
 
 fn inputs() -> Vec<PathBuf> {

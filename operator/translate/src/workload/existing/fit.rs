@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use k8s_openapi::api::core::v1::{ContainerPort, Service, ServicePort};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use postern_api::types::ExistingServiceParameters;
-use postern_config::{Config, ObjectKey};
+use postern_config::{Config, ObjectKey, Protocol};
 
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
@@ -46,6 +46,11 @@ pub(crate) fn examine(
             let subject = format!("port {} of Service `{key}`", port.port);
             match pods.target(port) {
                 Ok(target) if pods.open.contains(&target) => {}
+                // Its clients fall back to TCP, so this must not keep the pods from starting.
+                Ok((number, protocol)) if protocol == "UDP" && is_https(config, number) => warnings.push(format!(
+                    "{subject} leads to UDP port {number}, where the Gateway does not offer HTTP/3: set `dataPlane.http3` and see the \
+                     status of the listener, or remove the port"
+                )),
                 Ok((number, _)) => {
                     let message = format!(
                         "{subject} leads to port {number}, where the Gateway has no listener, so its pods refuse those \
@@ -65,12 +70,21 @@ pub(crate) fn examine(
         }
     }
     if let Some(service) = super::service(inputs, existing) {
-        warnings.extend(pods.without_http3(service, config).into_iter().map(|port| {
-            format!("Service `{named}` does not forward HTTP/3: add a port with `protocol: UDP` and `targetPort: {port}`")
-        }));
+        let problems = config
+            .http3_offers()
+            .ports()
+            .into_iter()
+            .filter_map(|port| pods.http3_problem(service, config, port));
+        warnings.extend(problems.map(|problem| format!("Service `{named}` {problem}")));
     }
     warnings.truncate(SHOWN);
     Ok(warnings)
+}
+
+fn is_https(config: &Config, port: i32) -> bool {
+    config.listeners.values().any(|listener| {
+        i32::from(listener.port.number) == port && matches!(listener.protocol, Protocol::Https { .. })
+    })
 }
 
 /// The ports of the pods of a Gateway.
@@ -96,13 +110,24 @@ impl<'w> Pods<'w> {
         Self { declared, open }
     }
 
-    /// Returns the ports with HTTP/3 that a Service reaches over TCP alone.
-    fn without_http3(&self, service: &Service, config: &Config) -> BTreeSet<u16> {
-        let ports = service.spec.iter().flat_map(|spec| spec.ports.iter().flatten());
-        let targets = BTreeSet::from_iter(ports.filter_map(|port| self.target(port).ok()));
-        let reaches = |port: u16, protocol: &str| targets.contains(&(i32::from(port), protocol.to_owned()));
-        let offered = config.http3_offers().ports().into_iter();
-        offered.filter(|port| reaches(*port, "TCP") && !reaches(*port, "UDP")).collect()
+    /// Returns why the clients of a Service do not find the HTTP/3 of a listener port that they reach over TCP.
+    fn http3_problem(&self, service: &Service, config: &Config, port: u16) -> Option<String> {
+        let leading_there = |protocol: &str| {
+            let wanted = Ok((i32::from(port), protocol.to_owned()));
+            let entries = service.spec.iter().flat_map(|spec| spec.ports.iter().flatten());
+            Vec::from_iter(entries.filter(|entry| self.target(entry) == wanted).map(|entry| entry.port))
+        };
+        let is_advertised = config.http3.values().any(|http3| http3.advertised_port.is_some());
+        match leading_there("UDP").as_slice() {
+            _ if leading_there("TCP").is_empty() => None,
+            [] => Some(format!(
+                "does not forward HTTP/3: add a port with `protocol: UDP` and `targetPort: {port}`"
+            )),
+            outer if is_advertised || outer.contains(&i32::from(port)) => None,
+            [outer, ..] => Some(format!(
+                "has HTTP/3 on port {outer}, but clients are sent to port {port}: set `dataPlane.http3.advertisedPort`"
+            )),
+        }
     }
 
     /// Returns where a port of a Service leads. Fails with its `targetPort` if the pods have no port of that name.
