@@ -24,23 +24,19 @@ fn manifests(data_plane: &str, further: &[&str]) -> String {
     changed("parameters.yaml", &edits)
 }
 
-/// Starts `postern serve`, and returns it with the address of `http` and the line of `https`.
-fn serve(folder: &Folder, https: &str) -> (Server, SocketAddr, String) {
+/// Starts `postern serve`, and returns it with the address of `http`. Its next line is that of `https`.
+fn serve(folder: &Folder, https: &str) -> (Server, SocketAddr) {
     let line = format!("-f on.yaml --dev --bind 80=127.0.0.1:0 --bind 443={https}");
     let mut server = Server::start_in(&folder.0, words(&line));
-    let (http, https) = (server.listener("shop/web http"), server.line());
-    (server, http, https)
+    let http = server.listener("shop/web http");
+    (server, http)
 }
 
 #[tokio::test]
 async fn serve_offers_it_on_the_port_of_https() {
     let folder = Folder::with("http3-served", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
-    let (_server, _, line) = serve(&folder, "127.0.0.1:0");
-    assert!(line.contains("(1 route, HTTP/3"), "{line}");
-    // Another test may have the same number for UDP.
-    let (_, port) = line.split_once("on port ").or(line.split_once("127.0.0.1:")).expect("an address");
-    let port: u16 = port.split([' ', ')']).next().and_then(|port| port.parse().ok()).expect("a port");
-    let address = SocketAddr::from(([127, 0, 0, 1], port));
+    let (mut server, _) = serve(&folder, "127.0.0.1:0");
+    let address = server.listener_with_http3("shop/web https").1.expect("HTTP/3");
     let client =
         Http3::connect(address, &any_certificate::client(&[]), "localhost").await.expect("a handshake");
     assert_eq!(client.get("https://localhost/").await.expect("a response").status, 200);
@@ -50,8 +46,8 @@ async fn serve_offers_it_on_the_port_of_https() {
 fn serve_warns_of_a_udp_port_that_is_taken_and_keeps_serving() {
     let folder = Folder::with("http3-taken", &[("on.yaml", &manifests("{http3: {}}", &[]))]);
     let (address, _taken) = taken_for_udp();
-    let (mut server, http, line) = serve(&folder, &address.to_string());
-    assert!(line.starts_with(&format!("https://{address}")) && line.ends_with("(1 route)"), "{line}");
+    let (mut server, http) = serve(&folder, &address.to_string());
+    assert_eq!(server.listener_with_http3("shop/web https"), (address, None));
     server.says("warning: Gateway shop/web listener https: a data plane does not offer HTTP/3");
     assert_eq!(get(http, "a", "/", &[]).status, 200);
 }
@@ -88,6 +84,7 @@ fn commands_say_where_it_is_offered_and_why_not() {
         "route -f proxied.yaml https://a/ --http3",
         "route -f odd.yaml https://a/",
         "route -f odd.yaml https://a:853/ --http3",
+        "route -f odd.yaml https://a:8443/ --http3",
         "test -f on.yaml tests",
         "diff off.yaml on.yaml",
         "lint -f on.yaml",

@@ -3,10 +3,15 @@
 use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::text::named;
-use crate::{CertificateKey, ClientValidation, Filter, Guards, Hostname, Port, TlsParameters};
+use crate::{CertificateKey, ClientValidation, Filter, Guards, Hostname, ObjectKey, Port, TlsParameters};
 
 /// A listener's name, unique in its Gateway (the SectionName of the specification).
 pub type ListenerName = String;
+
+/// Returns the ListenerSet that a listener of a configuration is from, or `None` for one of the Gateway itself.
+pub fn listener_set_of(listener: &ListenerName) -> Option<ObjectKey> {
+    listener.rsplit_once('/')?.0.parse().ok()
+}
 
 /// One listener of the Gateway.
 ///

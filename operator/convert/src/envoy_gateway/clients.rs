@@ -159,13 +159,28 @@ fn http3(context: &Context<'_>, fields: &mut Fields<'_>, targets: &[Target]) -> 
                 .any(|target| names_it(target) || target.key == *gateway && target.section.is_none()),
         }
     };
-    let spreads = targets.iter().any(|Target { key, .. }| {
-        let mut listeners =
-            context.index.objects.gateways.get(key).into_iter().flat_map(|gateway| &gateway.spec.listeners);
-        listeners.any(|listener| listener.protocol == ProtocolType::Https && !has_it(key, &listener.name))
-    });
+    let https = |gateway: &ObjectKey| {
+        let listeners = context
+            .index
+            .objects
+            .gateways
+            .get(gateway)
+            .into_iter()
+            .flat_map(|gateway| &gateway.spec.listeners);
+        Vec::from_iter(listeners.filter(|listener| listener.protocol == ProtocolType::Https))
+    };
+    let spreads = targets
+        .iter()
+        .any(|Target { key, .. }| https(key).iter().any(|listener| !has_it(key, &listener.name)));
+    let has_several_ports =
+        targets.iter().any(|target| https(&target.key).windows(2).any(|pair| pair[0].port != pair[1].port));
+    let alpn = source.value["spec"]["tls"]["alpnProtocols"].as_array();
     if fields.has("proxyProtocol") || *fields.peek("enableProxyProtocol") == true {
         fields.changed("http3", "ports with the PROXY protocol offer no HTTP/3, so clients use HTTP/2");
+    } else if alpn.is_some_and(|names| !names.is_empty() && !names.contains(&Value::from("h2"))) {
+        fields.changed("http3", "listeners without the ALPN protocol `h2` offer no HTTP/3");
+    } else if has_several_ports && settings.get("advertisedPort").is_some() {
+        fields.changed("http3", "with `advertisedPort`, only one port of the Gateway offers HTTP/3");
     } else if spreads {
         fields.changed("http3", "the other HTTPS listeners of the Gateway offer HTTP/3 too");
     }

@@ -1,4 +1,4 @@
-//! Finds the HTTPS listeners on which `dataPlane.http3` has no effect, or sends clients to another listener.
+//! Finds the HTTPS listeners on which `dataPlane.http3` has no effect.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +10,6 @@ use super::{Finding, Linted};
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut warnings = Vec::new();
     for (gateway, plan) in &linted.input.translation.plans {
-        let mut warn = |fact: String, hint: &str| {
-            warnings.push(linted.finding(GatewaySpec::KIND, gateway, "spec.listeners", fact, hint));
-        };
         let offers = plan.config.http3_offers();
         let mut by_cause = BTreeMap::<String, Vec<&str>>::new();
         for (name, listener) in &plan.config.listeners {
@@ -22,18 +19,13 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         }
         for (why, names) in by_cause {
             let more = if names.len() > 1 { format!(" and {} more", names.len() - 1) } else { String::new() };
-            warn(
+            warnings.push(linted.finding(
+                GatewaySpec::KIND,
+                gateway,
+                "spec.listeners",
                 format!("HTTP/3 is not offered on listener {}{more}, because {why}", names[0]),
                 "clients use TCP there: remove the cause if they need HTTP/3",
-            );
-        }
-        if let Some(port) = offers.shared_advertised_port() {
-            warn(
-                format!(
-                    "HTTP/3 clients of all ports are sent to port {port}, where another listener may serve them"
-                ),
-                "remove `dataPlane.http3.advertisedPort`, or use one Gateway for each port",
-            );
+            ));
         }
     }
     warnings

@@ -563,7 +563,8 @@ fn http3_is_kept_unless_it_reaches_other_listeners_or_none() {
     let on_one = ON_OLD.replace("old}", "old, sectionName: a}");
     for (spec, expected, is_changed) in [
         (format!("{ON_OLD}, http3: {{}}"), json!({}), false),
-        (format!("{ON_OLD}, http3: {{advertisedPort: 8443}}"), json!({ "advertisedPort": 8443 }), false),
+        (format!("{ON_OLD}, http3: {{advertisedPort: 8443}}"), json!({ "advertisedPort": 8443 }), true),
+        (format!("{ON_OLD}, http3: {{}}, tls: {{alpnProtocols: [http/1.1]}}"), json!({}), true),
         (format!("{on_one}, http3: {{}}"), json!({}), true),
         (format!("{ON_OLD}, http3: {{}}, enableProxyProtocol: true"), json!({}), true),
     ] {

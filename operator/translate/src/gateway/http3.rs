@@ -29,7 +29,6 @@ pub(super) fn add_to(config: &mut Config, inputs: &Inputs<'_>, parameters: &Post
 /// of it is only a warning.
 pub(crate) fn served_messages(config: &Config) -> impl Fn(&OurListener, &ObservedGateway) -> String {
     let offers = config.http3_offers();
-    let shared = offers.shared_advertised_port();
     move |listener, observed| {
         let Some(resource) = config.http3.keys().next() else { return SERVED.into() };
         let Some(listener) = config.listeners.get(&listener.offer.key.config_name()) else {
@@ -41,12 +40,7 @@ pub(crate) fn served_messages(config: &Config) -> impl Fn(&OurListener, &Observe
             Ok(_) => {
                 let refused = observed.refused.get(&ResourceKey::Http3(resource.clone()));
                 let failed = observed.failed_ports.get(&Port::udp(listener.port.number));
-                let shared = shared.filter(|port| *port != listener.port.number);
-                let shared = shared.map(|port| format!(
-                        "HTTP/3 clients of all ports are sent to port {port}, where another listener may serve them: remove \
-                         `dataPlane.http3.advertisedPort`, or use one Gateway for each port"
-                ));
-                refused.or(failed).map(|why| format!("a data plane does not offer HTTP/3: {why}")).or(shared)
+                refused.or(failed).map(|why| format!("a data plane does not offer HTTP/3: {why}"))
             }
         };
         match problem {

@@ -5,6 +5,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
+pub use postern_config::listener_set_of;
 use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
 
 use super::namespaces::AllowedNamespaces;
@@ -65,11 +66,6 @@ impl ListenerKey {
             format!("{}/{}", self.parent.key, self.name)
         }
     }
-}
-
-/// Returns the ListenerSet that a listener of a configuration is from, or `None` for one of the Gateway itself.
-pub fn listener_set_of(listener: &ListenerName) -> Option<ObjectKey> {
-    listener.rsplit_once('/')?.0.parse().ok()
 }
 
 /// Returns the namespace that has added a listener to the configuration of a Gateway in `of_gateway`.

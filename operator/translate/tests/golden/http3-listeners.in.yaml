@@ -7,6 +7,8 @@ given:
       acknowledgedGeneration: 1
       acknowledgedListenerSets: {edge/team: 1}
       failedPorts: {449/udp: "cannot bind 0.0.0.0:449: address in use"}
+    edge/to-udp: {addresses: [192.0.2.3], acknowledgedGeneration: 1}
+    edge/shared: {addresses: [192.0.2.4], acknowledgedGeneration: 1, acknowledgedListenerSets: {edge/guest: 1}}
     edge/advertised: {addresses: [192.0.2.2], acknowledgedGeneration: 1}
 ---
 apiVersion: postern.dev/v1alpha1
@@ -74,6 +76,36 @@ spec:
   infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: invalid}}
   listeners:
   - {name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+---
+# No client is sent to a UDP listener.
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: to-udp, namespace: edge, generation: 1}
+spec:
+  gatewayClassName: postern
+  infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: advertised}}
+  allowedListeners: {namespaces: {from: Same}}
+  listeners:
+  - {name: https, port: 8443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+  - {name: udp, port: 443, protocol: UDP}
+---
+# A ListenerSet does not get the advertised port of its Gateway.
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {name: shared, namespace: edge, generation: 1}
+spec:
+  gatewayClassName: postern
+  infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: advertised}}
+  allowedListeners: {namespaces: {from: Same}}
+  listeners:
+  - {name: https, port: 8443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: ListenerSet
+metadata: {name: guest, namespace: edge, generation: 1}
+spec:
+  parentRef: {name: shared}
+  listeners: [{name: https, port: 443, protocol: HTTPS, tls: {certificateRefs: [{name: tls}]}}]
 ---
 apiVersion: v1
 kind: Secret

@@ -5,13 +5,13 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Config, Listener, Protocol, TlsVersion, Transport};
+use crate::{Config, Listener, Protocol, TlsVersion, Transport, listener_set_of};
 
 /// Turns HTTP/3 on for a Gateway. It is a resource of its own, so that an older data plane refuses it and keeps serving TCP.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct Http3 {
-    /// The port in `Alt-Svc`; `None` is the one on which clients reach the listener.
+    /// The port in `Alt-Svc`; `None` is the one on which clients reach the listener. With one, only one port offers HTTP/3.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub advertised_port: Option<u16>,
     /// The ports of HTTPS listeners that accept the PROXY protocol.
@@ -36,6 +36,10 @@ pub enum NoHttp3 {
     NoTls13,
     /// The listener is limited to HTTP/1.
     OnlyHttp1,
+    /// The advertised port stands for this other port, whose routes and guards would get the listener's clients.
+    AdvertisedFor(u16),
+    /// The advertised port is that of a UDP listener.
+    AdvertisedUdpListener,
 }
 
 /// Decides which listeners of one configuration offer HTTP/3.
@@ -43,6 +47,8 @@ pub enum NoHttp3 {
 pub struct Http3Offers<'a> {
     config: &'a Config,
     udp_ports: BTreeSet<u16>,
+    /// The listener port that the advertised port stands for.
+    only_port: Option<u16>,
 }
 
 impl Config {
@@ -51,7 +57,19 @@ impl Config {
         let ports = self.http3.values().flat_map(|_| self.listeners.values()).map(|listener| listener.port);
         let udp_ports =
             ports.filter(|port| port.transport == Transport::Udp).map(|port| port.number).collect();
-        Http3Offers { config: self, udp_ports }
+        Http3Offers { config: self, udp_ports, only_port: self.port_behind_advertised() }
+    }
+
+    /// Chooses the one HTTPS port that an advertised port can lead to. A ListenerSet cannot take it from its Gateway.
+    fn port_behind_advertised(&self) -> Option<u16> {
+        let advertised = self.http3.values().next()?.advertised_port?;
+        let https =
+            self.listeners.iter().filter(|(_, listener)| matches!(listener.protocol, Protocol::Https { .. }));
+        let ranked = https.map(|(name, listener)| {
+            let port = listener.port.number;
+            (listener_set_of(name).is_some(), port != advertised, port != 443, port)
+        });
+        ranked.min().map(|(.., port)| port)
     }
 
     /// Turns HTTP/3 on.
@@ -77,14 +95,13 @@ impl<'a> Http3Offers<'a> {
             Err(NoHttp3::NoTls13)
         } else if !listener.protocols().contains(&"h2") {
             Err(NoHttp3::OnlyHttp1)
+        } else if let Some(other) = self.only_port.filter(|port| *port != listener.port.number) {
+            Err(NoHttp3::AdvertisedFor(other))
+        } else if settings.advertised_port.is_some_and(|port| self.udp_ports.contains(&port)) {
+            Err(NoHttp3::AdvertisedUdpListener)
         } else {
             Ok(settings)
         }
-    }
-
-    /// Returns the advertised port if it stands for several ports, of which it can lead to only one.
-    pub fn shared_advertised_port(&self) -> Option<u16> {
-        self.config.http3.values().next()?.advertised_port.filter(|_| self.ports().len() > 1)
     }
 
     /// Returns the numbers of the UDP ports on which at least one listener offers HTTP/3.
@@ -111,6 +128,13 @@ impl fmt::Display for NoHttp3 {
             Self::ClientCertificates => "the listener validates client certificates",
             Self::NoTls13 => "the listener allows no cipher suite of TLS 1.3",
             Self::OnlyHttp1 => "the listener's ALPN protocols allow only HTTP/1",
+            Self::AdvertisedFor(port) => {
+                return write!(
+                    f,
+                    "`dataPlane.http3.advertisedPort` can stand for only one port, which is {port}"
+                );
+            }
+            Self::AdvertisedUdpListener => "`dataPlane.http3.advertisedPort` is the port of a UDP listener",
         })
     }
 }
