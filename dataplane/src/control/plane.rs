@@ -119,9 +119,8 @@ impl Plane {
         self.shared.metrics.keep_only(compiler.served());
         checks.follow(compiler.take_checked_backends(), &self.shared);
         let wanted = state.ports();
-        let with_http3 = state.http3_ports();
-        quic.close_unwanted(&with_http3, self.shared.settings.drain);
-        quic.free(|port| with_http3.contains(&port) || wanted.contains(&Port::udp(port))).await;
+        quic.close_unwanted(&state.http3_ports(), self.shared.settings.drain);
+        quic.free(|port| wanted.contains(&Port::udp(port))).await;
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
         let has_new_tls = !Arc::ptr_eq(&state.tls, &self.shared.state.load().tls);
@@ -140,8 +139,12 @@ impl Plane {
         // New ports open after the swap, so that their first connection finds its routes.
         let (open, mut failed) = ports.open_wanted(&wanted, binds, workers);
         self.shared.bound_ports.store(Arc::new(BoundPorts(open.clone())));
-        let advertised_port = config.http3.values().find_map(|settings| settings.advertised_port);
-        failed.extend(quic.open_wanted(&with_http3, advertised_port, binds, workers));
+        quic.advertised_port = config.http3.values().find_map(|settings| settings.advertised_port);
+        let (without_http3, awaited) = quic.open_wanted(binds, workers).await;
+        failed.extend(without_http3);
+        for closed in awaited {
+            tokio::spawn(open_http3_after(closed, Arc::downgrade(&self.control)));
+        }
         workers.sweep();
         self.shared.metrics.applied(&config, failed.is_empty() && refused.is_empty());
         Applied { open, http3: quic.addresses(), failed, refused }
@@ -193,7 +196,7 @@ impl Plane {
     pub async fn hand_over(&self, successor: &mut Self) {
         let (mut own, mut next) = (self.control.lock().await, successor.control.lock().await);
         let Control { ports, quic, workers, compiler, .. } = &mut *own;
-        quic.free_all().await;
+        quic.hand_over(&mut next.quic).await;
         next.compiler.inherit_session_keys(compiler);
         next.compiler.counters = Arc::clone(&self.counters);
         successor.counters = Arc::clone(&self.counters);
@@ -274,4 +277,16 @@ async fn update_hosts(control: Weak<tokio::sync::Mutex<Control>>, shared: Arc<Sh
     compiler.publish_backends();
     reclaimer.retire(shared.state.swap(Arc::new(state)));
     workers.sweep();
+}
+
+/// Opens the ports of HTTP/3 whose address a draining socket has had.
+async fn open_http3_after(closed: impl Future<Output = ()>, control: Weak<tokio::sync::Mutex<Control>>) {
+    closed.await;
+    let Some(control) = control.upgrade() else { return };
+    let mut control = control.lock().await;
+    let Control { binds, quic, workers, .. } = &mut *control;
+    let (failed, _) = quic.open_wanted(binds, workers).await;
+    for (port, error) in failed {
+        tracing::warn!(%port, %error, "cannot open port for HTTP/3");
+    }
 }

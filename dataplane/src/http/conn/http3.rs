@@ -1,12 +1,13 @@
 //! Serves an HTTP/3 connection, with a task for each request.
 
 use std::future::poll_fn;
+use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use tokio::task::{JoinError, JoinSet};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::conduct::{MAX_MALFORMED, StreamEnd, reset_limit};
 use super::{GOAWAY_TIMEOUT, UPLOAD_LINGER, request_limit};
@@ -63,9 +64,8 @@ pub(crate) async fn serve_http3(quic: quic::Connection, context: Arc<ConnectionC
         is_dismissed: false,
         context,
     };
-    served.accept_streams().await;
-    if served.quic.closed().is_none() {
-        served.deliver().await;
+    if served.accept_streams().await {
+        Box::pin(served.deliver()).await;
     }
     if let Some(code) = served.connection.violation() {
         served.dismiss(if code == Code::H3_EXCESSIVE_LOAD { "frames" } else { "malformed" });
@@ -76,12 +76,18 @@ pub(crate) async fn serve_http3(quic: quic::Connection, context: Arc<ConnectionC
 }
 
 impl Served {
-    /// Accepts streams until the connection is closed, or has been idle for a moment after GOAWAY.
-    async fn accept_streams(&mut self) {
-        let first_context = Arc::clone(&self.context);
+    /// Accepts streams until the connection is closed, or has been idle for a moment after GOAWAY. Returns `false` if the client
+    /// can receive nothing more.
+    async fn accept_streams(&mut self) -> bool {
+        let (quic, first_context) = (self.quic.clone(), Arc::clone(&self.context));
         let mut retired = pin!(first_context.retired());
         let mut timer = pin!(sleep(first_context.first_request_time()));
         loop {
+            let (is_ending, context) = (self.goaway_sent.is_some(), &self.context);
+            let idle = async {
+                timer.as_mut().await;
+                is_ending || Box::pin(keep_alive_after_delivery(&quic, context)).await
+            };
             tokio::select! {
                 biased;
                 () = &mut retired, if self.goaway_sent.is_none() => self.go_away(),
@@ -93,14 +99,16 @@ impl Served {
                     }
                 }
                 accepted = poll_fn(|cx| self.connection.poll_accept(cx)) => {
-                    let Some(stream) = accepted else { return };
+                    let Some(stream) = accepted else { return false };
                     self.admit(stream);
                     continue;
                 }
-                () = &mut timer, if self.streams.is_empty() => match self.goaway_sent {
-                    None => self.go_away(),
-                    Some(_) => return,
-                },
+                is_receiving = idle, if self.streams.is_empty() => {
+                    if is_ending || !is_receiving {
+                        return is_receiving;
+                    }
+                    self.go_away();
+                }
             }
             if self.streams.is_empty() {
                 let pause = if self.goaway_sent.is_some() { self.grace() } else { self.context.keep_alive() };
@@ -112,9 +120,12 @@ impl Served {
     /// Waits until the client has the responses and the last GOAWAY, since closing discards all that is not acknowledged.
     async fn deliver(&mut self) {
         self.connection.refuse_further();
-        let (quic, patience, grace) = (self.quic.clone(), self.context.limits().client_idle, self.grace());
+        let (quic, rate, grace) = (self.quic.clone(), min_rate(&self.context), self.grace());
+        let is_patient = !self.is_dismissed && !self.context.shared.overload.stops(Step::KeepAlive);
         let mut delivered = pin!(async {
-            let _ = timeout(patience, poll_fn(|cx| quic.poll_delivered(cx))).await;
+            if quic.delivered(rate).await && is_patient {
+                quic.wait_for_slow_reader(rate).await;
+            }
             sleep(grace).await;
         });
         loop {
@@ -131,10 +142,7 @@ impl Served {
 
     /// Starts the task of a request, or refuses it.
     fn admit(&mut self, stream: NewStream) {
-        let client = self.quic.client();
-        if client != self.context.inbound.client {
-            self.context = Arc::new(self.context.moved_to(client));
-        }
+        move_to(&mut self.context, self.quic.client());
         if self.goaway_sent.is_some_and(|at| at.elapsed() > GOAWAY_TIMEOUT) {
             self.connection.refuse_further();
         }
@@ -144,7 +152,7 @@ impl Served {
             self.count_refusal("frames");
             return;
         }
-        self.streams.spawn(Box::pin(serve_stream(stream, Arc::clone(&self.context))));
+        self.streams.spawn(Box::pin(serve_stream(stream, self.quic.clone(), Arc::clone(&self.context))));
         self.remaining = self.remaining.saturating_sub(1);
         if self.remaining == 0 || self.context.shared.overload.stops(Step::KeepAlive) {
             self.go_away();
@@ -202,11 +210,50 @@ impl Served {
     }
 }
 
+fn min_rate(context: &ConnectionContext) -> quic::MinRate {
+    quic::MinRate { period: context.limits().client_idle, bytes: context.limits().idle_bytes }
+}
+
+/// Waits until the client has had all responses for the keep-alive time. Returns `false` if it stops receiving them.
+async fn keep_alive_after_delivery(quic: &quic::Connection, context: &ConnectionContext) -> bool {
+    if !quic.delivered(min_rate(context)).await {
+        return false;
+    }
+    if let Some(at) = quic.last_delivery() {
+        sleep_until(at + context.keep_alive()).await;
+    }
+    true
+}
+
+/// Gives `context` the client's address, once that is validated. Returns `false` if the connection ends or the client keeps moving.
+async fn follow_client(quic: &quic::Connection, context: &mut Arc<ConnectionContext>) -> bool {
+    let patience = context.limits().head_time;
+    let client = tokio::select! {
+        biased;
+        client = poll_fn(|cx| quic.poll_client(cx)) => client,
+        // In a block, so that only a request that waits makes a timer.
+        () = async { Box::pin(sleep(patience)).await; } => return false,
+    };
+    client.map(|client| move_to(context, client)).is_ok()
+}
+
+fn move_to(context: &mut Arc<ConnectionContext>, client: SocketAddr) {
+    if client != context.inbound.client {
+        *context = Arc::new(context.moved_to(client));
+    }
+}
+
 /// Reads the head of a request, and serves it.
-async fn serve_stream(stream: NewStream, context: Arc<ConnectionContext>) -> Outcome {
+async fn serve_stream(
+    stream: NewStream,
+    quic: quic::Connection,
+    mut context: Arc<ConnectionContext>,
+) -> Outcome {
     let stream = Http3Downstream::accept(stream, context.limits(), context.inbound.server_name()).await;
+    // A stream can be opened long before its head is sent, and from another address.
+    let has_address = follow_client(&quic, &mut context).await;
     let fault = refused::fault(&stream.request);
-    if matches!(fault, Some(Fault::ClientGone)) || stream.is_cancelled() {
+    if !has_address || matches!(fault, Some(Fault::ClientGone)) || stream.is_cancelled() {
         // No backend has to hear of it.
         let line = (&stream.request.method, &stream.request.uri);
         report_unserved(&context, Some(line), 0, fault.cloned().unwrap_or(Fault::ClientGone));

@@ -2,6 +2,7 @@
 
 mod admission;
 mod endpoint;
+mod lease;
 mod ports;
 mod routing;
 mod serve;

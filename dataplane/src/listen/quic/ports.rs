@@ -6,12 +6,13 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::future::join_all;
+use futures::FutureExt as _;
+use futures::future::{self, BoxFuture, join_all};
 use http::HeaderValue;
 use postern_config::Port;
-use tokio::task::JoinHandle;
 
 use super::endpoint::Endpoint;
+use super::lease::Lease;
 use super::routing::Router;
 use crate::listen::Workers;
 use crate::listen::bind::{bind_udp, explain};
@@ -19,7 +20,7 @@ use crate::net::Drainer;
 use crate::settings::Binds;
 use crate::state::Shared;
 
-/// How long the requests at a closed port may still take when its address is needed again. Changes wait for it.
+/// How long the requests at a closed port may still take when another listener needs its address. Changes wait for it.
 const EVICTION: Duration = Duration::from_secs(1);
 /// For how many seconds clients remember `Alt-Svc`.
 const MAX_AGE: u32 = 3600;
@@ -31,19 +32,33 @@ pub(crate) struct QuicPorts {
     shared: Arc<Shared>,
     open: BTreeMap<u16, Open>,
     /// Closed to new connections. Unlike those of TCP, the remaining ones need the port's socket.
-    draining: BTreeMap<u16, Open>,
-    advertised_port: Option<u16>,
+    draining: Vec<(u16, Open)>,
+    wanted: BTreeSet<u16>,
+    /// The port in `Alt-Svc`, if it is not the listener's. Only one port is wanted then.
+    pub(crate) advertised_port: Option<u16>,
 }
+
+/// Ready when the sockets of a port are closed.
+type Closed = future::Shared<BoxFuture<'static, ()>>;
 
 struct Open {
     address: SocketAddr,
+    /// The address of the TCP socket that it accompanies; `None` if the workers of an earlier plane serve it.
+    tcp: Option<SocketAddr>,
     drainer: Drainer,
-    endpoints: Vec<JoinHandle<()>>,
+    lease: Lease,
+    closed: Closed,
 }
 
 impl QuicPorts {
     pub(crate) fn new(shared: Arc<Shared>) -> Self {
-        Self { shared, open: BTreeMap::new(), draining: BTreeMap::new(), advertised_port: None }
+        Self {
+            shared,
+            open: BTreeMap::new(),
+            draining: Vec::new(),
+            wanted: BTreeSet::new(),
+            advertised_port: None,
+        }
     }
 
     /// Returns where the open ports are bound.
@@ -53,25 +68,34 @@ impl QuicPorts {
 
     /// Starts to drain the ports that are not in `wanted`.
     pub(crate) fn close_unwanted(&mut self, wanted: &BTreeSet<u16>, drain: Duration) {
-        self.draining.retain(|_, closed| !closed.endpoints.iter().all(JoinHandle::is_finished));
+        self.wanted.clone_from(wanted);
         for (port, open) in self.open.extract_if(.., |port, _| !wanted.contains(port)) {
             tracing::info!(port, address = %open.address, "closed port for HTTP/3");
-            self.draining.insert(port, open);
+            self.draining.push((port, open));
         }
         self.advertise();
-        self.draining.values().for_each(|closed| closed.drainer.start(drain));
+        self.draining.iter().for_each(|(_, old)| old.drainer.start(drain));
     }
 
-    /// Cuts the drain of the ports that are needed again short. Returns when their addresses are free.
+    /// Cuts the drain of the ports that other listeners need short. Returns when their addresses are free.
     pub(crate) async fn free(&mut self, is_needed: impl Fn(u16) -> bool) {
-        let needed: Vec<Open> =
-            self.draining.extract_if(.., |port, _| is_needed(*port)).map(|(_, open)| open).collect();
-        let mut endpoints = Vec::new();
-        for closed in needed {
-            closed.drainer.start(EVICTION);
-            endpoints.extend(closed.endpoints);
+        let mut closing = Vec::new();
+        for (_, old) in self.draining.extract_if(.., |(port, _)| is_needed(*port)) {
+            old.drainer.start(EVICTION);
+            closing.push(old.closed);
         }
-        join_all(endpoints).await;
+        join_all(closing).await;
+    }
+
+    /// Drains all ports. The successor opens each when its requests have ended, and its clients use TCP until then.
+    pub(crate) async fn hand_over(&mut self, successor: &mut Self) {
+        self.close_unwanted(&BTreeSet::new(), self.shared.settings.drain);
+        let closing = Vec::from_iter(self.draining.iter().map(|(_, old)| old.closed.clone()));
+        // Ports without connections are free at once.
+        let _ = tokio::time::timeout(EVICTION, join_all(closing)).await;
+        successor
+            .draining
+            .extend(self.draining.drain(..).map(|(port, old)| (port, Open { tcp: None, ..old })));
     }
 
     /// Closes all ports. Returns when their addresses are free.
@@ -80,18 +104,27 @@ impl QuicPorts {
         self.free(|_| true).await;
     }
 
-    /// Opens the ports that are not open yet, at the addresses of their TCP sockets. Returns those that fail, each with a message.
-    pub(crate) fn open_wanted(
+    /// Opens the wanted ports at the addresses of their TCP sockets. Returns those that fail, each with a message, and the draining
+    /// sockets that others have to wait for.
+    pub(crate) async fn open_wanted(
         &mut self,
-        wanted: &BTreeSet<u16>,
-        advertised_port: Option<u16>,
         binds: &Binds,
         workers: &Workers,
-    ) -> BTreeMap<Port, String> {
-        let (bound, mut failed) = (self.shared.bound_ports.load_full(), BTreeMap::new());
-        for &port in wanted {
+    ) -> (BTreeMap<Port, String>, Vec<Closed>) {
+        let (bound, mut failed, mut awaited) =
+            (self.shared.bound_ports.load_full(), BTreeMap::new(), Vec::new());
+        self.draining.retain(|(_, old)| old.closed.clone().now_or_never().is_none());
+        for port in self.wanted.clone() {
             let Some(&address) = bound.0.get(&Port::from(port)) else { continue };
-            if self.open.contains_key(&port) || self.shared.settings.proxy_protocol.contains(port) {
+            if self.open.contains_key(&port)
+                || self.shared.settings.proxy_protocol.contains(port)
+                || self.reopen(port, address).await
+            {
+                continue;
+            }
+            if let Some((_, old)) = self.draining.iter().find(|(_, old)| old.address.port() == address.port())
+            {
+                awaited.push(old.closed.clone());
                 continue;
             }
             let mut opened = self.bind(port, address, workers);
@@ -100,28 +133,43 @@ impl QuicPorts {
                 opened = self.bind(port, SocketAddr::new(address.ip(), 0), workers);
             }
             match opened {
-                Ok(open) => _ = self.open.insert(port, open),
+                Ok(open) => _ = self.open.insert(port, Open { tcp: Some(address), ..open }),
                 Err(error) => _ = failed.insert(Port::udp(port), explain(Port::udp(port), address, &error)),
             }
         }
-        self.advertised_port = advertised_port;
         self.advertise();
-        failed
+        (failed, awaited)
+    }
+
+    /// Has a draining port admit clients again, while its connections finish their drain. Returns `false` if it has no sockets left.
+    async fn reopen(&mut self, port: u16, tcp: SocketAddr) -> bool {
+        let found = self.draining.iter().position(|(number, old)| *number == port && old.tcp == Some(tcp));
+        let Some(index) = found else { return false };
+        let ((_, old), drainer) = (self.draining.swap_remove(index), Drainer::new());
+        if !old.lease.renew(drainer.drain()) {
+            old.closed.await;
+            return false;
+        }
+        tracing::info!(port, address = %old.address, "opened port for HTTP/3");
+        self.open.insert(port, Open { drainer, ..old });
+        true
     }
 
     /// Starts an endpoint on each worker, or on none.
     fn bind(&self, port: u16, address: SocketAddr, workers: &Workers) -> io::Result<Open> {
         let (address, sockets) = bind_udp(address, workers.count())?;
         let (drainer, mut made) = (Drainer::new(), Vec::new());
+        let lease = Lease::new(drainer.drain(), sockets.len());
         let parts = sockets.into_iter().zip(Router::for_workers(workers.count()));
         for ((socket, router), (runtime, worker)) in parts.zip(workers.each(&self.shared)) {
             socket.set_send_buffer_size(SEND_BUFFER)?;
             let _entered = runtime.enter();
-            made.push((runtime, Endpoint::new((port, address), socket, router, worker, drainer.drain())?));
+            made.push((runtime, Endpoint::new((port, address), socket, router, worker, lease.clone())?));
         }
-        let endpoints = made.into_iter().map(|(runtime, endpoint)| runtime.spawn(endpoint.run())).collect();
+        let endpoints = made.into_iter().map(|(runtime, endpoint)| runtime.spawn(endpoint.run()));
+        let closed = join_all(Vec::from_iter(endpoints)).map(drop).boxed().shared();
         tracing::info!(port, %address, "opened port for HTTP/3");
-        Ok(Open { address, drainer, endpoints })
+        Ok(Open { address, tcp: None, drainer, lease, closed })
     }
 
     /// Publishes the `Alt-Svc` of each open port (RFC 9114 section 3.1.1).

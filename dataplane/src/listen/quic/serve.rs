@@ -36,12 +36,15 @@ pub(super) async fn serve(shared: Arc<Shared>, connection: Connection, inbound: 
             () = port.started() => {}
         }
         own.start(shared.settings.drain);
+        // The endpoint outlasts this deadline if its port reopens.
+        port.deadline_elapsed().await;
+        connection.close(NO_ERROR, b"");
         pending::<()>().await
     };
     tokio::select! {
         biased;
         () = retire => {}
-        () = serve_http3(connection, context) => {}
+        () = serve_http3(connection.clone(), context) => {}
     }
 }
 

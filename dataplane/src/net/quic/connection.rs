@@ -75,14 +75,17 @@ impl Connection {
         Poll::Ready(Ok(SendStream::new(self.clone(), id)))
     }
 
-    /// Waits until the client has acknowledged the end of all responses, or the connection has ended.
-    pub(crate) fn poll_delivered(&self, cx: &mut Context<'_>) -> Poll<()> {
+    /// Returns [`Self::client`] as soon as the client is not moving to another IP address. Any number of tasks can wait here.
+    pub(crate) fn poll_client(&self, cx: &mut Context<'_>) -> Poll<Result<SocketAddr, Closed>> {
         let machine = &mut *self.machine();
-        if machine.closed.is_some() || machine.is_delivered() {
-            Poll::Ready(())
-        } else {
-            machine.closer.wait(cx)
+        machine.check_open()?;
+        if !machine.path.is_moving(&machine.quinn) {
+            return Poll::Ready(Ok(machine.path.validated));
         }
+        if !machine.path_waiters.iter().any(|task| task.will_wake(cx.waker())) {
+            machine.path_waiters.push(cx.waker().clone());
+        }
+        Poll::Pending
     }
 
     /// Closes the connection. What was written is sent once if congestion control allows it, and never again.

@@ -14,7 +14,7 @@ use quinn_proto::{
 };
 
 use super::path::Path;
-use super::{Agenda, Closed, Windows, var_int};
+use super::{Agenda, Closed, Windows, stream_credit, var_int};
 use crate::net::Permit;
 
 /// What the endpoint and the handles of a connection share.
@@ -26,6 +26,9 @@ pub(crate) struct Machine {
     /// The code and the reason of a close that waits for the last writes to be sent.
     farewell: Option<(u64, Bytes)>,
     pub(super) path: Path,
+    /// The requests that wait for the validation of an address.
+    pub(super) path_waiters: Vec<Waker>,
+    pub(super) last_delivery: Option<tokio::time::Instant>,
     pub(super) windows: Windows,
     /// By direction.
     pub(super) acceptors: [Waiter; 2],
@@ -81,6 +84,8 @@ impl Machine {
             error: None,
             closed: None,
             farewell: None,
+            path_waiters: Vec::new(),
+            last_delivery: None,
             windows,
             acceptors: Default::default(),
             opener: Waiter::default(),
@@ -128,7 +133,7 @@ impl Machine {
             // Only a packet of ours shows whether the validation has ended.
             self.quinn.ping();
         } else if was_moving {
-            self.acceptors.iter_mut().for_each(Waiter::wake);
+            self.wake_path_waiters();
         }
         self.wake_tasks();
         self.wake_writer();
@@ -140,6 +145,7 @@ impl Machine {
         self.is_queued = false;
         let is_delivered = self.is_delivered();
         self.windows.adjust(&mut self.quinn, is_delivered);
+        stream_credit::announce(&mut self.quinn);
         // A larger window and a reset both make room for writers.
         let listed = self.writable.len();
         self.wake_tasks();
@@ -166,7 +172,7 @@ impl Machine {
 
     fn build(&mut self, now: Instant, segments: usize, buffer: &mut Vec<u8>) -> Option<Transmit> {
         let transmit = if self.path.is_moving(&self.quinn) {
-            self.acceptors.iter_mut().for_each(Waiter::wake);
+            self.wake_path_waiters();
             self.path.transmit(&mut self.quinn, now, buffer)
         } else {
             self.quinn.poll_transmit(now, segments, buffer)
@@ -190,8 +196,9 @@ impl Machine {
     /// Makes all operations fail, without telling the client.
     pub(crate) fn end(&mut self, cause: Closed) {
         self.closed.get_or_insert(cause);
+        self.wake_path_waiters();
         let writers = self.writers.values_mut().map(|writer| &mut writer.waiter);
-        let others = self.acceptors.iter_mut().chain([&mut self.opener, &mut self.closer]);
+        let others = [&mut self.opener, &mut self.closer];
         self.readers.values_mut().chain(writers).chain(others).for_each(Waiter::wake);
     }
 
@@ -234,6 +241,11 @@ impl Machine {
         }
     }
 
+    fn wake_path_waiters(&mut self) {
+        self.acceptors.iter_mut().for_each(Waiter::wake);
+        self.path_waiters.drain(..).for_each(Waker::wake);
+    }
+
     fn wake_tasks(&mut self) {
         while let Some(event) = self.quinn.poll() {
             match event {
@@ -250,6 +262,9 @@ impl Machine {
                     }
                 }
                 Event::Stream(StreamEvent::Stopped { id, error_code }) => self.stop(id, error_code.into()),
+                Event::Stream(StreamEvent::Finished { .. }) => {
+                    self.last_delivery = Some(tokio::time::Instant::now())
+                }
                 Event::ConnectionLost { reason } => {
                     self.end(Closed::from(&reason));
                     self.error = Some(reason);

@@ -5,14 +5,17 @@
 
 mod agenda;
 mod connection;
+mod delivery;
 mod machine;
 mod path;
 mod socket;
+mod stream_credit;
 mod streams;
 mod windows;
 
 pub(crate) use self::agenda::Agenda;
 pub(crate) use self::connection::{Closed, Connection};
+pub(crate) use self::delivery::MinRate;
 pub(crate) use self::machine::Machine;
 pub(crate) use self::socket::{Datagram, QuicSocket};
 pub(crate) use self::streams::{RecvStream, SendStream, StreamError};

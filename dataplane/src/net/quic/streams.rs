@@ -5,12 +5,14 @@ use std::task::{Context, Poll, ready};
 use bytes::{Bytes, BytesMut};
 use quinn_proto::{Chunks, Dir, ReadError, StreamId, WriteError};
 
-use super::{Closed, Connection, Machine, NO_ERROR, var_int};
+use super::{Closed, Connection, Machine, NO_ERROR, stream_credit, var_int};
 
 /// `H3_REQUEST_CANCELLED` (RFC 9114 section 8.1).
 const CANCELLED: u64 = 0x10c;
 /// Smaller pieces of a long response are copied. Windows count their length, but each could keep a large buffer alive.
 const SMALL_PIECE: usize = 4096;
+/// Larger pieces are split. Only a whole piece makes room in the window, so the progress of a slow client shows in such steps.
+const LARGE_PIECE: usize = 128 * 1024;
 /// How many pieces make a response long.
 const FEW_PIECES: u8 = 4;
 
@@ -62,7 +64,7 @@ impl RecvStream {
             let mut chunks = stream.read(true).map_err(|_| StreamError::Ended)?;
             (join(&mut chunks, max, &mut self.end), chunks.finalize().should_transmit())
         };
-        if has_credit {
+        if has_credit || (self.end.is_some() && stream_credit::is_scarce(&mut machine.quinn)) {
             machine.queue();
         }
         machine.windows.record_read(data.len());
@@ -141,6 +143,12 @@ impl SendStream {
         while !data.is_empty() {
             if data.len() < SMALL_PIECE && self.pieces >= FEW_PIECES {
                 let count = ready!(self.poll_write_slice(cx, data))?;
+                bytes::Buf::advance(data, count);
+            } else if data.len() > LARGE_PIECE {
+                let mut piece = [data.slice(..LARGE_PIECE)];
+                let count = ready!(self.poll_with(cx, |stream| {
+                    stream.write_chunks(&mut piece).map(|written| written.bytes)
+                }))?;
                 bytes::Buf::advance(data, count);
             } else {
                 let pieces = std::slice::from_mut(&mut *data);

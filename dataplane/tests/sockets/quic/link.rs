@@ -1,11 +1,17 @@
-//! A network between one client socket and the gateway, which loses datagrams or changes their source.
+//! A network between one client socket and the gateway, which loses or delays datagrams, or changes their source.
 
+use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::SeqCst};
+use std::time::Duration;
 
 use tokio::net::UdpSocket;
 use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep_until};
+
+/// How many datagrams wait at a slow link. Further ones get lost.
+const QUEUE: usize = 4;
 
 pub struct Link {
     /// Where the client sends to.
@@ -23,6 +29,8 @@ pub struct State {
     /// How many Retry packets the client has got.
     pub retries: AtomicUsize,
     pub lost: AtomicUsize,
+    /// The milliseconds between two datagrams to the client, unless it is 0.
+    pub pace: AtomicU64,
 }
 
 impl Link {
@@ -35,9 +43,16 @@ impl Link {
         task.spawn(async move {
             let (mut random, mut client) = (fastrand::Rng::with_seed(61), None);
             let (mut buffer, mut ignored) = ([0; 2048], [0; 1]);
+            let (mut queue, mut due) = (VecDeque::<(Vec<u8>, SocketAddr)>::new(), Instant::now());
             loop {
                 let (size, from) = tokio::select! {
                     received = socket.recv_from(&mut buffer) => received.expect("a datagram"),
+                    () = sleep_until(due), if !queue.is_empty() => {
+                        let (datagram, to) = queue.pop_front().expect("not empty");
+                        socket.send_to(&datagram, to).await.expect("sent");
+                        due = Instant::now() + Duration::from_millis(state.pace.load(SeqCst));
+                        continue;
+                    }
                     _ = one_way.recv_from(&mut ignored) => {
                         state.unanswered.fetch_add(1, SeqCst);
                         continue;
@@ -56,6 +71,9 @@ impl Link {
                 };
                 if random.u8(..100) < loss {
                     state.lost.fetch_add(1, SeqCst);
+                } else if from == gateway && state.pace.load(SeqCst) > 0 {
+                    queue.push_back((buffer[..size].to_vec(), to));
+                    queue.truncate(QUEUE);
                 } else {
                     via.send_to(&buffer[..size], to).await.expect("sent");
                 }

@@ -70,3 +70,33 @@ async fn connection_counts_for_its_new_address() {
     assert!(within("the end", second.get("https://a.test/")).await.is_err());
     assert_eq!(status(&first, "a.test").await, 200);
 }
+
+/// Opens a stream from the first address, and sends its head after `change`. Returns the frames of the response.
+async fn late_head(client: &Http3, change: impl FnOnce()) -> Vec<u8> {
+    /// `GET https://a.test/client`, as a frame.
+    const HEAD: &[u8] = b"\x01\x15\0\0\xd1\xd7\x50\x06a.test\x51\x07/client";
+    let (mut send, mut receive) = client.quic.open_bi().await.expect("open");
+    // A later stream opens all earlier ones.
+    assert_eq!(seen_as(client).await, "127.0.0.1");
+    change();
+    send.write_all(HEAD).await.expect("open");
+    drop(send);
+    within("a response", receive.read_to_end(1000)).await.expect("a response")
+}
+
+#[tokio::test]
+async fn request_has_the_address_of_its_head_if_that_is_validated() {
+    let world = World::new().await;
+    let client = world.connect("a.test").await.expect("a handshake");
+    let response = late_head(&client, || client.rebind(OTHER.into()).expect("a free port")).await;
+    assert!(response.ends_with(b"127.0.0.2"), "{}", response.escape_ascii());
+
+    let link = Link::to(world.address(), 0).await;
+    let client = world.connect_to(link.address, "a.test").await.expect("a handshake");
+    let come_back = async {
+        until("a challenge", || link.state.unanswered.load(SeqCst) > 0).await;
+        link.state.is_one_way.store(false, SeqCst);
+    };
+    let forged = late_head(&client, || link.state.is_one_way.store(true, SeqCst));
+    assert!(tokio::join!(forged, come_back).0.ends_with(b"127.0.0.1"));
+}

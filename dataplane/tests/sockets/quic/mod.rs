@@ -1,6 +1,7 @@
 //! The transport of HTTP/3: its sockets, TLS, addresses, limits and drain.
 
 mod admission;
+mod delivery;
 mod link;
 mod migration;
 mod ports;

@@ -2,6 +2,7 @@
 
 use std::net::{Ipv4Addr, UdpSocket};
 use std::sync::Arc;
+use std::time::Duration;
 
 use postern_config::{Http3, Port, Protocol};
 use postern_dataplane::admin::{self, Readiness};
@@ -36,7 +37,7 @@ async fn turned_off_it_finishes_its_requests_and_can_be_turned_on_again() {
 
 /// It has an address of its own, so that no socket of another test gets its port meanwhile.
 async fn alone_at(ip: Ipv4Addr) -> World {
-    let mut settings = Settings { advertise_bound_ports: true, ..settings([443]) };
+    let mut settings = Settings { advertise_bound_ports: true, drain: 10 * TIMEOUT, ..settings([443]) };
     settings.binds.overrides.insert(443.into(), (ip, 0).into());
     let mut binds = settings.binds.clone();
     let world = World::with(settings).await;
@@ -87,16 +88,63 @@ async fn udp_listener_takes_the_port_from_open_connections() {
 }
 
 #[tokio::test]
-async fn successor_serves_http3() {
-    let world = World::new().await;
+async fn successor_serves_http3_when_the_open_requests_have_ended() {
+    let world = alone_at(Ipv4Addr::new(127, 0, 61, 3)).await;
     let old = world.connect("a.test").await.expect("a handshake");
-    assert_eq!(status(&old, "a.test").await, 200);
-    let mut successor = Plane::start(settings([443])).expect("threads");
+    let running = download(&old, LARGE).await;
+    let settings = Settings { advertise_bound_ports: true, drain: 10 * TIMEOUT, ..settings([443]) };
+    let mut successor = Plane::start(settings).expect("threads");
     within("the hand-over", world.plane.hand_over(&mut successor)).await;
+    apply(&successor, with_http3(&world.builder)).await;
+    assert_eq!(world.alt_svc("a.test").await, None);
+    assert_eq!(finish(running).await, LARGE);
+    drop(old);
+    within("Alt-Svc", async { while world.alt_svc("a.test").await.is_none() {} }).await;
     let applied = apply(&successor, with_http3(&world.builder)).await;
-    within("the old connection to end", old.quic.closed()).await;
     let new = world.connect_to(applied.http3[&443], "a.test").await.expect("a handshake");
     assert_eq!(status(&new, "a.test").await, 200);
+}
+
+#[tokio::test]
+async fn reopened_port_serves_new_clients_on_all_workers_and_finishes_its_requests() {
+    let mut world = World::with(Settings { drain: 10 * TIMEOUT, ..settings([443]) }).await;
+    let old = world.connect("a.test").await.expect("a handshake");
+    let running = download(&old, LARGE).await;
+    for _ in 0..2 {
+        world.apply(world.builder.build()).await;
+        until("GOAWAY", || old.is_going_away()).await;
+        world.apply(with_http3(&world.builder)).await;
+        assert_eq!(world.alt_svc("a.test").await, advertising(443));
+        for _ in 0..6 {
+            let new = world.connect("a.test").await.expect("a handshake");
+            assert_eq!((status(&new, "a.test").await, new.is_going_away()), (200, false));
+        }
+    }
+    assert_eq!(finish(running).await, LARGE);
+}
+
+#[tokio::test]
+async fn deadline_of_the_drain_ends_only_the_old_connections_of_a_reopened_port() {
+    let mut world = World::with(Settings { drain: Duration::from_millis(300), ..settings([443]) }).await;
+    let old = world.connect("a.test").await.expect("a handshake");
+    let _unread = download(&old, LARGE).await;
+    world.apply(world.builder.build()).await;
+    world.apply(with_http3(&world.builder)).await;
+    let new = world.connect("a.test").await.expect("a handshake");
+    within("the deadline", old.quic.closed()).await;
+    assert_eq!(status(&new, "a.test").await, 200);
+}
+
+#[tokio::test]
+async fn advertised_port_is_offered_to_the_clients_of_one_port() {
+    let mut world = World::with(settings([443, 8443])).await;
+    for (advertised, behind, of_443) in [(30443, 443, advertising(30443)), (8443, 8443, None)] {
+        let mut config = world.builder.clone().https("other", 8443, "a.test", &["server"]).build();
+        Arc::make_mut(&mut config).set_http3(Http3 { advertised_port: Some(advertised), ..Http3::default() });
+        world.apply(config).await;
+        assert_eq!(Vec::from_iter(world.applied.http3.keys().copied()), [behind]);
+        assert_eq!(world.alt_svc("a.test").await, of_443);
+    }
 }
 
 #[tokio::test]

@@ -3,9 +3,10 @@
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
 use bytes::Bytes;
+use futures::FutureExt as _;
 use futures::future::join_all;
 use http::Request;
-use postern_dataplane_support::{await_metric, report, stops, within};
+use postern_dataplane_support::{await_metric, report, settings, stops, within};
 
 use super::link::Link;
 use super::{LARGE, World, download, finish, status, until};
@@ -69,4 +70,23 @@ async fn stalled_uploads_leave_room_for_other_requests() {
     }
     client.quic.close(0x100_u32.into(), b"");
     await_metric(&world.plane, UNCLAIMED).await;
+}
+
+#[tokio::test]
+async fn last_free_stream_can_be_used_again_and_again() {
+    let mut settings = settings([443]);
+    settings.limits.streams = 24;
+    let world = World::with(settings).await;
+    let client = world.connect("a.test").await.expect("a handshake");
+    let hold = async || {
+        let request = Request::post("https://a.test/stalled").body(()).expect("a request");
+        within("a stream", client.send(request)).await.expect("open")
+    };
+    let _held = join_all((1..24).map(|_| hold())).await;
+    for _ in 0..5 {
+        assert_eq!(status(&client, "a.test").await, 200);
+        drop(download(&client, LARGE).await);
+    }
+    let _last = hold().await;
+    assert!(client.quic.open_bi().now_or_never().is_none(), "the limit is exceeded");
 }

@@ -39,7 +39,7 @@ enum Phase {
 impl Endpoint {
     /// Responds to the first packet of a client.
     pub(super) fn admit(&mut self, incoming: Incoming, now: Instant) {
-        let verdict = match self.drain.has_started() {
+        let verdict = match self.lease.drain().has_started() {
             true => Verdict::Refuse,
             false => self.admission.decide(incoming.remote_address(), incoming.remote_address_validated()),
         };
@@ -118,8 +118,9 @@ impl Endpoint {
             let shared = Arc::clone(self.worker.shared());
             let is_trusted_proxy = shared.settings.trusts_peer(client.ip());
             let inbound = Inbound { port: self.port, client, local, is_trusted_proxy, tls: Some(*tls) };
-            let serving = Box::pin(serve(shared, entry.connection.clone(), inbound, self.drain.clone()));
-            self.worker.adopt(client, self.port, self.drain.clone(), serving);
+            let drain = self.lease.drain();
+            let serving = Box::pin(serve(shared, entry.connection.clone(), inbound, drain.clone()));
+            self.worker.adopt(client, self.port, drain, serving);
         }
     }
 

@@ -19,6 +19,7 @@ use socket2::Socket;
 use self::life::Entry;
 use self::timers::Timers;
 use super::admission::Admission;
+use super::lease::Lease;
 use super::routing::Router;
 use super::session::Sessions;
 use super::transport;
@@ -36,7 +37,7 @@ pub(super) struct Endpoint {
     port: u16,
     address: SocketAddr,
     worker: WorkerContext,
-    drain: Drain,
+    lease: Lease,
     socket: QuicSocket,
     router: Router,
     quinn: quinn_proto::Endpoint,
@@ -58,7 +59,7 @@ impl Endpoint {
         socket: Socket,
         router: Router,
         worker: WorkerContext,
-        drain: Drain,
+        lease: Lease,
     ) -> io::Result<Self> {
         let (shared, socket) = (Arc::clone(worker.shared()), QuicSocket::new(socket)?);
         let (sessions, limits) = (Sessions::new(Arc::clone(&shared), port)?, &shared.settings.limits);
@@ -68,7 +69,7 @@ impl Endpoint {
             port,
             address,
             worker,
-            drain,
+            lease,
             socket,
             router,
             sessions,
@@ -80,31 +81,40 @@ impl Endpoint {
         })
     }
 
-    /// Serves until the drain has started and no connection is left, or until its deadline.
+    /// Serves until the port drains and none of its endpoints has a connection left, or until the deadline of that drain.
     pub(super) async fn run(mut self) {
-        let (drain, mut datagrams) = (self.drain.clone(), Vec::new());
-        let mut deadline = pin!(drain.deadline_elapsed());
-        loop {
-            let goes_on = poll_fn(|cx| {
-                let is_busy = self.surviving_turn(cx, &mut datagrams);
-                if deadline.as_mut().poll(cx).is_ready() || self.connections.is_empty() && drain.has_started()
-                {
-                    Poll::Ready(false)
-                } else if is_busy {
-                    Poll::Ready(true)
-                } else {
-                    Poll::Pending
-                }
-            });
-            if !goes_on.await {
-                break;
-            }
-            // Lets the runtime look at the other sockets.
-            tokio::task::yield_now().await;
+        let mut drain = self.lease.drain();
+        while let Some(next) = self.serve_until(&drain).await {
+            drain = next;
         }
         for handle in Vec::from_iter(self.connections.keys().copied()) {
             self.connections[&handle].connection.close(NO_ERROR, b"");
             self.send(handle, now());
+        }
+    }
+
+    /// Serves until `drain` is over. Returns the next one if the port has reopened.
+    async fn serve_until(&mut self, drain: &Drain) -> Option<Drain> {
+        let (lease, mut datagrams, mut is_released) = (self.lease.clone(), Vec::new(), false);
+        let mut over = pin!(lease.after(drain));
+        loop {
+            let ended = poll_fn(|cx| {
+                let is_busy = self.surviving_turn(cx, &mut datagrams);
+                // First, so that a drain that starts after the check below wakes the task.
+                if let Poll::Ready(next) = over.as_mut().poll(cx) {
+                    return Poll::Ready(Some(next));
+                }
+                if self.connections.is_empty() && drain.has_started() && !is_released {
+                    is_released = true;
+                    lease.release(drain, 1);
+                }
+                if is_busy { Poll::Ready(None) } else { Poll::Pending }
+            });
+            if let Some(next) = ended.await {
+                return next;
+            }
+            // Lets the runtime look at the other sockets.
+            tokio::task::yield_now().await;
         }
     }
 
