@@ -58,7 +58,7 @@ async fn get_whose_stream_ends_in_a_later_packet_has_no_body() {
 async fn invalid_heads_get_400() {
     let site = Site::start(|_| ()).await;
     let raw = site.raw().await;
-    let cases: [&[(&str, &str)]; 14] = [
+    let cases: [&[(&str, &str)]; 15] = [
         &[("transfer-encoding", "chunked")],
         &[("connection", "close")],
         &[("upgrade", "websocket")],
