@@ -10,13 +10,13 @@ use futures::FutureExt as _;
 use h2::Reason;
 use http::request::Parts;
 use http::{Method, Version, header};
-use tokio::time::sleep;
+use tokio::time::timeout;
 
 use super::Code;
 use super::connection::{NewStream, Peer};
 use super::incoming::Incoming;
 use super::request::RequestError;
-use super::session::max_section;
+use super::session::{HeadDecoder, max_section};
 use super::writer::Http3Writer;
 use crate::codec::RequestHeader;
 use crate::codec::body::BodyWriter;
@@ -44,12 +44,46 @@ pub(crate) struct Http3Downstream {
     peer: Arc<Peer>,
 }
 
+/// A new request. Its head becomes a [stand-in](crate::codec::refused) if it is invalid, too large or too slow, or if the client
+/// has left.
+pub(crate) enum Accepted {
+    Ready(Box<Http3Downstream>),
+    Late(LateRequest),
+}
+
+/// A request that cannot be served until more of its stream has arrived.
+pub(crate) struct LateRequest {
+    downstream: Box<Http3Downstream>,
+    /// `None` if the head is decoded, and it is only unknown whether a body follows.
+    decoder: Option<Box<HeadDecoder>>,
+}
+
+impl LateRequest {
+    /// Waits for what [`Http3Downstream::accept`] has missed.
+    pub(crate) async fn complete(self, limits: &Limits, server_name: Option<&str>) -> Box<Http3Downstream> {
+        let Self { mut downstream, decoder } = self;
+        if let Some(decoder) = decoder {
+            let Http3Downstream { incoming, peer, .. } = &mut *downstream;
+            let read = timeout(limits.head_time, incoming.head(&peer.head_room)).await;
+            let Ok(encoded) = read else {
+                downstream.incoming.stop(RequestError::Gone);
+                downstream.request = unreadable(server_name, Fault::ClientTooSlow);
+                return downstream;
+            };
+            if !downstream.decode_head(encoded, *decoder, limits, server_name) {
+                return downstream;
+            }
+        }
+        downstream.await_body().await;
+        downstream
+    }
+}
+
 impl Http3Downstream {
-    /// Reads the head of a request. It is a [stand-in](crate::codec::refused) if it is invalid, too large or too slow, or if the
-    /// client has left. One that cannot be decoded has `server_name` as its host.
-    pub(crate) async fn accept(stream: NewStream, limits: &Limits, server_name: Option<&str>) -> Box<Self> {
+    /// Reads the head of a request if it has arrived. One that cannot be decoded has `server_name` as its host.
+    pub(crate) fn accept(stream: NewStream, limits: &Limits, server_name: Option<&str>) -> Accepted {
         let NewStream { send, receive, decoder, peer } = stream;
-        let mut this = Box::new(Self {
+        let mut downstream = Box::new(Self {
             request: http::Request::new(()).into_parts().0.into(),
             has_body: false,
             transform: None,
@@ -58,33 +92,31 @@ impl Http3Downstream {
             writer: Http3Writer::new(send),
             peer,
         });
-        let Self { incoming, peer, .. } = &mut *this;
-        let encoded = tokio::select! {
-            biased;
-            encoded = incoming.head(&peer.head_room) => Some(encoded),
-            () = lazy_sleep(limits.head_time) => None,
+        let arrived = poll_fn(|cx| downstream.incoming.poll_head(cx)).now_or_never();
+        let Some(encoded) = arrived.and_then(Result::transpose) else {
+            return Accepted::Late(LateRequest { downstream, decoder: Some(Box::new(decoder)) });
         };
-        let decoded = match encoded {
-            Some(encoded) => {
-                encoded.and_then(|bytes| decoder.decode(bytes)).map_err(|error| this.fail(error))
-            }
-            None => {
-                this.incoming.stop(RequestError::Gone);
-                Err(Fault::ClientTooSlow)
-            }
-        };
-        let is_undecided = match decoded {
-            Ok(head) => this.take_head(head, limits.head_bytes),
-            Err(fault) => {
-                this.request = unreadable(server_name, fault);
+        match downstream.decode_head(encoded, decoder, limits, server_name) {
+            true => Accepted::Late(LateRequest { downstream, decoder: None }),
+            false => Accepted::Ready(downstream),
+        }
+    }
+
+    /// Sets the request from its encoded head. Returns whether to wait for the end of the stream.
+    fn decode_head(
+        &mut self,
+        encoded: Result<Bytes, RequestError>,
+        decoder: HeadDecoder,
+        limits: &Limits,
+        server_name: Option<&str>,
+    ) -> bool {
+        match encoded.and_then(|bytes| decoder.decode(bytes)) {
+            Ok(head) => self.take_head(head, limits.head_bytes),
+            Err(error) => {
+                self.request = unreadable(server_name, self.fail(error));
                 false
             }
-        };
-        if is_undecided {
-            // Boxed: most clients send the end of the stream with the head.
-            Box::pin(this.await_body()).await;
         }
-        this
     }
 
     /// Checks a head against itself and against what has arrived behind it. Returns whether to wait for the end of the stream.
@@ -113,7 +145,7 @@ impl Http3Downstream {
     }
 
     async fn await_body(&mut self) {
-        match tokio::time::timeout(END_WAIT, poll_fn(|cx| self.incoming.poll_has_body(cx))).await {
+        match timeout(END_WAIT, poll_fn(|cx| self.incoming.poll_has_body(cx))).await {
             Ok(Ok(has_body)) => self.has_body = has_body,
             Ok(Err(error)) => {
                 let fault = self.fail(error);
@@ -198,11 +230,6 @@ impl Http3Downstream {
             _ => Code::H3_INTERNAL_ERROR,
         });
     }
-}
-
-/// Sleeps, but takes no room and does not read the clock unless it is polled.
-async fn lazy_sleep(time: Duration) {
-    Box::pin(sleep(time)).await;
 }
 
 /// Checks a head as for HTTP/2, including what h2 checks and h3 does not (RFC 9114 section 4.2). Returns its `Content-Length`.

@@ -27,19 +27,24 @@ impl Incoming {
         Self { stream, frames: RequestFrames::new(max_section), end: None }
     }
 
-    /// Reads the encoded head. One that takes several reads waits for its size in `room`.
+    /// Reads once. Returns the encoded head if that has completed it.
+    pub(super) fn poll_head(&mut self, cx: &mut Context<'_>) -> Poll<Result<Option<Bytes>, RequestError>> {
+        ready!(self.poll_fill(HEAD_READ, cx))?;
+        Poll::Ready(self.frames.head())
+    }
+
+    /// Reads the rest of the encoded head. One that takes several reads waits for its size in `room`.
     pub(super) async fn head(&mut self, room: &Semaphore) -> Result<Bytes, RequestError> {
         let mut permit = None;
         while self.end.is_none() {
-            poll_fn(|cx| self.poll_fill(HEAD_READ, cx)).await?;
-            if let Some(section) = self.frames.head()? {
-                return Ok(section);
-            }
             let is_large = |length: &u32| *length as usize > HEAD_READ;
             if permit.is_none()
                 && let Some(length) = self.frames.incomplete_head().filter(is_large)
             {
                 permit = room.acquire_many(length).await.ok();
+            }
+            if let Some(section) = poll_fn(|cx| self.poll_head(cx)).await? {
+                return Ok(section);
             }
         }
         Err(RequestError::Gone)

@@ -16,7 +16,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::http3::Code;
 use crate::codec::http3::connection::{Http3Connection, NewStream};
-use crate::codec::http3::downstream::Http3Downstream;
+use crate::codec::http3::downstream::{Accepted, Http3Downstream, LateRequest};
 use crate::codec::refused;
 use crate::http::context::ConnectionContext;
 use crate::http::proxy::{report_unserved, serve};
@@ -152,7 +152,14 @@ impl Served {
             self.count_refusal("frames");
             return;
         }
-        self.streams.spawn(Box::pin(serve_stream(stream, self.quic.clone(), Arc::clone(&self.context))));
+        // Heads are decoded here: it takes less time for many in a row than between the system calls of their tasks.
+        let context = Arc::clone(&self.context);
+        match Http3Downstream::accept(stream, context.limits(), context.inbound.server_name()) {
+            Accepted::Ready(stream) => self.streams.spawn(Box::pin(serve_request(stream, context))),
+            Accepted::Late(late) => {
+                self.streams.spawn(Box::pin(serve_late(late, self.quic.clone(), context)))
+            }
+        };
         self.remaining = self.remaining.saturating_sub(1);
         if self.remaining == 0 || self.context.shared.overload.stops(Step::KeepAlive) {
             self.go_away();
@@ -243,40 +250,46 @@ fn move_to(context: &mut Arc<ConnectionContext>, client: SocketAddr) {
     }
 }
 
-/// Reads the head of a request, and serves it.
-async fn serve_stream(
-    stream: NewStream,
+/// Waits for the head of a request, and serves it.
+async fn serve_late(
+    late: LateRequest,
     quic: quic::Connection,
     mut context: Arc<ConnectionContext>,
 ) -> Outcome {
-    let stream = Http3Downstream::accept(stream, context.limits(), context.inbound.server_name()).await;
+    let stream = late.complete(context.limits(), context.inbound.server_name()).await;
     // A stream can be opened long before its head is sent, and from another address.
-    let has_address = follow_client(&quic, &mut context).await;
+    if !follow_client(&quic, &mut context).await {
+        return abandon(&stream, &context);
+    }
+    // Boxed only now: a single packet can open all streams of a connection, without a head on any.
+    Box::pin(serve_request(stream, context)).await
+}
+
+/// Reports a request that no backend has to hear of.
+fn abandon(stream: &Http3Downstream, context: &Arc<ConnectionContext>) -> Outcome {
+    let fault = refused::fault(&stream.request).cloned().unwrap_or(Fault::ClientGone);
+    report_unserved(context, Some((&stream.request.method, &stream.request.uri)), 0, fault);
+    Outcome::Valid(StreamEnd::RapidReset)
+}
+
+async fn serve_request(stream: Box<Http3Downstream>, context: Arc<ConnectionContext>) -> Outcome {
     let fault = refused::fault(&stream.request);
-    if !has_address || matches!(fault, Some(Fault::ClientGone)) || stream.is_cancelled() {
-        // No backend has to hear of it.
-        let line = (&stream.request.method, &stream.request.uri);
-        report_unserved(&context, Some(line), 0, fault.cloned().unwrap_or(Fault::ClientGone));
-        return Outcome::Valid(StreamEnd::RapidReset);
+    if matches!(fault, Some(Fault::ClientGone)) || stream.is_cancelled() {
+        return abandon(&stream, &context);
     }
     let refusal = fault.map(|fault| match fault {
         Fault::HeadTooLarge => Outcome::HeadTooLarge,
         _ => Outcome::Malformed,
     });
-    // Boxed only now: a single packet can open all streams of a connection, without a head on any.
-    let end = Box::pin(serve_request(Downstream::H3(stream), &context)).await;
-    refusal.unwrap_or(Outcome::Valid(end))
-}
-
-async fn serve_request(mut downstream: Downstream, context: &Arc<ConnectionContext>) -> StreamEnd {
+    let mut downstream = Downstream::H3(stream);
     let deadlines = Deadlines::new();
     let mut timer = pin!(sleep(context.limits().backend_idle));
-    let ended = serve(&mut downstream, context, &deadlines, timer.as_mut()).await;
+    let ended = serve(&mut downstream, &context, &deadlines, timer.as_mut()).await;
     if let Downstream::H3(stream) = &mut downstream
         && stream.has_unread_body()
     {
         // Dropping the stream tells the client to stop sending.
         let _ = timeout(UPLOAD_LINGER, stream.discard_body()).await;
     }
-    StreamEnd::of(&ended, downstream.is_response_started())
+    refusal.unwrap_or(Outcome::Valid(StreamEnd::of(&ended, downstream.is_response_started())))
 }
