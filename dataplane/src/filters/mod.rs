@@ -231,7 +231,7 @@ pub(crate) struct PassedFilters<'a> {
     /// The compression of the response, which comes after all filters.
     pub(crate) compression: Option<Box<Compression>>,
     /// `Alt-Svc`, and what limits and the cache tell the client. They are added after all filters, beside others of these names.
-    pub(crate) limit_headers: Vec<(HeaderName, HeaderValue)>,
+    pub(crate) added_headers: Vec<(HeaderName, HeaderValue)>,
     /// See [`FilteredRequest::extensions`].
     pub(crate) extensions: Extensions,
 }
@@ -385,7 +385,7 @@ impl PassedFilters<'_> {
             computed: ComputedValues::default(),
             grpc_web: None,
             compression: None,
-            limit_headers: Vec::new(),
+            added_headers: Vec::new(),
             extensions: Extensions::new(),
         }
     }

@@ -92,7 +92,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let at_listener = at_listener.as_deref();
         let counting = Counting { phase, arrival: &filters.arrival, at_listener, as_sent, rewrites, clients };
         let limited = self.effects.count(usage, &counting, state, refusal).await;
-        usage.tell(&mut filters.limit_headers);
+        usage.tell(&mut filters.added_headers);
         if limited.is_err() {
             permits.clear();
         } else if !usage.permits.is_empty() {

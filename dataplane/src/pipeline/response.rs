@@ -54,7 +54,7 @@ impl<'a> Response<'a> {
         // After the filters: a header modifier cannot end the session.
         self.keep_session(session);
         self.compress(passed);
-        self.tell_limits(passed);
+        self.append_added(passed);
     }
 
     /// Returns the headers as the steps have left them.
@@ -98,12 +98,12 @@ impl<'a> Response<'a> {
         }
     }
 
-    /// Adds the headers of RateLimitPolicies to a local reply. Other responses get them as [`ResponseHead::added`], without a
+    /// Gives a local reply the [`PassedFilters::added_headers`]. Other responses get them as [`ResponseHead::added`], without a
     /// copy.
     #[inline]
-    fn tell_limits(&mut self, passed: &PassedFilters<'_>) {
+    fn append_added(&mut self, passed: &PassedFilters<'_>) {
         let (Body::Whole(_), Some(headers)) = (&self.body, &mut self.changed) else { return };
-        for (name, value) in &passed.limit_headers {
+        for (name, value) in &passed.added_headers {
             // The other headers are lists. This one may also come from a filter or with an error page.
             if name == RETRY_AFTER {
                 headers.remove(name);

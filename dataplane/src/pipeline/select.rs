@@ -63,7 +63,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         };
         if state.has_http3 {
             let value = alt_svc(self.shared, state, self.inbound, listener.name());
-            self.passage.filters.limit_headers.extend(value.map(|value| (ALT_SVC, value)));
+            self.passage.filters.added_headers.extend(value.map(|value| (ALT_SVC, value)));
         }
         let target = self.passage.rewrites.path_and_query(head);
         let (path, query) =

@@ -217,7 +217,7 @@ fn write_head(
     // A transform may make something of an empty body.
     let ended = ended && transforms.is_empty();
     let headers = response.headers();
-    let added = &options.filters.limit_headers;
+    let added = &options.filters.added_headers;
     downstream.respond(&ResponseHead { route: options.route, headers, added, ..*head }, ended, closing)
 }
 

@@ -56,7 +56,7 @@ pub(super) async fn run(
     }
     let ahead = downstream.switch_protocols(&ResponseHead {
         headers: changed.as_ref().map_or(head.headers, ResponseHeaders::Map),
-        added: &options.filters.limit_headers,
+        added: &options.filters.added_headers,
         route: options.route,
         ..head
     });

@@ -88,7 +88,7 @@ pub(super) fn prepare(
 /// Puts an outcome into the report and into `Cache-Status`, in place of an earlier one.
 fn announce(passage: &mut Passage<'_>, outcome: CacheOutcome) {
     passage.sender.get_or_insert_default().cache = Some(outcome);
-    let added = &mut passage.filters.limit_headers;
+    let added = &mut passage.filters.added_headers;
     added.retain(|(name, _)| *name != CACHE_STATUS);
     added.push((CACHE_STATUS, outcome.header()));
 }
@@ -132,7 +132,7 @@ impl<'a> Cached<'a, '_, '_> {
         outcome: CacheOutcome,
     ) -> Result<Option<LocalReply>, Fault> {
         announce(self.passage, outcome);
-        self.passage.filters.limit_headers.push((header::AGE, age.as_secs().into()));
+        self.passage.filters.added_headers.push((header::AGE, age.as_secs().into()));
         let Live { downstream, context, deadlines, record, .. } = &mut *self.live;
         let mut source = Selection::new(entry, downstream.request());
         let call = UpstreamCall::new(context, deadlines, self.lineage, self.destination, self.passage);
