@@ -119,6 +119,6 @@ impl Follower {
 /// The variance is folded into the primary hash, since the predictor reads only that.
 fn library_key(key: Key) -> CacheKey {
     let mut library_key = CacheKey::new(Vec::new(), String::new());
-    library_key.set_primary_bin_override(std::array::from_fn(|at| key.request[at] ^ key.variance[at]));
+    library_key.set_primary_bin_override((key.request ^ key.variance).to_ne_bytes());
     library_key
 }

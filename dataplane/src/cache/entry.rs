@@ -1,4 +1,4 @@
-//! A stored response. Its head is kept as parsed lines, which a hit copies to its client like those of a backend.
+//! A stored response. Its head is kept as parsed lines, and as the text that a hit over HTTP/1 copies.
 
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, StatusCode, header};
@@ -75,13 +75,14 @@ impl Draft {
         // This drops the headers of the connection, and adds a missing `Date`.
         head.write_http1(head.framing(false, false, false), None, &mut text);
         header_case::restore(&mut text, &self.received);
-        let text = Bytes::copy_from_slice(&text);
+        let mut parsed = ReceivedHead::parse(&Bytes::from(text)).ok()?;
+        let text = parsed.headers.prewrite();
         let names = self.vary.iter().map(|name| 2 * size_of::<HeaderName>() + name.as_str().len()).sum();
         let reason = head.reason.map_or(0, str::len);
         let allocations =
-            [size_of::<Entry>() + 16, text.len(), (headers.len() + 1) * LINE_SIZE, names, reason];
+            [size_of::<Entry>() + 16, 2 * text.len(), (headers.len() + 1) * LINE_SIZE, names, reason];
         Some(Entry {
-            head: ReceivedHead::parse(&text).ok()?,
+            head: parsed,
             text,
             body,
             freshness: self.verdict.unwrap_or_else(|_| Freshness::none()),

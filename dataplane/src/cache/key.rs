@@ -13,21 +13,29 @@ use crate::codec::{RequestHeader, sanitize, target, via};
 
 /// A URL within a namespace. It groups the responses that an unsafe request invalidates, and decides no hit.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
-pub(crate) struct Resource(pub(super) u64);
+pub(crate) struct Resource(u64);
 
-/// Identifies a response. The order keeps the responses of a resource together, and within it those of a request.
+/// Identifies a response. The order keeps the variants for one request together.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct Key {
-    pub(super) resource: Resource,
     /// All that counts before the response is known.
-    pub(super) request: [u8; 16],
+    pub(super) request: u128,
     /// The headers that `Vary` names; zero if it names none.
-    pub(super) variance: [u8; 16],
+    pub(super) variance: u128,
 }
 
-/// Hashes the parts of a key.
-#[derive(Clone, Copy)]
-pub(crate) struct KeyHasher(SipHasher24);
+/// The secret of all hashes of this process.
+pub(crate) struct KeySecret(SipHasher24);
+
+/// Hashes the parts of a key. It gathers them first, since a write to the hash costs more than the few bytes of a part.
+pub(crate) struct KeyHasher {
+    hash: SipHasher24,
+    gathered: [u8; GATHERED],
+    length: usize,
+}
+
+/// Most keys have fewer bytes.
+const GATHERED: usize = 256;
 
 /// A request as its backend gets it.
 #[derive(Clone, Copy)]
@@ -37,51 +45,78 @@ pub(crate) struct Forwarded<'a> {
     pub(crate) forwarding: Option<&'a Forwarding>,
 }
 
-impl KeyHasher {
+impl KeySecret {
     pub(super) fn random() -> Self {
         let secret = RandomState::new();
         Self(SipHasher24::new_with_keys(secret.hash_one(0), secret.hash_one(1)))
     }
 
-    /// Adds a number.
-    pub(crate) fn number(&mut self, number: u64) {
-        self.0.write_u64(number);
-    }
-
-    /// Adds bytes with their length, so that they cannot run into the next part.
-    pub(crate) fn bytes(&mut self, bytes: &[u8]) {
-        self.0.write_u32(bytes.len() as u32);
-        self.0.write(bytes);
+    /// Begins a key.
+    #[inline]
+    pub(crate) fn hasher(&self) -> KeyHasher {
+        KeyHasher { hash: self.0, gathered: [0; GATHERED], length: 0 }
     }
 
     /// Returns the resource at a host and a target, as a client writes them.
-    pub(crate) fn resource(mut self, namespace: &str, authority: &str, path_and_query: &str) -> Resource {
+    pub(crate) fn resource(&self, namespace: &str, authority: &str, path_and_query: &str) -> Resource {
         let (path, query) = path_and_query.split_once('?').unwrap_or((path_and_query, ""));
+        let mut hasher = self.hasher();
         for part in [namespace, &*routing::host(authority), &*target::normalize(path), query] {
-            self.bytes(part.as_bytes());
+            hasher.bytes(part.as_bytes());
         }
-        Resource(self.0.finish())
+        Resource(hasher.finish().request as u64)
+    }
+}
+
+impl KeyHasher {
+    /// Adds a number.
+    #[inline]
+    pub(crate) fn number(&mut self, number: u64) {
+        self.write(&number.to_le_bytes());
+    }
+
+    /// Adds bytes with their length, so that they cannot run into the next part.
+    #[inline]
+    pub(crate) fn bytes(&mut self, bytes: &[u8]) {
+        self.write(&(bytes.len() as u32).to_le_bytes());
+        self.write(bytes);
     }
 
     /// Returns the key of the parts that were added.
-    pub(crate) fn finish(mut self, resource: Resource) -> Key {
-        self.number(resource.0);
-        Key { resource, request: self.0.finish128().as_bytes(), variance: [0; 16] }
+    pub(crate) fn finish(&self) -> Key {
+        let mut hash = self.hash;
+        hash.write(&self.gathered[..self.length]);
+        Key { request: hash.finish128().as_u128(), variance: 0 }
+    }
+
+    #[inline]
+    fn write(&mut self, bytes: &[u8]) {
+        let end = self.length + bytes.len();
+        let Some(room) = self.gathered.get_mut(self.length..end) else { return self.write_through(bytes) };
+        room.copy_from_slice(bytes);
+        self.length = end;
+    }
+
+    #[cold]
+    fn write_through(&mut self, bytes: &[u8]) {
+        self.hash.write(&self.gathered[..self.length]);
+        self.hash.write(bytes);
+        self.length = 0;
     }
 }
 
 impl Resource {
-    /// Returns the range of all its keys.
-    pub(super) fn keys(self) -> RangeInclusive<Key> {
-        let filled = |byte| Key { resource: self, request: [byte; 16], variance: [byte; 16] };
-        filled(0)..=filled(u8::MAX)
+    /// Returns the range of its pairs with any key.
+    pub(super) fn keys(self) -> RangeInclusive<(Self, Key)> {
+        let filled = |bits| (self, Key { request: bits, variance: bits });
+        filled(0)..=filled(u128::MAX)
     }
 }
 
 impl Key {
     /// Returns the range of the keys that differ from it only in their variance.
     pub(super) fn variants(self) -> RangeInclusive<Self> {
-        Self { variance: [0; 16], ..self }..=Self { variance: [u8::MAX; 16], ..self }
+        Self { variance: 0, ..self }..=Self { variance: u128::MAX, ..self }
     }
 
     /// Returns the key of a request among responses that vary by these headers.
@@ -90,7 +125,7 @@ impl Key {
         for name in names {
             variance.add_owned_value(name.as_str(), request.value(name));
         }
-        Self { variance: variance.finalize().unwrap_or_default(), ..self }
+        Self { variance: variance.finalize().map_or(0, u128::from_ne_bytes), ..self }
     }
 }
 
@@ -127,5 +162,25 @@ impl Forwarded<'_> {
             _ => {}
         }
         value
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn gathering_leaves_no_byte_out_of_the_hash() {
+        let secret = KeySecret::random();
+        let text = Vec::from_iter((0..3 * GATHERED).map(|at| (at % 251) as u8));
+        for length in 0..text.len() {
+            let (mut hasher, mut expected) = (secret.hasher(), secret.0);
+            for part in [&text[..length], &text[length / 2..length], &text[..3]] {
+                hasher.bytes(part);
+                expected.write(&(part.len() as u32).to_le_bytes());
+                expected.write(part);
+            }
+            assert_eq!(hasher.finish().request, expected.finish128().as_u128(), "{length}");
+        }
     }
 }

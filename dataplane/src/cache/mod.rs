@@ -19,7 +19,7 @@ use self::collapse::Collapser;
 pub(crate) use self::collapse::{Lead, Turn, Waited};
 pub(crate) use self::entry::{Draft, Entry};
 pub(crate) use self::freshness::Terms;
-pub(crate) use self::key::{Forwarded, Key, KeyHasher};
+pub(crate) use self::key::{Forwarded, Key, KeySecret};
 pub(crate) use self::selection::{Selection, whole_length};
 use self::store::Store;
 pub(crate) use self::store::Ticket;
@@ -33,8 +33,7 @@ type MakeCollapser = Box<dyn FnOnce() -> Arc<Collapser> + Send>;
 pub(crate) struct Cache {
     pub(crate) store: Arc<Store>,
     pub(crate) collapser: LazyLock<Arc<Collapser>, MakeCollapser>,
-    /// Has the secret of this process, and no input yet.
-    pub(crate) hasher: KeyHasher,
+    pub(crate) secret: KeySecret,
 }
 
 impl Cache {
@@ -45,7 +44,7 @@ impl Cache {
         Self {
             store: Arc::new(Store::new(limits.cache_memory, memory_limit)),
             collapser: LazyLock::new(make),
-            hasher: KeyHasher::random(),
+            secret: KeySecret::random(),
         }
     }
 }

@@ -1,14 +1,13 @@
 //! The stored responses. When memory is short, the namespace that uses most loses its least recently used one.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use std::time::UNIX_EPOCH;
 
+use pingora_cache::CacheEntryKey;
 use pingora_cache::eviction::{EvictionManager as _, lru};
 use pingora_cache::key::CompactCacheKey;
-use pingora_cache::{CacheEntryId, CacheEntryKey};
 
 use super::entry::Entry;
 use super::key::{Forwarded, Key, Resource};
@@ -20,6 +19,8 @@ pub(crate) struct Store(RwLock<Contents>);
 
 struct Contents {
     slots: BTreeMap<Key, Box<Slot>>,
+    /// The keys of `slots` by their resource, which only invalidation needs.
+    resources: BTreeSet<(Resource, Key)>,
     parts: BTreeMap<Arc<str>, Part>,
     /// The tickets that no invalidation has overtaken, with their numbers.
     tickets: BTreeSet<(Resource, u64)>,
@@ -41,6 +42,7 @@ struct Part {
 
 struct Slot {
     entry: Arc<Entry>,
+    resource: Resource,
     namespace: Arc<str>,
     policy: u64,
     /// Set by hits in place of a change of the order, which would need an exclusive lock. Eviction catches up on that.
@@ -54,13 +56,14 @@ pub(crate) struct Ticket {
     store: Arc<Store>,
     account: Arc<Account>,
     key: Key,
+    resource: Resource,
     number: u64,
     policy: u64,
     is_background: AtomicBool,
 }
 
-/// The bytes that an entry takes in the tree, in pingora's LRU and in reference counts.
-const BOOKKEEPING: usize = 512;
+/// The bytes that an entry takes in the trees, in pingora's LRU and in reference counts.
+const BOOKKEEPING: usize = 576;
 /// How many fetches of a namespace may go on without a client.
 const MAX_BACKGROUND: usize = 64;
 /// How many used entries one eviction skips. That bounds the time for which it holds the lock.
@@ -70,6 +73,7 @@ impl Store {
     pub(super) fn new(size: Option<usize>, memory_limit: Option<u64>) -> Self {
         Self(RwLock::new(Contents {
             slots: BTreeMap::new(),
+            resources: BTreeSet::new(),
             parts: BTreeMap::new(),
             tickets: BTreeSet::new(),
             issued: 0,
@@ -84,7 +88,7 @@ impl Store {
     pub(crate) fn find(&self, key: &mut Key, request: Forwarded<'_>) -> Option<Arc<Entry>> {
         let contents = self.read();
         let (_, mut slot) = contents.slots.range(key.variants()).next()?;
-        key.variance = [0; 16];
+        key.variance = 0;
         if !slot.entry.vary.is_empty() {
             *key = key.varied(&slot.entry.vary, request);
             slot = contents.slots.get(key)?;
@@ -96,11 +100,17 @@ impl Store {
     }
 
     /// Registers a fetch, before its request is sent. `policy` is the edition of the policy that turns the cache on.
-    pub(crate) fn ticket(self: &Arc<Self>, key: Key, namespace: &str, policy: u64) -> Ticket {
+    pub(crate) fn ticket(
+        self: &Arc<Self>,
+        key: Key,
+        resource: Resource,
+        namespace: &str,
+        policy: u64,
+    ) -> Ticket {
         let contents = &mut *self.write();
         contents.issued += 1;
         let number = contents.issued;
-        contents.tickets.insert((key.resource, number));
+        contents.tickets.insert((resource, number));
         let part = contents.parts.entry(namespace.into()).or_insert_with_key(|namespace| Part {
             account: Account::new(Arc::clone(namespace), Arc::clone(&contents.total)),
             order: new_order(),
@@ -110,6 +120,7 @@ impl Store {
             store: Arc::clone(self),
             account,
             key,
+            resource,
             number,
             policy,
             is_background: AtomicBool::new(false),
@@ -119,7 +130,9 @@ impl Store {
     /// Removes all responses of a resource, including those that are on their way.
     pub(crate) fn invalidate(&self, resource: Resource) {
         let mut contents = self.write();
-        contents.remove_all(resource.keys());
+        for (_, key) in Vec::from_iter(contents.resources.range(resource.keys()).copied()) {
+            contents.remove(key);
+        }
         for ticket in Vec::from_iter(contents.tickets.range((resource, 0)..=(resource, u64::MAX)).copied()) {
             contents.tickets.remove(&ticket);
         }
@@ -213,9 +226,8 @@ impl Contents {
         loop {
             let oldest = part.order.peek_lru(0)?;
             let key = Key {
-                resource: Resource(oldest.entry_id()?.get()),
-                request: oldest.key().primary,
-                variance: oldest.key().variance.as_deref().copied().unwrap_or_default(),
+                request: u128::from_ne_bytes(oldest.key().primary),
+                variance: oldest.key().variance.as_deref().copied().map_or(0, u128::from_ne_bytes),
             };
             if !self.slots.get(&key)?.was_used.swap(false, Relaxed) || skipped == MAX_SKIPPED {
                 return Some(key);
@@ -227,6 +239,7 @@ impl Contents {
 
     fn remove(&mut self, key: Key) {
         let Some(slot) = self.slots.remove(&key) else { return };
+        self.resources.remove(&(slot.resource, key));
         let Some(part) = self.parts.get_mut(&slot.namespace) else { return };
         part.order.remove((&order_key(key)).into());
         if part.order.total_items() == 0 {
@@ -235,9 +248,9 @@ impl Contents {
         }
     }
 
-    fn remove_all(&mut self, keys: RangeInclusive<Key>) {
-        while let Some((&key, _)) = self.slots.range(keys.clone()).next() {
-            self.remove(key);
+    fn remove_variants(&mut self, key: Key) {
+        while let Some((&variant, _)) = self.slots.range(key.variants()).next() {
+            self.remove(variant);
         }
     }
 }
@@ -261,12 +274,13 @@ impl Ticket {
         // A lookup takes the names from any one variant.
         if contents.slots.range(key.variants()).next().is_some_and(|(_, slot)| slot.entry.vary != entry.vary)
         {
-            contents.remove_all(key.variants());
+            contents.remove_variants(key);
         }
         contents.remove(key);
         let bytes = BOOKKEEPING + entry.head_size;
         let slot = Slot {
             entry: Arc::clone(entry),
+            resource: self.resource,
             namespace: Arc::clone(&self.account.namespace),
             policy: self.policy,
             was_used: AtomicBool::new(false),
@@ -275,6 +289,7 @@ impl Ticket {
         let part = contents.parts.get(&slot.namespace).ok_or(Reason::NoRoom)?;
         part.order.admit(order_key(key), bytes + entry.body.weight(), UNIX_EPOCH);
         contents.slots.insert(key, Box::new(slot));
+        contents.resources.insert((self.resource, key));
         Ok(())
     }
 
@@ -293,14 +308,13 @@ impl Ticket {
     }
 
     fn is_valid_in(&self, contents: &Contents) -> bool {
-        contents.tickets.contains(&(self.key.resource, self.number))
-            && contents.policies.contains(&self.policy)
+        contents.tickets.contains(&(self.resource, self.number)) && contents.policies.contains(&self.policy)
     }
 }
 
 impl Drop for Ticket {
     fn drop(&mut self) {
-        self.store.write().tickets.remove(&(self.key.resource, self.number));
+        self.store.write().tickets.remove(&(self.resource, self.number));
         if self.is_background.load(Relaxed) {
             self.account.background.fetch_sub(1, Relaxed);
         }
@@ -312,8 +326,11 @@ fn new_order() -> lru::Manager<1> {
     lru::Manager::with_capacity(usize::MAX, 0)
 }
 
-fn order_key(Key { resource, request, variance }: Key) -> CacheEntryKey {
-    let variance = (variance != [0; 16]).then(|| Box::new(variance));
-    let key = CompactCacheKey { primary: request, variance, user_tag: Box::default() };
-    CacheEntryKey::identified(key, CacheEntryId::new(resource.0))
+fn order_key(Key { request, variance }: Key) -> CacheEntryKey {
+    let variance = (variance != 0).then(|| Box::new(variance.to_ne_bytes()));
+    CacheEntryKey::KeyOnly(CompactCacheKey {
+        primary: request.to_ne_bytes(),
+        variance,
+        user_tag: Box::default(),
+    })
 }

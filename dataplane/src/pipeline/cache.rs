@@ -9,7 +9,7 @@ use postern_config::{AuthService, ExternalAuth, ExternalCheck};
 
 use super::{Destination, MatchedRoute, Passage};
 use crate::backend::{Backend, begins_login};
-use crate::cache::{Key, KeyHasher, Terms};
+use crate::cache::{Key, KeySecret, Terms};
 use crate::codec::headers::{identifies_client, list};
 use crate::codec::sanitize::is_of_proxies;
 use crate::codec::{RequestHeader, raw_target, target, upgrade};
@@ -69,6 +69,7 @@ impl<'a> CacheRequest<'a> {
                 header::CONTENT_TYPE if is_grpc(&self.head.headers) => return Err(Reason::Request),
                 header::UPGRADE if upgrade::is_requested(self.head) => return Err(Reason::Request),
                 header::IF_MATCH | header::IF_UNMODIFIED_SINCE => return Err(Reason::Request),
+                _ if is_everyday(name) => {}
                 _ if is_among(name, &METHOD_OVERRIDES) => return Err(Reason::Method),
                 _ => terms.has_credentials |= identifies_client(name),
             }
@@ -82,28 +83,39 @@ impl<'a> CacheRequest<'a> {
     }
 
     /// Returns the key, without the headers that a response names in `Vary`.
-    pub(crate) fn key(&self, terms: &Terms, backend: &Backend, mut hasher: KeyHasher) -> Key {
-        let (authority, target) = (target::authority(self.head), target::path_and_query(self.head));
-        let resource = hasher.resource(&self.matched.action.rule.route.key.namespace, authority, target);
+    pub(crate) fn key(&self, terms: &Terms, backend: &Backend, secret: &KeySecret) -> Key {
+        let mut hasher = secret.hasher();
+        hasher.bytes(self.matched.action.rule.route.key.namespace.as_bytes());
+        // A key belongs to one URL of the client, by which it is invalidated.
+        hasher.bytes(self.replaced_target().unwrap_or_default().as_bytes());
         // Editions stand for the rule, the backendRef and all of their configuration.
         let filters = &self.passage.filters;
         for list in [filters.listener.as_deref(), filters.rule, filters.backend_ref] {
             hasher.number(list.map_or(0, |list| list.edition));
         }
         hasher.number(self.policy.editions_in_force);
+        hasher.number(self.policies().count() as u64);
         self.policies().for_each(|policy| hasher.number(policy.edition));
         hasher.number(backend.origin());
         let flags = [terms.has_credentials, terms.has_cookies, self.inbound.is_trusted_proxy];
-        hasher.bytes(&flags.map(u8::from));
-        hasher.number(filters.arrival.port.into());
-        for (_, value) in self.common_parts(&backend.name) {
-            hasher.bytes(&value);
+        let port = u64::from(filters.arrival.port);
+        hasher.number(flags.into_iter().fold(port, |bits, flag| (bits << 1) | u64::from(flag)));
+        for (_, value) in &self.common_parts(&backend.name) {
+            hasher.bytes(value);
         }
         self.further_parts(backend.proxy_protocol.is_some(), &mut |name, value| {
             hasher.bytes(name.as_bytes());
             hasher.bytes(value);
         });
-        hasher.finish(resource)
+        hasher.finish()
+    }
+
+    /// Returns the normalized target of the client, if the backend gets another one.
+    fn replaced_target(&self) -> Option<Cow<'a, str>> {
+        let forwarded = self.passage.rewrites.path_and_query.as_deref()?;
+        let normalized = target::Rewrites::normalized(self.head).path_and_query;
+        let own = normalized.map_or(Cow::Borrowed(target::path_and_query(self.head)), Cow::Owned);
+        (own != forwarded).then_some(own)
     }
 
     /// Returns the names and the values of the parts that every key has.
@@ -132,7 +144,11 @@ impl<'a> CacheRequest<'a> {
         if let Some(certificate) = self.certificate() {
             add("client certificate", certificate.sha256.as_bytes());
         }
-        let mut headers = Vec::from_iter(self.head.headers.iter().filter(|(name, _)| self.is_keyed(name)));
+        // Without guards and computed headers, only proxies write any.
+        let may_write = self.matched.guards.is_some()
+            || self.passage.filters.iter().any(|filters| filters.computed.is_some());
+        let is_keyed = |name: &HeaderName| (may_write || is_of_proxies(name)) && self.is_keyed(name);
+        let mut headers = Vec::from_iter(self.head.headers.iter().filter(|(name, _)| is_keyed(name)));
         headers.sort_by(|(left, _), (right, _)| left.as_str().cmp(right.as_str()));
         for (name, value) in headers {
             match *name {
@@ -178,6 +194,27 @@ impl<'a> CacheRequest<'a> {
                 .any(|filters| filters.computed.as_ref().is_some_and(|computed| computed.covers(name)));
         is_written && !is_incidental(name)
     }
+}
+
+/// Returns whether browsers send a header with most requests, and it names no user or method. That saves searching the lists.
+fn is_everyday(name: &HeaderName) -> bool {
+    matches!(
+        name.as_str(),
+        "accept"
+            | "accept-encoding"
+            | "accept-language"
+            | "connection"
+            | "host"
+            | "priority"
+            | "referer"
+            | "sec-ch-ua"
+            | "sec-ch-ua-mobile"
+            | "sec-ch-ua-platform"
+            | "sec-fetch-dest"
+            | "sec-fetch-mode"
+            | "sec-fetch-site"
+            | "user-agent"
+    )
 }
 
 fn is_among(name: &HeaderName, all: &[&str]) -> bool {

@@ -101,7 +101,8 @@ impl CacheOutcome {
     /// Returns the value of `Cache-Status` (RFC 9211).
     pub(crate) fn header(self) -> HeaderValue {
         let fixed = match self {
-            Self::Hit => "postern; hit",
+            // Checked by the compiler, not by each hit.
+            Self::Hit => return const { HeaderValue::from_static("postern; hit") },
             Self::Collapsed => "postern; fwd=miss; collapsed",
             Self::Stale => "postern; hit; detail=stale",
             Self::StaleOnError(status) => {

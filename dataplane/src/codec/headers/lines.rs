@@ -2,6 +2,7 @@
 //!
 //! Most responses are passed on without a look at their headers, so a map is built only when something asks for one.
 
+use std::num::NonZeroU32;
 use std::ops::Range;
 use std::sync::OnceLock;
 
@@ -16,6 +17,8 @@ pub(crate) struct HeaderLines {
     /// The value of `Content-Length`.
     pub(in crate::codec) length: Option<u64>,
     pub(in crate::codec) has_date: bool,
+    /// Where `bytes` go on with the output of [`Self::write_forwarded`], after [`Self::prewrite`].
+    prewritten: Option<NonZeroU32>,
     map: OnceLock<HeaderMap>,
 }
 
@@ -38,7 +41,14 @@ pub(in crate::codec) fn place(head: &[u8], part: &[u8]) -> Range<usize> {
 impl HeaderLines {
     /// Starts without a line, and with room for `count` lines of the head `bytes`.
     pub(in crate::codec) fn new(bytes: Bytes, count: usize) -> Self {
-        Self { bytes, lines: Vec::with_capacity(count), length: None, has_date: false, map: OnceLock::new() }
+        Self {
+            bytes,
+            lines: Vec::with_capacity(count),
+            length: None,
+            has_date: false,
+            prewritten: None,
+            map: OnceLock::new(),
+        }
     }
 
     /// Adds a header whose name and value are valid, and are slices of the head.
@@ -62,6 +72,16 @@ impl HeaderLines {
     pub(in crate::codec) fn remove_length(&mut self) {
         self.length = None;
         self.lines.retain(|line| !self.bytes[line.name.clone()].eq_ignore_ascii_case(b"content-length"));
+    }
+
+    /// Prepares headers that no longer change for being written many times. That at most doubles their bytes. Returns the head,
+    /// which has moved.
+    pub(crate) fn prewrite(&mut self) -> Bytes {
+        let (mut both, length) = (self.bytes.to_vec(), self.bytes.len());
+        self.write_forwarded(&mut both);
+        self.bytes = Bytes::copy_from_slice(&both);
+        self.prewritten = u32::try_from(length).ok().and_then(NonZeroU32::new);
+        self.bytes.slice(..length)
     }
 
     /// Returns the values of the headers with this name, in any case.
@@ -100,6 +120,9 @@ impl HeaderLines {
 
     /// Writes the headers that the client gets, with their names in lower case.
     pub(super) fn write_forwarded(&self, out: &mut Vec<u8>) {
+        if let Some(start) = self.prewritten {
+            return out.extend_from_slice(&self.bytes[start.get() as usize..]);
+        }
         for Line { name, value, .. } in self.lines.iter().filter(|line| line.is_forwarded) {
             let start = out.len();
             if self.bytes.get(name.end..value.start) == Some(b": ") {

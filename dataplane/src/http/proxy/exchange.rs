@@ -203,7 +203,8 @@ async fn read_response_head(
     }
 }
 
-fn write_head(
+/// Runs the steps of a response, and writes its head. Leaves what the body has to pass in `transforms`.
+pub(super) fn write_head(
     downstream: &mut Downstream,
     head: &ResponseHead<'_>,
     ended: bool,
@@ -222,7 +223,7 @@ fn write_head(
 }
 
 /// Copies the response body to the client. Data is flushed when the endpoint pauses or the buffer is full.
-async fn copy_response_body(
+pub(super) async fn copy_response_body(
     source: &mut impl ResponseSource,
     mut writer: BodyWriter,
     transforms: Transforms,

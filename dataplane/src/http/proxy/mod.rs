@@ -150,10 +150,12 @@ async fn forward<'m>(
         begin_exchange(live, &destination, passage, mirrors);
         live.record.backend = Some(lineage.clone());
         let fault = if passage.filters.cache().is_some()
+            && let Some(matched) = destination.matched
             && let Some(lookup) = cached::prepare(live, passage, &destination, &version)
         {
             drop(version);
-            let request = Cached { live, passage, destination: &destination, lineage: &lineage, lookup };
+            let request =
+                Cached { live, passage, destination: &destination, matched, lineage: &lineage, lookup };
             match request.serve(latest).await {
                 Ok(reply) => return stop_with(reply),
                 Err(fault) => fault,

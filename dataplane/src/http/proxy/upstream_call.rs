@@ -506,7 +506,7 @@ impl<'c> UpstreamCall<'c> {
     }
 
     /// Returns the options for a response of this endpoint.
-    pub(super) fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'_> {
+    pub(super) fn options_for(&self, endpoint: SocketAddr) -> ResponseOptions<'c> {
         let session = self.session.filter(|session| session.needs_token(endpoint));
         ResponseOptions { session: session.map(|session| (session, endpoint)), ..self.options }
     }

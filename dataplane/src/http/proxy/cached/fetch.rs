@@ -20,6 +20,7 @@ use crate::codec::downstream::{Detached, Interim};
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
 use crate::codec::local_reply::LocalReply;
+use crate::codec::target;
 use crate::pipeline::Stop;
 use crate::state::local::Local;
 use crate::telemetry::cache::{CacheOutcome, Reason};
@@ -88,12 +89,10 @@ pub(super) fn refresh(
 }
 
 fn ticket(request: &Cached<'_, '_, '_>) -> Arc<Ticket> {
-    let namespace = &request.matched().action.rule.route.key.namespace;
-    Arc::new(request.live.context.shared.cache.store.ticket(
-        request.lookup.key,
-        namespace,
-        request.lookup.policy,
-    ))
+    let namespace = &request.matched.action.rule.route.key.namespace;
+    let (cache, head) = (&request.live.context.shared.cache, request.live.downstream.request());
+    let resource = cache.secret.resource(namespace, target::authority(head), target::path_and_query(head));
+    Arc::new(cache.store.ticket(request.lookup.key, resource, namespace, request.lookup.policy))
 }
 
 /// `until` is `None` if no client waits.
@@ -110,7 +109,7 @@ fn spawn(
     let (detached, wanted) = Detached::new(request.live.downstream.request().clone(), to_client.clone());
     let (is_shared, context) = (lead.is_some(), Arc::clone(request.live.context));
     let outbound = Outbound::new(request, latest, detached);
-    let (lookup, client) = (*request.lookup, Some(client));
+    let (lookup, client) = (request.lookup, Some(client));
     let mut fetch = Fetch { outbound, lookup, ticket: Arc::clone(&ticket), lead, stale, client };
     let unwanted = async move {
         to_client.closed().await;

@@ -31,7 +31,7 @@ pub(in crate::http::proxy) fn after(
         .map(|name| resolve(response.headers.map().get(name)?.to_str().ok()?, request));
     let (namespace, authority) = (&rule.route.key.namespace, target::authority(request));
     for target in named.iter().flatten().map(String::as_str).chain([target::path_and_query(request)]) {
-        cache.store.invalidate(cache.hasher.resource(namespace, authority, target));
+        cache.store.invalidate(cache.secret.resource(namespace, authority, target));
     }
 }
 

@@ -13,10 +13,10 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use http::{HeaderMap, HeaderName, header};
+use http::{HeaderMap, HeaderName, HeaderValue, header};
 
 use super::effects::Live;
-use super::exchange::copy_response;
+use super::exchange::{copy_response_body, write_head};
 use super::source::ResponseSource;
 use super::upstream_call::UpstreamCall;
 use crate::backend::{Backend, Latest, Lineage};
@@ -24,6 +24,7 @@ use crate::cache::{Entry, Forwarded, Key, Selection, Terms};
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
 use crate::codec::local_reply::LocalReply;
+use crate::codec::transform::Transforms;
 use crate::pipeline::{CacheRequest, Destination, MatchedRoute, Passage};
 use crate::state::local::Local;
 use crate::telemetry::cache::{CacheOutcome, Reason};
@@ -46,8 +47,9 @@ pub(super) struct Cached<'a, 'l, 'm> {
     pub(super) live: &'a mut Live<'l>,
     pub(super) passage: &'a mut Passage<'m>,
     pub(super) destination: &'a Destination<'m>,
+    pub(super) matched: &'m MatchedRoute,
     pub(super) lineage: &'a Local<Lineage>,
-    pub(super) lookup: Box<Lookup>,
+    pub(super) lookup: Lookup,
 }
 
 /// Returns how a request uses the cache; `None` if it is forwarded like one without a policy.
@@ -57,7 +59,7 @@ pub(super) fn prepare(
     passage: &mut Passage<'_>,
     destination: &Destination<'_>,
     backend: &Backend,
-) -> Option<Box<Lookup>> {
+) -> Option<Lookup> {
     let context = live.context;
     let request = CacheRequest::new(live.downstream.request(), passage, destination, &context.inbound)?;
     let reason = match request.terms(live.downstream.has_body()) {
@@ -67,13 +69,8 @@ pub(super) fn prepare(
             Reason::ConnectionLogin
         }
         Ok(terms) => {
-            let key = request.key(&terms, backend, context.shared.cache.hasher);
-            return Some(Box::new(Lookup {
-                key,
-                terms,
-                policy: request.policy.edition,
-                origin: backend.origin(),
-            }));
+            let key = request.key(&terms, backend, &context.shared.cache.secret);
+            return Some(Lookup { key, terms, policy: request.policy.edition, origin: backend.origin() });
         }
         Err(reason) => reason,
     };
@@ -97,20 +94,14 @@ impl<'a> Cached<'a, '_, '_> {
     /// Sends the response, or returns the reply that the client has to get instead.
     /// Boxed and opaque, so that other requests pay neither for its size nor for its code.
     #[inline(never)]
-    pub(super) fn serve(self, latest: Local<Latest>) -> BoxFuture<'a, Result<Option<LocalReply>, Fault>> {
-        Box::pin(self.look_up(latest))
-    }
-
-    async fn look_up(mut self, latest: Local<Latest>) -> Result<Option<LocalReply>, Fault> {
+    pub(super) fn serve(mut self, latest: Local<Latest>) -> BoxFuture<'a, Result<Option<LocalReply>, Fault>> {
         if let Some(entry) = self.find() {
             let age = entry.freshness.age();
             if entry.freshness.is_fresh(age) {
-                drop(latest);
-                return self.send(entry, age, CacheOutcome::Hit).await;
+                return Box::pin(async move { self.send(entry, age, CacheOutcome::Hit).await });
             }
         }
-        // Boxed: its future would enlarge that of every hit.
-        Box::pin(self.miss(latest)).await
+        Box::pin(async move { self.miss(latest).await })
     }
 
     fn find(&mut self) -> Option<Arc<Entry>> {
@@ -118,10 +109,6 @@ impl<'a> Cached<'a, '_, '_> {
         let forwarding = self.passage.rewrites.forwarding(&context.forwarding);
         let request = Forwarded { head: self.live.downstream.request(), forwarding };
         context.shared.cache.store.find(&mut self.lookup.key, request)
-    }
-
-    fn matched(&self) -> &MatchedRoute {
-        self.destination.matched.expect("only the requests of a rule have a key")
     }
 
     /// Sends a stored response through the steps of a response.
@@ -132,16 +119,26 @@ impl<'a> Cached<'a, '_, '_> {
         outcome: CacheOutcome,
     ) -> Result<Option<LocalReply>, Fault> {
         announce(self.passage, outcome);
-        self.passage.filters.added_headers.push((header::AGE, age.as_secs().into()));
+        // The conversion from a number would allocate twice.
+        let age = HeaderValue::from_str(itoa::Buffer::new().format(age.as_secs()));
+        self.passage.filters.added_headers.extend(age.map(|age| (header::AGE, age)));
         let Live { downstream, context, deadlines, record, .. } = &mut *self.live;
         let mut source = Selection::new(entry, downstream.request());
-        let call = UpstreamCall::new(context, deadlines, self.lineage, self.destination, self.passage);
-        // A hit prolongs a session, but begins none, since no endpoint has seen the client.
-        let confirming = record.endpoint.filter(|_| outcome == CacheOutcome::Revalidated);
-        let endpoint = confirming.or_else(|| self.destination.session.as_ref()?.endpoint());
-        let options = endpoint.map_or(call.options, |endpoint| call.options_for(endpoint));
-        copy_response(downstream, &mut source, &mut record.upload, &options, deadlines, &mut record.progress)
-            .await?;
+        let options = {
+            let call = UpstreamCall::new(context, deadlines, self.lineage, self.destination, self.passage);
+            // A hit prolongs a session, but begins none, since no endpoint has seen the client.
+            let confirming = record.endpoint.filter(|_| outcome == CacheOutcome::Revalidated);
+            let endpoint = confirming.or_else(|| self.destination.session.as_ref()?.endpoint());
+            endpoint.map_or(call.options, |endpoint| call.options_for(endpoint))
+        };
+        // Unlike other requests, this one has no body to send meanwhile, and is no gRPC call.
+        let body = {
+            let (head, mut transforms) = (source.head(), Transforms::default());
+            let writer = write_head(downstream, &head, source.is_done(), &options, &mut transforms)?;
+            record.progress.status = Some(head.status);
+            copy_response_body(&mut source, writer, transforms, &options, deadlines, &mut record.progress)
+        };
+        body.await?;
         Ok(None)
     }
 }

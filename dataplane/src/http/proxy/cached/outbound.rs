@@ -76,7 +76,7 @@ impl Outbound {
             downstream: Downstream::Detached(Box::new(detached)),
             context,
             passage,
-            destination: OwnedDestination::new(request.destination, request.matched()),
+            destination: OwnedDestination::new(request.destination, request.matched),
             latest,
             lineage: request.lineage.clone(),
             deadlines: Deadlines::new(),
