@@ -14,7 +14,7 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
     (
         "added headers",
         "413, custom error pages, the redirects to a sign-in page and to a final slash, and responses of a `server-snippet` get \
-         the added headers too",
+         the same added headers as the other responses of their path",
     ),
     (
         "authorization services",
@@ -41,7 +41,8 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
     ),
     (
         "error pages",
-        "the proxy's own pages can have other bodies, and a client that is denied for the whole host gets a custom page",
+        "the proxy's own pages can have other bodies, a client that is denied for the whole host gets a custom page, and the \
+         Service with the pages is told the Ingress for 413 too",
     ),
     (
         "header names",
@@ -70,7 +71,8 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
     ),
     (
         "untrusted peers",
-        "with `use-forwarded-headers`, only peers in `proxy-real-ip-cidr` can name the scheme, the host and the port",
+        "with `use-forwarded-headers`, only peers in `proxy-real-ip-cidr` can name the scheme, the host, the port and earlier \
+         addresses in `X-Forwarded-For`",
     ),
     INTERNAL_REDIRECTS,
 ];
