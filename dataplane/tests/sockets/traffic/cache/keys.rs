@@ -5,7 +5,7 @@ use postern_dataplane_support::blocking::{Backend, Gateway};
 use serde_json::json;
 
 use super::{HIT, PUBLIC, STORED, Scene, caching, last, outcome, start, status};
-use crate::traffic::{WEB, answering, get, response};
+use crate::traffic::{WEB, answering, get, post, response};
 
 #[test]
 fn connection_with_an_ntlm_login_neither_reads_nor_fills_the_cache() {
@@ -107,4 +107,17 @@ fn response_of_a_standby_is_not_served_for_its_primary() {
         let answer = gateway.ask(&get("/", ""));
         assert_eq!((&*answer.body, status(&answer)), expected);
     }
+}
+
+#[test]
+fn urls_that_are_rewritten_to_one_target_are_invalidated_separately() {
+    let backend = answering(response(200, PUBLIC, "body"));
+    let mut config = caching(&backend);
+    config["routes"]["HTTPRoute/shop/web"]["rules"][0]["action"]["filters"] =
+        json!([{ "type": "urlRewrite", "path": { "type": "replaceFullPath", "value": "/c" } }]);
+    let gateway = start(config);
+    let outcomes = || ["/a", "/b", "/x/../b", "/c"].map(|path| outcome(&gateway, path, ""));
+    assert_eq!(outcomes(), [STORED, STORED, HIT, STORED]);
+    gateway.ask(&post("/b", 1));
+    assert_eq!(outcomes(), [HIT, STORED, HIT, HIT]);
 }
