@@ -79,7 +79,7 @@ def saved(config: dict[str, Any], key: str) -> str:
 def parameter_flags(serve: list[str]) -> list[str]:
     """The flags of a data plane for the PosternParameters in the last file of `serve`, which `manifests.text` has written."""
     file = [value for flag, value in pairwise(serve) if flag == "-f"][-1]
-    objects = map(json.loads, Path(file).read_text().split("---\n")[1:])
+    objects = [json.loads(document) for document in Path(file).read_text().split("---\n") if document.startswith("{")]
     settings = next(found["spec"]["dataPlane"] for found in objects if found["kind"] == "PosternParameters")
     trusted = settings.pop("trustedProxies", None)
     if not trusted or settings != {"clientAddress": {"from": "TrustedProxies"}}:

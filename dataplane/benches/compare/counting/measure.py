@@ -22,6 +22,8 @@ from counting.cases import Case
 from counting.clients import Ports
 
 WARM_UP = 3
+# Only the thread that reads the use of memory calls this. Its work grows with the time that a case takes, and not with the requests.
+MEMORY_WATCH = "net::overload::update"
 CALLGRIND = [
     "valgrind", "-q", "--tool=callgrind", "--instr-atstart=no", "--collect-systime=yes", "--separate-threads=yes",
     "--compress-strings=no", "--compress-pos=no",
@@ -85,7 +87,8 @@ def count(postern: str, dataplane: str | None, case: Case, keep: Path | None) ->
             for rounds, action in ((1, "instrumentation on"), (WARM_UP, "dump"), (case.rounds, "dump")):
                 responses = turns.play(pid, backend, clients, rounds)
                 subprocess.run(["vgdb", pipes, f"--pid={pid}", *action.split()], check=True, capture_output=True)
-        threads = {it: profile.read(it) for it in Path(folder).glob("profile.2-*")}
+        files = Path(folder).glob("profile.2-*")
+        threads = {file: profile.read(file) for file in files if MEMORY_WATCH not in file.read_text()}
         worker = max(threads, key=lambda it: threads[it]["instructions"])
         if threads[worker]["instructions"] < 0.95 * sum(it["instructions"] for it in threads.values()):
             raise SystemExit("the worker has executed less than 95 % of the instructions, and only the worker is counted")
