@@ -31,6 +31,8 @@ pub(super) struct KeptBody {
 enum Content {
     /// What has been passed on so far.
     Beginning(Vec<u8>),
+    /// All of it has been passed on.
+    Passed(Vec<Bytes>),
     /// It is being read before there is an endpoint.
     Arriving,
     /// All of it was read before there was an endpoint.
@@ -249,6 +251,20 @@ impl KeptBody {
         copy.extend_from_slice(chunk);
     }
 
+    /// Does the same for the last chunk of a body, whose buffer the request holds anyway. If that chunk is the bulk of the body,
+    /// it is shared instead of copied.
+    pub(super) fn append_last(&mut self, chunk: &Bytes, is_http2: bool) {
+        let Content::Beginning(copy) = &mut self.content else { return };
+        if self.optional.is_some() || chunk.len() <= UNCOUNTED || copy.len() + chunk.len() > MAX_REPLAY {
+            return self.append(chunk, is_http2);
+        }
+        self.optional = self.context.shared.bodies.for_retry(self.context.owner(self.route), MAX_REPLAY);
+        if self.optional.is_none() {
+            return self.drop_copy();
+        }
+        self.content = Content::Passed(vec![std::mem::take(copy).into(), chunk.clone()]);
+    }
+
     /// Records that an endpoint has taken all of the body. From here on, only a retry needs it, so that a backend that takes
     /// minutes to respond keeps no other request waiting for room.
     pub(super) fn sent(&mut self) {
@@ -285,7 +301,7 @@ impl KeptBody {
         match &self.content {
             Content::Beginning(copy) if copy.is_empty() => Some(Vec::new()),
             Content::Beginning(copy) => Some(vec![Bytes::copy_from_slice(copy)]),
-            Content::Whole(body) | Content::Buffered(body) => Some(body.clone()),
+            Content::Passed(body) | Content::Whole(body) | Content::Buffered(body) => Some(body.clone()),
             Content::Arriving | Content::Dropped => None,
         }
     }
@@ -327,7 +343,7 @@ impl KeptBody {
 
     /// Returns whether [`Self::replay`] has anything to return.
     pub(super) fn is_replayable(&self) -> bool {
-        matches!(self.content, Content::Beginning(_) | Content::Whole(_) | Content::Buffered(_))
+        !matches!(self.content, Content::Arriving | Content::Dropped)
     }
 
     /// Returns whether the body is being read before there is an endpoint.

@@ -297,7 +297,7 @@ impl Upload {
             }
             let taken = match chunk {
                 None => Err(BodyError::Disconnected),
-                Some(chunk) => self.pass_on(chunk?)?,
+                Some(chunk) => self.pass_on(chunk?, downstream)?,
             };
             deadlines.restart_attempt();
             if taken.is_err() {
@@ -329,7 +329,11 @@ impl Upload {
     }
 
     /// Passes a chunk on. The outer result is a fault of the client, the inner one an error of the endpoint.
-    fn pass_on(&mut self, chunk: Option<Bytes>) -> Result<Result<(), BodyError>, Fault> {
+    fn pass_on(
+        &mut self,
+        chunk: Option<Bytes>,
+        downstream: &Downstream,
+    ) -> Result<Result<(), BodyError>, Fault> {
         let Some(writer) = &mut self.writer else { return Ok(Err(BodyError::Disconnected)) };
         let Some(chunk) = chunk else {
             self.is_read = true;
@@ -342,7 +346,14 @@ impl Upload {
         }
         self.mirrors.retain_mut(|mirror| mirror.write(&chunk));
         if let Some(kept) = &mut self.kept {
-            kept.append(&chunk, matches!(writer, BodyWriter::H2 { .. }));
+            let is_http2 = matches!(writer, BodyWriter::H2 { .. });
+            match downstream {
+                // In other protocols, a chunk would keep a buffer of the whole connection alive.
+                Downstream::H1(request) if request.framing == Framing::Length(self.bytes) => {
+                    kept.append_last(&chunk, is_http2)
+                }
+                _ => kept.append(&chunk, is_http2),
+            }
         }
         match writer.write(chunk) {
             Ok(()) => Ok(Ok(())),

@@ -179,6 +179,21 @@ fn retry_needs_the_whole_request_body() {
 }
 
 #[test]
+fn each_retry_gets_all_of_a_body_that_fits_the_replay_buffer() {
+    for (length, status, attempts) in [(18_000, 200, 3), (30_000, 200, 3), (65_536, 200, 3), (65_537, 503, 1)]
+    {
+        let backend = flaky(2);
+        let retry = json!({ "retry": { "attempts": 2, "codes": [503], "backoff": 1 } });
+        let gateway = gateway_to(retry, json!([backend.address()]));
+        let body = String::from_iter(('a'..='w').cycle().take(length));
+        let request = format!("PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: {length}\r\n\r\n{body}");
+        assert_eq!(gateway.ask(&request).status, status, "{length} bytes");
+        let whole = Vec::from_iter(backend.received().iter().map(|request| request.body == body.as_bytes()));
+        assert_eq!(whole, vec![true; attempts], "{length} bytes");
+    }
+}
+
+#[test]
 fn retry_goes_to_another_endpoint() {
     let (failing, backend) = (flaky(usize::MAX), flaky(0));
     let retry = json!({ "retry": { "attempts": 1, "codes": [503], "backoff": 1 } });
