@@ -13,6 +13,7 @@ use tokio::io::AsyncWriteExt;
 use tokio::time::{sleep, timeout};
 
 use super::socket::MAX_UNREAD;
+use super::spare::recycle;
 use super::stream::Conn;
 
 /// Copies both ways between a client and an endpoint.
@@ -156,7 +157,7 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
     to.flush().await.map_err(CopyError::Write)?;
     let mut room = SMALL_READ_SIZE;
     loop {
-        // A new one each time, so that silent connections keep none.
+        // Another one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
         let mut is_open = from.read_up_to(room, &mut buffer).await;
         room = if buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { READ_SIZE };
@@ -170,6 +171,7 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
             }
         }
         to.write_all(&buffer).await.map_err(CopyError::Write)?;
+        recycle(buffer);
         to.flush().await.map_err(CopyError::Write)?;
         if !is_open.map_err(CopyError::Read)? {
             break;

@@ -1,5 +1,6 @@
 //! Tunnels: after a 101, bytes are copied both ways until both sides have closed.
 
+use std::panic::resume_unwind;
 use std::time::Duration;
 
 use http::{StatusCode, header};
@@ -13,7 +14,7 @@ use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::{ResponseHead, ResponseHeaders};
 use crate::codec::upgrade;
-use crate::net::{Cause, Conn, Relay};
+use crate::net::{AbortOnDrop, Cause, Conn, Relay};
 use crate::pipeline::response::{Body, Response};
 
 /// Turns the exchange into a tunnel. The timeouts of the request end with its response, the 101; a tunnel has only
@@ -71,13 +72,21 @@ pub(super) async fn run(
     progress.bytes = begun.len() as u64;
     let _counts = (client.count_reads(&mut upload.bytes), endpoint.count_reads(&mut progress.bytes));
     let idle_limit = options.limits.tunnel_idle.max(options.timeouts.shortest().unwrap_or_default());
-    copy_both_ways(&client, &endpoint, options.idle.unwrap_or(idle_limit)).await
+    // In the task of the request, each message would poll all futures around this one, and their timers.
+    let copying =
+        tokio::spawn(copy_both_ways(client.clone(), endpoint.clone(), options.idle.unwrap_or(idle_limit)));
+    let _abort = AbortOnDrop(copying.abort_handle());
+    copying.await.unwrap_or_else(|error| match error.try_into_panic() {
+        Ok(panic) => resume_unwind(panic),
+        // The worker is stopping, which closes the client's connection.
+        Err(_) => Err(Fault::ClientGone),
+    })
 }
 
 /// Copies until both sides have closed, neither sends anything, or one of them fails. Once the backend has closed, the response
 /// is complete, whatever becomes of the client.
-async fn copy_both_ways(client: &Conn, endpoint: &Conn, idle_limit: Duration) -> Result<(), Fault> {
-    let relay = Relay { client, endpoint, idle: idle_limit, resets_endpoint: false };
+async fn copy_both_ways(client: Conn, endpoint: Conn, idle_limit: Duration) -> Result<(), Fault> {
+    let relay = Relay { client: &client, endpoint: &endpoint, idle: idle_limit, resets_endpoint: false };
     relay.run().await.or_else(|broken| match broken.cause {
         _ if broken.is_endpoint_done => Ok(()),
         Cause::Client => Err(Fault::ClientGone),
