@@ -2,9 +2,11 @@
 
 use std::io;
 use std::net::SocketAddr;
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::future::poll_immediate;
 use postern_common::Backoff;
 use socket2::Socket;
 use tokio::io::Interest;
@@ -59,10 +61,12 @@ impl Acceptor {
     /// Accepts until the drain starts, then takes what is already in the accept queue and closes the socket.
     pub(crate) async fn run(self) {
         let mut failures: u32 = 0;
+        let drain = self.drain.clone();
+        let mut started = pin!(drain.started());
         loop {
             let accepted = tokio::select! {
                 biased;
-                () = self.drain.started() => break,
+                () = &mut started => break,
                 accepted = self.listener.async_io(Interest::READABLE, accept) => accepted,
             };
             match accepted {
@@ -213,7 +217,8 @@ async fn handshake(
             return None;
         }
     };
-    let shaken = timeout_at(deadline, handshake::accept(tcp, port, is_requested, shared)).await;
+    // Boxed: connections without TLS would allocate and copy its size.
+    let shaken = timeout_at(deadline, Box::pin(handshake::accept(tcp, port, is_requested, shared))).await;
     match shaken.inspect_err(|_| HandshakeError::Timeout.report(&shared.metrics, port, client)).ok()? {
         Ok(Handshake::Http(stream, tls)) => http(Conn::tls_server(stream), Some(tls)),
         Ok(Handshake::Terminated(stream, tls, listener)) => {
@@ -256,6 +261,9 @@ async fn has_preface(conn: &Conn, context: &ConnectionContext) -> Option<(bool, 
     let limits = context.limits();
     // Most clients have sent their request by now. Once the reactor has seen that, no timer has to be set.
     tokio::task::yield_now().await;
+    if let Some(has_preface) = poll_immediate(conn.starts_with(PREFACE)).await {
+        return Some((has_preface.ok()?, Duration::ZERO));
+    }
     tokio::select! {
         biased;
         readable = conn.readable() => readable.ok()?,

@@ -74,6 +74,14 @@ impl Buffered {
         self.transport.socket()
     }
 
+    /// See [`Socket::cork`].
+    pub(super) fn cork(&mut self) {
+        match &mut self.transport {
+            Transport::Tcp(socket) => socket.cork(),
+            Transport::Tls(stream) => stream.get_mut().0.cork(),
+        }
+    }
+
     /// Returns whether there may be something to read that has left the socket already.
     fn has_plaintext(&self) -> bool {
         match &self.transport {
@@ -131,8 +139,8 @@ impl Buffered {
         }
         into.reserve(room);
         let read = each!(&mut self.transport, stream => pin!(stream.read_buf(into)).poll(cx));
-        if read.is_pending() && is_new {
-            // An idle connection keeps no buffer.
+        if is_new && into.is_empty() {
+            // An idle or closed connection keeps no buffer.
             spare::recycle(std::mem::take(into));
         }
         let read = match ready!(read) {

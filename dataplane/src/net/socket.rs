@@ -2,11 +2,11 @@
 
 use std::io::{self, IoSlice};
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
 use tokio::net::TcpStream;
 
 use super::platform;
@@ -23,6 +23,8 @@ pub(crate) struct Socket {
     is_reset: bool,
     /// Whether writes that fail count as done.
     ignores_failed_writes: bool,
+    /// Whether packets that are not full wait for the end of the stream.
+    is_corked: bool,
 }
 
 /// How the peer reads, which decides whether the socket can have a user timeout.
@@ -77,7 +79,15 @@ impl Socket {
     /// as soon as that could be the case.
     pub(crate) fn new(tcp: TcpStream) -> Self {
         let reader = Reader::Answered(0);
-        Self { tcp, sent: 0, reader, hello: None, is_reset: false, ignores_failed_writes: false }
+        Self {
+            tcp,
+            sent: 0,
+            reader,
+            hello: None,
+            is_reset: false,
+            ignores_failed_writes: false,
+            is_corked: false,
+        }
     }
 
     /// Wraps a socket whose peer always reads, as HTTP/2 does: its streams have flow control of their own.
@@ -110,6 +120,24 @@ impl Socket {
     /// have sent data that is still to be read.
     pub(crate) fn ignore_failed_writes(&mut self, ignores: bool) {
         self.ignores_failed_writes = ignores;
+    }
+
+    /// Has later writes hold back packets that are not full. Unlike `TCP_CORK`, this takes no system call of its own.
+    pub(super) fn cork(&mut self) {
+        self.is_corked = true;
+    }
+
+    fn poll_write_corked(&self, cx: &mut Context<'_>, slices: &[IoSlice<'_>]) -> Poll<io::Result<usize>> {
+        loop {
+            ready!(self.tcp.poll_write_ready(cx))?;
+            match self
+                .tcp
+                .try_io(Interest::WRITABLE, || platform::send_corked(&SockRef::from(&self.tcp), slices))
+            {
+                Err(error) if error.kind() == io::ErrorKind::WouldBlock => {}
+                written => return Poll::Ready(written),
+            }
+        }
     }
 
     /// Returns whether a write has learned that the peer has reset the connection without closing it first.
@@ -205,7 +233,11 @@ impl AsyncWrite for Socket {
         if let Some(withheld) = self.withheld(bytes.len()) {
             return withheld;
         }
-        match Pin::new(&mut self.tcp).poll_write(cx, bytes) {
+        let written = match self.is_corked {
+            true => self.poll_write_corked(cx, &[IoSlice::new(bytes)]),
+            false => Pin::new(&mut self.tcp).poll_write(cx, bytes),
+        };
+        match written {
             Poll::Ready(Err(error)) => self.failed(error, bytes.len()),
             written => self.count(written),
         }
@@ -224,7 +256,11 @@ impl AsyncWrite for Socket {
         if let Some(withheld) = self.withheld(size) {
             return withheld;
         }
-        match Pin::new(&mut self.tcp).poll_write_vectored(cx, slices) {
+        let written = match self.is_corked {
+            true => self.poll_write_corked(cx, slices),
+            false => Pin::new(&mut self.tcp).poll_write_vectored(cx, slices),
+        };
+        match written {
             Poll::Ready(Err(error)) => self.failed(error, size),
             written => self.count(written),
         }
@@ -249,6 +285,21 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
+
+    #[tokio::test]
+    async fn corked_writes_wait_for_room_and_arrive_without_a_close() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
+        let tcp = TcpStream::connect(listener.local_addr().expect("bound")).await.expect("open");
+        let (mut peer, _) = listener.accept().await.expect("open");
+        limit_unsent(&SockRef::from(&tcp));
+        let mut socket = Socket::new(tcp);
+        socket.cork();
+        let sent = b"0123456789".repeat(200_001);
+        let mut received = vec![0; sent.len()];
+        tokio::try_join!(socket.write_all(&sent), peer.read_exact(&mut received)).expect("open");
+        assert!(received == sent);
+        assert_eq!(socket.sent(), sent.len() as u64);
+    }
 
     #[tokio::test]
     async fn user_timeout_ends_when_a_slow_reader_may_have_no_room() {

@@ -329,8 +329,7 @@ impl Conn {
 
     /// Holds back the end of what is written until the connection is closed, for 200 ms at most, so that one packet has both.
     pub(crate) fn cork(&self) {
-        // Without the option, it takes one more packet.
-        let _ = platform::cork(&SockRef::from(self.io().socket().tcp()));
+        self.io().cork();
     }
 
     /// Completes a handshake whose last packet waits for data, and acknowledges what arrives at once again.

@@ -128,6 +128,8 @@ async fn exchange(
         AfterResponse::Done
             if conn.bytes_sent() <= FIRST_FLIGHT && conn.is_flushed() && conn.is_reusable() =>
         {
+            // Leaves the read buffer to the next connection.
+            drop(downstream.into_next());
             close_idle(conn).await;
             return None;
         }

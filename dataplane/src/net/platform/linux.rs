@@ -4,7 +4,7 @@
 //! expands to a call of `setsockopt` that the lint does not see. It is sound: nix passes the address and the size of its own C `int`,
 //! and the kernel only reads it. `.ci/run hygiene` refuses such macros in other files.
 
-use std::io;
+use std::io::{self, IoSlice};
 use std::net::UdpSocket;
 use std::time::Duration;
 
@@ -63,10 +63,14 @@ pub(crate) fn set_quick_ack(socket: &Socket, is_quick: bool) -> io::Result<()> {
     socket.set_tcp_quickack(is_quick)
 }
 
-/// Holds back packets that are not full, for 200 ms at most.
+/// Sends, but holds back a packet that is not full, for 200 ms at most.
 #[inline]
-pub(crate) fn cork(socket: &Socket) -> io::Result<()> {
-    socket.set_tcp_cork(true)
+pub(crate) fn send_corked(socket: &Socket, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+    let flags = nix::libc::MSG_MORE | nix::libc::MSG_NOSIGNAL;
+    match slices {
+        [bytes] => socket.send_with_flags(bytes, flags),
+        _ => socket.send_vectored_with_flags(slices, flags),
+    }
 }
 
 /// Sets the largest window that is offered to the sender.

@@ -1,6 +1,6 @@
 //! What macOS and other systems do in place of the calls in `linux.rs`. Connections work without the options that they lack.
 
-use std::io;
+use std::io::{self, IoSlice};
 use std::net::UdpSocket;
 use std::time::Duration;
 
@@ -28,9 +28,9 @@ pub(crate) fn set_quick_ack(_: &Socket, _: bool) -> io::Result<()> {
     Ok(())
 }
 
-/// Does nothing, which costs a packet.
-pub(crate) fn cork(_: &Socket) -> io::Result<()> {
-    Ok(())
+/// Sends at once, which costs a packet.
+pub(crate) fn send_corked(socket: &Socket, slices: &[IoSlice<'_>]) -> io::Result<usize> {
+    socket.send_vectored(slices)
 }
 
 /// Leaves the window to follow the size of the buffer.
