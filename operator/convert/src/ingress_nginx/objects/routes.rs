@@ -14,7 +14,7 @@ use crate::ingress_nginx::report::Report;
 use crate::ingress_nginx::rules::{Action, Rule};
 use crate::ingress_nginx::servers::Server;
 use crate::ingress_nginx::source::Source;
-use crate::ingress_nginx::{Verdict, paths};
+use crate::ingress_nginx::{Options, Verdict, paths};
 use crate::json::object;
 
 /// The most rules of an HTTPRoute.
@@ -59,7 +59,7 @@ impl Objects<'_> {
             Check { name: "policies", exempt_prefix: None }.once_for_fields(
                 settings(&action.policies),
                 || {
-                    policies(&action.policies, false).try_for_each(|(kind, _, fields)| {
+                    policies(&action.policies, self.options).try_for_each(|(kind, _, fields)| {
                         let mut spec = to_spec(fields);
                         spec["targetRefs"] = json!([target("route")]);
                         validate(kind, &spec)
@@ -146,7 +146,7 @@ impl Objects<'_> {
         let Rule { source, action: Action { policies: wanted, .. }, .. } = rules[0];
         let key = self.route_name("HTTPRoute", &source.key, server, suffix);
         let mut required = Vec::new();
-        for (kind, suffix, spec) in policies(wanted, !self.options.may_use_new_fields()) {
+        for (kind, suffix, spec) in policies(wanted, self.options) {
             let name = self.share(&source.key, kind, suffix, spec, Some(&key.name));
             required.extend((kind == "AccessPolicy").then(|| reference(kind, &name)));
         }
@@ -232,19 +232,22 @@ impl Objects<'_> {
 
 /// Returns the kind, the end of the name and the `spec` of each policy.
 ///
-/// For older releases, the request buffer, retries and balancing are a policy of their own. An older data plane must be able to
-/// refuse it and still apply the body limit and HSTS (decision 15).
-fn policies(
-    policies: &Policies,
-    is_for_older_releases: bool,
-) -> impl Iterator<Item = (&'static str, &'static str, Fields<'_>)> {
+/// An older data plane serves a route without a TrafficPolicy that it refuses (decision 15). So the body limit of a served Ingress
+/// shares no policy with newer fields. With the switch, most other settings can have those.
+fn policies<'p>(
+    policies: &'p Policies,
+    options: &Options,
+) -> impl Iterator<Item = (&'static str, &'static str, Fields<'p>)> + use<'p> {
     let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", fields(spec)));
     let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", fields(spec)));
-    let (buffer, rest): (Fields<'_>, Fields<'_>) = policies.traffic.iter().partition(|(name, _)| {
-        is_for_older_releases && ["balancing", "requestBuffer", "retry"].contains(&name.as_str())
-    });
+    let (suffix, names) = match options.is_drop_in {
+        true => ("body", &["requestBody"][..]),
+        false => ("proxy", &["balancing", "requestBuffer", "retry"][..]),
+    };
+    let (apart, rest): (Fields<'_>, Fields<'_>) =
+        policies.traffic.iter().partition(|(name, _)| options.is_live() && names.contains(&name.as_str()));
     let traffic =
-        [("traffic", rest), ("proxy", buffer), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
+        [("traffic", rest), (suffix, apart), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
             .into_iter()
             .filter(|(_, spec)| !spec.is_empty());
     access.chain(limits).chain(traffic.map(|(suffix, spec)| ("TrafficPolicy", suffix, spec)))

@@ -13,7 +13,7 @@ fn settings(snapshot: &mut Snapshot) -> &mut Annotations {
 }
 
 /// Returns a cluster whose class `nginx` is still that of ingress-nginx, with `data` in its ConfigMap.
-fn replaced(data: &Value, objects: &[Value]) -> Snapshot {
+pub(super) fn replaced(data: &Value, objects: &[Value]) -> Snapshot {
     let mut snapshot = cluster(objects);
     let class = json!({ "apiVersion": "networking.k8s.io/v1", "kind": "IngressClass", "metadata": { "name": "nginx" },
         "spec": { "controller": "k8s.io/ingress-nginx" } });

@@ -1,7 +1,9 @@
 //! The body limits and request buffers of served Ingresses.
 
 use postern_translate::{Translation, translate};
+use serde_json::json;
 
+use super::drop_in::replaced;
 use super::{cluster, config, ingress, key, translated};
 
 const MIB: Option<u64> = Some(1 << 20);
@@ -24,4 +26,14 @@ fn default_backend_of_the_controller_gets_the_length_of_bodies() {
     snapshot.settings.annotations.as_mut().expect("annotations").common.default_backend =
         Some((key("a/web"), 80));
     assert_eq!(body_settings(&translate(&snapshot)), [(MIB, MIB)]);
+}
+
+#[test]
+fn with_the_switch_no_newer_field_is_beside_the_body_limit() {
+    let app =
+        ingress("a/app", "x.test/", "web", &[("custom-http-errors", "404"), ("default-backend", "next")]);
+    let translation = translate(&replaced(&json!({ "use-gzip": "true", "gzip-disable": "msie6" }), &[app]));
+    let limiting =
+        config(&translation).traffic_policies.values().filter(|policy| policy.request_body.is_some());
+    assert_eq!(json!(Vec::from_iter(limiting)), json!([{ "requestBody": MIB }]));
 }
