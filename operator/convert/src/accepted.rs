@@ -1,23 +1,24 @@
 //! Remembers which converted objects were valid. Those of most Ingresses differ only in names and hosts, and validation would take
 //! more time than conversion.
 
-use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use serde_json::Value;
 
-/// The memory for outlines on each thread, in bytes. When it is full, all are forgotten.
+/// The memory for outlines, in bytes. When it is full, all are forgotten.
 const CAPACITY: usize = 1 << 20;
 /// An outline leaves out this many different names at most.
 const NAMES: usize = 64;
 
-thread_local! {
-    /// The outlines that have passed, and their size.
-    static ACCEPTED: RefCell<(BTreeSet<Vec<u8>>, usize)> = RefCell::default();
-}
+/// The outlines that have passed, and their size. Clones share them.
+#[derive(Clone, Debug, Default)]
+pub struct Accepted(Arc<Mutex<(BTreeSet<Vec<u8>>, usize)>>);
 
 /// A check that treats all ordinary names of objects alike, and all ordinary hostnames of routes.
 pub struct Check<'a> {
+    /// What it has accepted before.
+    pub accepted: &'a Accepted,
     /// Tells it from other checks.
     pub name: &'a str,
     /// The start of names that it accepts whatever follows.
@@ -50,17 +51,17 @@ impl Check<'_> {
             outline.word(b'k', name);
             outline.add(value, "", name);
         }
-        if ACCEPTED.with_borrow(|(all, _)| all.contains(&outline.text)) {
+        let accepted = || self.accepted.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if accepted().0.contains(&outline.text) {
             return Ok(());
         }
         run()?;
-        ACCEPTED.with_borrow_mut(|(all, size)| {
-            if *size > CAPACITY {
-                (*all, *size) = Default::default();
-            }
-            *size += outline.text.capacity();
-            all.insert(outline.text);
-        });
+        let (all, size) = &mut *accepted();
+        if *size > CAPACITY {
+            (*all, *size) = Default::default();
+        }
+        *size += outline.text.capacity();
+        all.insert(outline.text);
         Ok(())
     }
 }
@@ -142,7 +143,7 @@ mod tests {
 
     #[test]
     fn only_other_ordinary_names_skip_the_check() {
-        let check = Check { name: "test", exempt_prefix: None };
+        let check = Check { accepted: &Accepted::default(), name: "test", exempt_prefix: None };
         let value = |[host, first, second, header]: [&str; 4]| json!({ "spec": { "hostnames": [host], "targetRefs": [{ "name": first }, { "name": second }], "set": { "name": header } } });
         assert_eq!(check.once(&value(["a.test", "a", "b", "x"]), || Ok::<_, ()>(())), Ok(()));
         assert_eq!(check.once(&value(["b.test", "c", "d", "x"]), || Err(())), Ok(()));

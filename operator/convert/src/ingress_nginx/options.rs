@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::annotations::{boolean, is_unclear};
 use super::controller::PROXIES_TRUSTED;
+use crate::accepted::Accepted;
 
 /// The objects that Ingresses and their annotations refer to.
 pub trait Cluster {
@@ -93,6 +94,8 @@ pub struct Options {
     pub forbidden_secrets: BTreeSet<(String, ObjectKey)>,
     /// The checks of translation, which depends on this crate.
     pub check_settings: CheckSettings,
+    /// What has passed these checks and validation, also in earlier conversions.
+    pub accepted: Accepted,
 }
 
 impl Options {
@@ -119,6 +122,7 @@ impl Options {
             has_modsecurity_files: false,
             forbidden_secrets: BTreeSet::new(),
             check_settings,
+            accepted: Accepted::default(),
         }
     }
 

@@ -9,7 +9,6 @@ use postern_config::routing::check_regex;
 use postern_config::{
     AttributeCondition, ComputedHeader, HttpAuthService, RequestAttribute, SetHeaders, StatusRange, Template,
 };
-use postern_convert::accepted::Check;
 
 use super::{entries, invalid, text};
 use crate::refusal::Refusal;
@@ -96,10 +95,7 @@ fn condition(field: &str, wanted: &HeaderCondition) -> Result<AttributeCondition
 
 /// Returns an expression for an attribute of requests, if data planes can use it.
 pub(crate) fn pattern(field: &str, wanted: &str) -> Result<String, Refusal> {
-    text(field, wanted)?;
-    // All converted Ingresses have the same few conditions.
-    let check = Check { name: "pattern", exempt_prefix: None };
-    match check.once(&wanted.into(), || check_regex(wanted)) {
+    match check_regex(text(field, wanted)?) {
         Ok(()) => Ok(wanted.into()),
         Err(problem) => invalid(format!("`{field}` cannot be used: {problem}")),
     }

@@ -21,6 +21,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
 use postern_api::types::Ingress;
 use postern_config::ObjectKey;
+use postern_convert::accepted::Accepted;
 use postern_convert::ingress_nginx::OF_CONTROLLER;
 
 pub(super) use self::groups::Member;
@@ -41,6 +42,7 @@ pub(crate) struct Conversions {
     /// All Ingresses; `None` for those of other controllers.
     members: Memo<ObjectKey, Option<Member>>,
     partition: Partition,
+    accepted: Accepted,
     groups: Memo<Group, Shares>,
     /// The results of all groups, by Ingress.
     shares: Shares,
@@ -98,10 +100,10 @@ impl Conversions {
         self.changed.extend(members.keys().cloned());
         let (ended, begun) = self.partition.refresh(&members, &self.members);
         let mut outdated = Vec::from_iter(ended.iter().filter_map(|group| self.groups.remove(group)));
-        let unapplied = shares::Unapplied::default();
+        let common = shares::Common::new(&self.accepted);
         let refreshed = self
             .groups
-            .refresh(&inputs, &changes, begun.into_iter(), |it| Some(shares::of(&inputs, it, &unapplied)));
+            .refresh(&inputs, &changes, begun.into_iter(), |group| Some(shares::of(&inputs, group, &common)));
         let made = Vec::from_iter(refreshed.results(&self.groups).map(|(_, shares)| shares.clone()));
         outdated.extend(refreshed.outdated.into_iter().map(|(_, shares)| shares));
         outdated.into_iter().flatten().for_each(|(key, share)| self.remove(key, &share));

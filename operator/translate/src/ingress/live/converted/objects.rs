@@ -10,7 +10,7 @@ use postern_api::kinds::{AnyObject, KindInfo};
 use postern_api::manifest;
 use postern_config::monitoring::RouteOrigin;
 use postern_config::{ObjectKey, RouteKind, RouteName};
-use postern_convert::accepted::Check;
+use postern_convert::accepted::{Accepted, Check};
 use postern_convert::ingress_nginx::backends_of;
 use postern_convert::json::{items, key_of};
 use serde_json::Value;
@@ -38,7 +38,7 @@ pub(crate) struct Object {
 pub(super) type Read = (Vec<(ObjectKey, Object)>, Vec<(ObjectKey, Refusal)>);
 
 /// Reads the objects of a group. Fails if the group cannot be served at all, because the matches of a route are not known.
-pub(super) fn read(values: &[Value], ingresses: &Members<'_>) -> Result<Read, Refusal> {
+pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepted) -> Result<Read, Refusal> {
     let routes = Routes::new(values);
     let (mut objects, mut refusals, mut failing) = (Vec::new(), Vec::new(), BTreeSet::new());
     for value in values {
@@ -51,7 +51,8 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>) -> Result<Read, Re
         let parsed =
             AnyObject::parse(info.group, info.kind, value).ok_or_else(|| invalid(kind, "unknown kind"))?;
         let validate = || manifest::validate(&with_valid_names(value)).into_iter().next().map_or(Ok(()), Err);
-        let error = Check { name: "served", exempt_prefix: Some(PREFIX) }.once(value, validate).err();
+        let error =
+            Check { accepted, name: "served", exempt_prefix: Some(PREFIX) }.once(value, validate).err();
         let error = error.map(|it| format!("{}: {}", it.path, it.message));
         let error = error.or_else(|| parsed.as_ref().err().map(ToString::to_string));
         let is_http_route = kind == RouteKind::Http.as_str();
@@ -209,7 +210,7 @@ mod tests {
         let keys = ["one", "two", "three"].map(|name| ObjectKey::new("a", name));
         let ingresses = keys.iter().map(|key| (key, Arc::default())).collect();
         let values = [route("one", "own"), route("two", "shared"), route("three", "other"), last];
-        let (objects, refusals) = read(&values, &ingresses)?;
+        let (objects, refusals) = read(&values, &ingresses, &Accepted::default())?;
         let is_closed = |it: &Object| matches!(&it.object, AnyObject::HttpRoute(it) if it.spec.rules[0].backend_refs.is_empty());
         let closed = objects.into_iter().filter(|(_, it)| is_closed(it)).map(|(key, _)| key.name);
         Ok([closed.collect(), refusals.into_iter().map(|(key, _)| key.name).collect()])

@@ -8,6 +8,7 @@ use postern_api::kinds::{self, AnyObject};
 use postern_api::types::{HttpRoute, Ingress};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 use postern_convert::Verdict;
+use postern_convert::accepted::Accepted;
 use postern_convert::ingress_nginx::{DENIED, FORBIDDEN, Finding, OF_CONTROLLER, Options, Target, convert};
 use postern_convert::json::key_of;
 
@@ -25,8 +26,19 @@ use crate::refusal::{Reason, Refusal};
 /// What Ingresses have been converted into, by Ingress.
 pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
 
-/// The warning about the ConfigMap of each Gateway, which is the same for all groups of one refresh.
-pub(super) type Unapplied = RefCell<BTreeMap<ObjectKey, Option<Refusal>>>;
+/// What the groups of one refresh have in common.
+#[derive(Default)]
+pub(super) struct Common {
+    accepted: Accepted,
+    /// The warning about the ConfigMap of each Gateway.
+    unapplied: RefCell<BTreeMap<ObjectKey, Option<Refusal>>>,
+}
+
+impl Common {
+    pub(super) fn new(accepted: &Accepted) -> Self {
+        Self { accepted: accepted.clone(), ..Self::default() }
+    }
+}
 
 /// What one Ingress has been converted into.
 #[derive(Debug)]
@@ -59,12 +71,12 @@ struct Verdicts {
 }
 
 /// Converts a group.
-pub(super) fn of(inputs: &Inputs<'_>, group: &Group, unapplied: &Unapplied) -> Shares {
+pub(super) fn of(inputs: &Inputs<'_>, group: &Group, common: &Common) -> Shares {
     let member = |key| Some((key, without_challenges(inputs.object::<Ingress>(key)?)?));
     let members: Members<'_> = group.ingresses.iter().filter_map(member).collect();
     let mut verdicts = Verdicts::default();
     let (objects, warnings) = super::built_in::objects(inputs, &group.gateway, &members)
-        .map_or_else(|| converted(inputs, &group.gateway, &members, unapplied, &mut verdicts), Ok)
+        .map_or_else(|| converted(inputs, &group.gateway, &members, common, &mut verdicts), Ok)
         .unwrap_or_else(|refusal| closed(inputs, &group.gateway, &members, &refusal));
     let (mut objects, mut warnings) = (grouped(objects), grouped(warnings));
     let mut first_routes = BTreeMap::new();
@@ -114,7 +126,7 @@ fn converted(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,
     members: &Members<'_>,
-    unapplied: &Unapplied,
+    common: &Common,
     verdicts: &mut Verdicts,
 ) -> Result<Read, Refusal> {
     let Some((annotations, class)) =
@@ -129,8 +141,8 @@ fn converted(
     let has_catch_all = members.values().flat_map(|it| hosts(it)).any(|host| host.starts_with('*'));
     let target = Target::Live { gateway: gateway.clone(), has_catch_all };
     let inherits_retry = visible.has_retry(gateway);
-    let options =
-        Options { target, inherits_retry, forbidden_secrets: visible.forbidden_secrets.clone(), ..options };
+    let (forbidden_secrets, accepted) = (visible.forbidden_secrets.clone(), common.accepted.clone());
+    let options = Options { target, inherits_retry, forbidden_secrets, accepted, ..options };
     let ingresses =
         Vec::from_iter(members.values().map(|ingress| resources::disguised(ingress, options.is_drop_in)));
     let conversion = convert(&Vec::from_iter(ingresses.iter().map(Arc::as_ref)), &options, &visible);
@@ -144,12 +156,13 @@ fn converted(
     if ingresses.iter().zip(members.values()).any(|(converted, given)| !Arc::ptr_eq(converted, given)) {
         values.iter_mut().for_each(resources::restore);
     }
-    let (mut objects, mut warnings) = objects::read(&values, members)?;
+    let (mut objects, mut warnings) = objects::read(&values, members, &options.accepted)?;
     for (_, route) in objects.iter_mut().filter(|(_, object)| object.kind == RouteKind::Http.as_str()) {
         route.origin = origins.remove(&route.object.key());
     }
     warnings.extend(visible.refusals);
-    verdicts.unapplied = unapplied
+    verdicts.unapplied = common
+        .unapplied
         .borrow_mut()
         .entry(gateway.clone())
         .or_insert_with(|| cluster::unapplied(class, &options))
