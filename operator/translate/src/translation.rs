@@ -91,6 +91,25 @@ pub struct Warning {
     pub reason: String,
     /// The fact, then what to do.
     pub message: String,
+    pub(crate) origin: WarningOrigin,
+}
+
+/// What has found the cause of a [`Warning`].
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) enum WarningOrigin {
+    /// The converter, which has a finding about the Ingress or the ConfigMap for it.
+    Converter,
+    /// The translation of the Ingress, or of what it is converted into.
+    Translation,
+    /// The search for risks.
+    Risks,
+}
+
+impl WarningOrigin {
+    /// Returns a warning of this origin.
+    pub(crate) fn warns(self, reason: &str, message: String) -> Warning {
+        Warning { reason: reason.into(), message, origin: self }
+    }
 }
 
 impl Warning {

@@ -6,10 +6,10 @@ use postern_config::ObjectKey;
 use postern_convert::Verdict;
 use postern_convert::ingress_nginx::Finding;
 
-use super::live::converted::{Conversions, warning};
+use super::live::converted::Conversions;
 use crate::refusal::Reason;
 use crate::snapshot::Snapshot;
-use crate::translation::{IngressOutcome, Translation, Warning};
+use crate::translation::{IngressOutcome, Translation, Warning, WarningOrigin};
 
 /// Returns the findings about each Ingress of ours, given the translation of a snapshot.
 pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<ObjectKey, Vec<Finding>> {
@@ -22,33 +22,25 @@ pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<Obje
     let judged = ours.map(|(key, outcome)| {
         let share = conversions.share(key);
         let mut findings = share.map(|share| share.findings.clone()).unwrap_or_default();
-        let mut known = Vec::from_iter(findings.iter().filter_map(warning).map(|refusal| refusal.message));
-        // The ConfigMap has findings of its own.
-        known.extend(share.and_then(|share| share.unapplied.clone()).map(|refusal| refusal.message));
-        let others = outcome.warnings.iter().filter(|warning| !known.contains(&warning.message));
-        findings.extend(others.filter_map(|warning| {
-            Some(Finding {
-                ingress: key.clone(),
-                subject: warning.reason.clone(),
-                verdict: verdict(warning, outcome)?,
-            })
+        // ingress-nginx has the same risks.
+        let others = outcome.warnings.iter().filter(|warning| warning.origin == WarningOrigin::Translation);
+        findings.extend(others.map(|warning| Finding {
+            ingress: key.clone(),
+            subject: warning.reason.clone(),
+            verdict: verdict(warning, outcome),
         }));
         (key.clone(), findings)
     });
     judged.collect()
 }
 
-/// Returns what a warning means for requests; `None` if it is about a risk that ingress-nginx has, too.
-fn verdict(warning: &Warning, outcome: &IngressOutcome) -> Option<Verdict> {
+/// Returns what a warning means for requests.
+fn verdict(warning: &Warning, outcome: &IngressOutcome) -> Verdict {
     let is = |reason: Reason| warning.reason == reason.as_str();
     let is_served = outcome.status.load_balancer.is_some();
     let fails = warning.is_problem()
         && !is(Reason::InvalidCertificateRef)
         && !(is(Reason::PathConflict) && is_served);
     let message = warning.message.clone();
-    (!is(Reason::WeakProtection)).then_some(if fails {
-        Verdict::Unsupported(message)
-    } else {
-        Verdict::Changed(message)
-    })
+    if fails { Verdict::Unsupported(message) } else { Verdict::Changed(message) }
 }

@@ -23,7 +23,7 @@ use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, Touched, passthrough};
 use crate::stage::{Context, Stage};
-use crate::translation::{IngressOutcome, Statuses, Warning};
+use crate::translation::{IngressOutcome, Statuses, Warning, WarningOrigin};
 
 /// The most warnings about one Ingress. Each is an Event.
 const MAX_WARNINGS: usize = 16;
@@ -164,6 +164,7 @@ impl IngressOutcomes {
             let of_gateway = &self.gateways.get(gateway)?.addresses;
             let mut is_served = judge(ingress, gateway, routes, owners, &mut refusals, &mut warnings);
             if let Some(share) = &ingress.share {
+                warnings.extend(share.differences());
                 warnings.extend(self.problems_of_objects(share, routes));
                 is_served |= share.hosted_by.iter().any(|name| owners.rest(gateway, name, routes).is_some());
             }
@@ -172,7 +173,8 @@ impl IngressOutcomes {
                 addresses = chosen.unwrap_or_else(|| of_gateway.iter().map(address).collect());
             }
         }
-        let warning = |it: Refusal| Warning { reason: it.reason.as_str().into(), message: it.message };
+        let warning =
+            |Refusal { reason, message }| WarningOrigin::Translation.warns(reason.as_str(), message);
         warnings.extend(refusals.into_iter().map(warning));
         let load_balancer =
             (!addresses.is_empty()).then_some(IngressLoadBalancerStatus { ingress: Some(addresses) });
@@ -197,6 +199,7 @@ impl IngressOutcomes {
             all.extend(conditions.into_iter().filter(|it| is_problem(it)).map(|it| Warning {
                 reason: it.reason.clone(),
                 message: format!("In the {kind} for the annotations: {}", it.message),
+                origin: WarningOrigin::Translation,
             }));
         }
         all
@@ -238,7 +241,7 @@ fn judge(
 /// Returns the conditions that report a problem.
 fn problems(parent: &ParentStatus) -> impl Iterator<Item = Warning> {
     let problems = parent.conditions.iter().filter(|it| is_problem(it));
-    problems.map(|it| Warning { reason: it.reason.clone(), message: it.message.clone() })
+    problems.map(|problem| WarningOrigin::Translation.warns(&problem.reason, problem.message.clone()))
 }
 
 fn is_problem(condition: &Condition) -> bool {

@@ -24,7 +24,7 @@ use crate::risks::{ObjectRisk, Risk, Risks};
 use crate::route::RouteResults;
 use crate::stage::{Context, Stage};
 use crate::status::routes::gateway_of;
-use crate::translation::{IngressOutcome, Plan, Warning};
+use crate::translation::{IngressOutcome, Plan, Warning, WarningOrigin};
 
 /// The most risks that the status of an object names for one Gateway.
 const FEW: usize = 4;
@@ -119,6 +119,7 @@ impl RouteRisks {
                 outcome.warnings.extend(own.iter().take(FEW).map(|found| Warning {
                     reason: Reason::WeakProtection.as_str().into(),
                     message: sentence(found.risk.to_string()),
+                    origin: WarningOrigin::Risks,
                 }));
                 Some(outcome)
             },

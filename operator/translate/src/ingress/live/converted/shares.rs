@@ -22,6 +22,7 @@ use crate::ingress::live::paths;
 use crate::inputs::Inputs;
 use crate::installation;
 use crate::refusal::{Reason, Refusal};
+use crate::translation::{Warning, WarningOrigin};
 
 /// What Ingresses have been converted into, by Ingress.
 pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
@@ -49,16 +50,24 @@ pub(crate) struct Share {
     pub(crate) objects: Vec<Object>,
     /// Its HTTPRoutes.
     pub(crate) hosts: Vec<Host>,
-    /// What is not served, or not as ingress-nginx serves it.
+    /// What is not served, apart from the [differences](Self::differences).
     pub(crate) warnings: Vec<Refusal>,
-    /// The verdicts of the conversion. Those about a difference are among the warnings.
+    /// The verdicts of the conversion.
     pub(crate) findings: Vec<Finding>,
-    /// The one among the warnings that is about the ConfigMap.
-    pub(crate) unapplied: Option<Refusal>,
+    /// The warning about the ConfigMap.
+    unapplied: Option<Refusal>,
     /// If it has no routes of its own, as a canary has not: a route of another Ingress for each of its hosts.
     pub(crate) hosted_by: Vec<RouteName>,
     /// The Ingresses that have one of its routes in `hosted_by`.
     pub(crate) guests: Vec<ObjectKey>,
+}
+
+impl Share {
+    /// Returns the warnings about what the converter does not keep.
+    pub(crate) fn differences(&self) -> impl Iterator<Item = Warning> {
+        let all = self.findings.iter().filter_map(warning).chain(self.unapplied.clone());
+        all.map(|Refusal { reason, message }| WarningOrigin::Converter.warns(reason.as_str(), message))
+    }
 }
 
 /// What the converter says about a group.
@@ -105,7 +114,7 @@ pub(super) fn of(inputs: &Inputs<'_>, group: &Group, common: &Common) -> Shares 
             hosts,
             warnings: warnings.remove(key).unwrap_or_default(),
             findings: verdicts.findings.remove(key).unwrap_or_default(),
-            unapplied: verdicts.unapplied.clone(),
+            unapplied: verdicts.unapplied.clone().filter(|_| !key.name.starts_with(OF_CONTROLLER)),
             hosted_by: hosted_by.remove(key).unwrap_or_default(),
             guests: guests.remove(key).unwrap_or_default(),
         };
@@ -167,21 +176,14 @@ fn converted(
         .entry(gateway.clone())
         .or_insert_with(|| cluster::unapplied(class, &options))
         .clone();
-    if let Some(unapplied) = &verdicts.unapplied {
-        let real = members.keys().filter(|key| !key.name.starts_with(OF_CONTROLLER));
-        warnings.extend(real.map(|&key| (key.clone(), unapplied.clone())));
-    }
     warnings.extend(repeated_paths(members));
-    warnings.extend(
-        conversion.findings.iter().filter_map(|finding| Some((finding.ingress.clone(), warning(finding)?))),
-    );
     verdicts.findings =
         grouped(conversion.findings.into_iter().map(|finding| (finding.ingress.clone(), finding)));
     Ok((objects, warnings))
 }
 
 /// Returns the warning about a finding, unless requests are handled as by ingress-nginx.
-pub(crate) fn warning(Finding { subject, verdict, .. }: &Finding) -> Option<Refusal> {
+fn warning(Finding { subject, verdict, .. }: &Finding) -> Option<Refusal> {
     let refusal = match verdict {
         Verdict::Kept | Verdict::Unneeded(_) => return None,
         Verdict::Changed(how) => {
