@@ -1,42 +1,56 @@
 //! What a Gateway takes over from the installation of ingress-nginx that it replaces: parameters, and settings of its listeners.
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
-use postern_api::types::{Listener, PosternParametersSpec, ProtocolType, SecretObjectReference};
+use postern_api::types::{Gateway, Listener, PosternParametersSpec, ProtocolType, SecretObjectReference};
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{GatewaySettings, Options, unapplied_keys};
 use serde_json::Value;
 
-use crate::inputs::Inputs;
 use crate::inputs::grants::SECRET;
+use crate::inputs::{Inputs, Memo};
 use crate::installation;
 use crate::installation::streams::Streams;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::ClassSettings;
+use crate::stage::{Context, OfObject};
 
 /// The most keys of the ConfigMap that get a note each.
 const MAX_NOTES: usize = 32;
 
+/// The installation that each Gateway replaces, if any.
+pub(crate) type Replacements = Memo<ObjectKey, Option<Replaced>>;
+
 /// An installation of ingress-nginx that a Gateway replaces.
-pub(super) struct Replaced<'a> {
-    class: &'a ClassSettings,
+#[derive(Clone, Debug)]
+pub(crate) struct Replaced {
+    class: ClassSettings,
     options: Options,
     settings: GatewaySettings,
     /// Why its ConfigMap cannot be read.
     refusal: Option<Refusal>,
 }
 
-impl<'a> Replaced<'a> {
-    /// Returns the installation that a Gateway replaces, if any.
-    pub(super) fn by(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<Self> {
+impl OfObject for Option<Replaced> {
+    type Object = Gateway;
+
+    fn translate(Context { inputs, .. }: &Context<'_>, gateway: &ObjectKey, _: &Arc<Gateway>) -> Self {
         let annotations = inputs.settings.annotations.as_ref().filter(|all| all.is_drop_in)?;
         let class = installation::of(inputs, gateway)?;
         let data = installation::config_map(inputs, class);
         let refusal = data.as_ref().err().cloned();
         let options = annotations.options(class, data.unwrap_or_default());
         let settings = GatewaySettings::new(&options.config_map);
-        Some(Self { class, options, settings, refusal })
+        Some(Replaced { class: class.clone(), options, settings, refusal })
+    }
+}
+
+impl Replaced {
+    /// Returns the installation that a Gateway replaces, if any.
+    pub(super) fn by<'a>(context: &Context<'a>, gateway: &ObjectKey) -> Option<&'a Self> {
+        context.results::<Replacements>().get(&context.inputs, gateway)?.as_ref()
     }
 
     /// Adds the parameters that its TCP services need.
@@ -76,11 +90,11 @@ impl<'a> Replaced<'a> {
 
 /// Returns the listeners of a Gateway, with the TLS settings and the default certificate of the installation that it replaces.
 pub(super) fn listeners<'l>(
-    inputs: &Inputs<'_>,
+    context: &Context<'_>,
     gateway: &ObjectKey,
     given: &'l [Listener],
 ) -> Cow<'l, [Listener]> {
-    let Some(Replaced { class, settings, .. }) = Replaced::by(inputs, gateway) else { return given.into() };
+    let Some(Replaced { class, settings, .. }) = Replaced::by(context, gateway) else { return given.into() };
     let mut all = given.to_vec();
     for listener in
         all.iter_mut().filter(|listener| listener.protocol == ProtocolType::Https && listener.port == 443)

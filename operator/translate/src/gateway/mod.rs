@@ -23,6 +23,7 @@ use postern_config::{CertificateKey, Config, ObjectKey};
 
 use self::deployed::Deployed;
 use self::drop_in::Replaced;
+pub(crate) use self::drop_in::Replacements;
 use self::listener_sets::{ListenerSets, OurListenerSet};
 use self::listeners::OurListener;
 use crate::inputs::parents::{Exposure, ParentKey, Parents};
@@ -140,7 +141,7 @@ impl OfObject for Vec<Arc<OurListener>> {
         if !classes::claim(&context.inputs, key, spec) {
             return Vec::new();
         }
-        let specs = drop_in::listeners(&context.inputs, key, &spec.listeners);
+        let specs = drop_in::listeners(context, key, &spec.listeners);
         listeners::resolve(context, &ParentKey::gateway(key.clone()), key, spec, &specs)
     }
 }
@@ -153,7 +154,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     }
     let class = classes::parameters(inputs, key, spec);
     let streams = Streams::of(inputs, key);
-    let replaced = Replaced::by(inputs, key).map(|replaced| replaced.with(&streams));
+    let replaced = Replaced::by(context, key).map(|replaced| replaced.clone().with(&streams));
     let merged = class.clone().and_then(|class| parameters(inputs, key, spec, class, replaced.as_ref()));
     let (parameters, invalid) = match merged {
         Ok(parameters) => (parameters, None),
@@ -272,7 +273,7 @@ fn parameters(
     key: &ObjectKey,
     gateway: &GatewaySpec,
     class: Option<Found<'_>>,
-    replaced: Option<&Replaced<'_>>,
+    replaced: Option<&Replaced>,
 ) -> Result<GatewayParameters, Refusal> {
     if let Some((field, reserved)) = gateway.infrastructure.as_ref().and_then(workload::reserved_key) {
         return Err(Reason::Invalid.because(format!(

@@ -9,7 +9,7 @@ use postern_api::types::{AccessPolicy, BackendPolicy, RateLimitPolicy, TrafficPo
 use crate::backend::x_backends::Destinations;
 use crate::filters::own::OwnFilters;
 use crate::gateway::listener_sets::ListenerSets;
-use crate::gateway::{GatewayListeners, Gateways};
+use crate::gateway::{GatewayListeners, Gateways, Replacements};
 use crate::ingress::live::Ingresses;
 use crate::ingress::live::converted::Conversions;
 use crate::inputs::{Inputs, Previous};
@@ -40,6 +40,8 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<AccessPolicies>,
     // The addresses that the Ingresses of each Gateway get.
     stage::<Publishings>,
+    // What Gateways take over from ingress-nginx.
+    stage::<Replacements>,
     // The listeners of each Gateway and ListenerSet by themselves, and then together.
     stage::<GatewayListeners>,
     stage::<ListenerSets>,

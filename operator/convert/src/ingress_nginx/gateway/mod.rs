@@ -17,7 +17,7 @@ pub use self::tls::TlsSettings;
 use crate::Verdict;
 
 /// What the ConfigMap and the defaults of ingress-nginx ask of the Gateway that replaces it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct GatewaySettings {
     /// The parameters. Those of the Gateway and of its class take precedence.
     pub parameters: PosternParametersSpec,

@@ -16,7 +16,7 @@ const MIN_VERSION: &str = "postern.dev/tls-min-version";
 const OLD_VERSIONS: [&str; 4] = ["sslv2", "sslv3", "tlsv1", "tlsv1.1"];
 
 /// What the ConfigMap asks of HTTPS listeners.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct TlsSettings {
     /// The version, if there is only one.
     only: Option<TlsVersion>,
