@@ -127,7 +127,7 @@ impl<'a> Outline<'a> {
 }
 
 /// Returns whether a text is a label of RFC 1035, which is the strictest form of names in Kubernetes.
-fn is_label(text: &str) -> bool {
+pub(crate) fn is_label(text: &str) -> bool {
     let bytes = text.as_bytes();
     bytes.len() <= 63
         && bytes.first().is_some_and(u8::is_ascii_lowercase)

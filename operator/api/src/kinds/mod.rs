@@ -42,7 +42,7 @@ macro_rules! objects {
         }
 
         /// An object of a kind that we read.
-        #[derive(Clone, Debug, Serialize)]
+        #[derive(Clone, Debug, PartialEq, Serialize)]
         #[serde(untagged)]
         pub enum AnyObject {
             $($(#[doc = concat!("A `", $kind, "`")] $type(Arc<types::$type>),)+)+
@@ -162,10 +162,15 @@ macro_rules! objects {
 
             /// Returns the object with other metadata.
             pub fn with_metadata(mut self, metadata: ObjectMeta) -> Self {
-                match &mut self {
-                    $($(Self::$type(object) => Arc::make_mut(object).metadata = metadata,)+)+
-                }
+                *self.metadata_mut() = metadata;
                 self
+            }
+
+            /// Returns its metadata for a change, which clones of the object do not get.
+            pub fn metadata_mut(&mut self) -> &mut ObjectMeta {
+                match self {
+                    $($(Self::$type(object) => &mut Arc::make_mut(object).metadata,)+)+
+                }
             }
 
             /// Its metadata.

@@ -80,7 +80,8 @@ impl<'a> Annotations<'a> {
 
 /// Returns the value of an annotation of ingress-nginx, by its name without the prefix.
 pub fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
-    Some(ingress.metadata.annotations.as_ref()?.get(&format!("{PREFIX}{name}"))?.trim())
+    let mut all = ingress.metadata.annotations.iter().flatten();
+    all.find(|(key, _)| key.strip_prefix(PREFIX) == Some(name)).map(|(_, value)| value.trim())
 }
 
 /// Returns whether an annotation is true, in any spelling that ingress-nginx accepts.

@@ -23,6 +23,7 @@ mod proof;
 mod report;
 mod rules;
 mod servers;
+mod shape;
 mod snippet;
 mod source;
 
@@ -47,6 +48,7 @@ pub use self::options::{CheckSettings, Cluster, Options, Target, allows_other_na
 pub use self::report::Finding;
 use self::report::Report;
 pub use self::servers::{MAX_ALIASES, counterpart};
+pub use self::shape::Shape;
 use self::source::Source;
 use crate::Verdict;
 

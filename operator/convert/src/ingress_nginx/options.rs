@@ -12,7 +12,7 @@ use crate::accepted::Accepted;
 
 /// The objects that Ingresses and their annotations refer to.
 pub trait Cluster {
-    /// Returns a Service, if it is known.
+    /// Returns a Service, if it is known. Only its ports, its type and its external name may be read.
     fn service(&self, key: &ObjectKey) -> Option<ServiceSpec>;
     /// Returns the data of a ConfigMap, if it is known.
     fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>>;

@@ -1,5 +1,7 @@
 //! `HTTPFilter`: a filter that rules and listeners refer to with `ExtensionRef`.
 
+use std::sync::Arc;
+
 use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -41,7 +43,7 @@ pub struct OwnFilterSpec {
     pub direct_response: Option<DirectResponseSettings>,
     /// Sets headers from attributes of the request. The entries of each list apply in order. Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub set_headers: Option<SetHeadersSettings>,
+    pub set_headers: Option<Arc<SetHeadersSettings>>,
     /// Rewrites `Location` and the domain and path of cookies in responses. In each list, the first entry that matches applies.
     /// Default: none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -1,5 +1,7 @@
 //! `TrafficPolicy`: settings for the HTTP requests of Gateways, listeners, routes and rules.
 
+use std::sync::Arc;
+
 use kube_derive::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -62,7 +64,7 @@ pub struct TrafficPolicySpec {
     pub compression: Option<CompressionSettings>,
     /// Changes the headers of all responses, including the Gateway's own. Default: inherited, or else no changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub response_headers: Option<ResponseHeaderSettings>,
+    pub response_headers: Option<Arc<ResponseHeaderSettings>>,
     /// Replaces error responses. The first entry that matches applies, and `[]` replaces none. Each entry has one of `bodies`,
     /// `backendRef` and `redirect`. Default: inherited, or else none.
     #[serde(default, skip_serializing_if = "Option::is_none")]

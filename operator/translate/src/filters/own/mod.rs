@@ -76,7 +76,7 @@ pub fn check_settings(kind: &str, spec: &Value) -> Result<(), String> {
 fn check_alone(spec: &OwnFilterSpec) -> Result<(), Refusal> {
     spec.regex_rewrite.as_ref().map(rewrite).transpose()?;
     spec.regex_redirect.as_ref().map(redirect).transpose()?;
-    spec.set_headers.as_ref().map(headers::translate).transpose()?;
+    spec.set_headers.as_deref().map(headers::translate).transpose()?;
     spec.response_rewrite.as_ref().map(response::rewrite).transpose().map(drop)
 }
 
@@ -139,7 +139,7 @@ fn translate(
             Filter::DirectResponse(response::direct(inputs, namespace, wanted, stale)?)
         }
         OwnFilterType::SetHeaders => {
-            Filter::SetHeaders(headers::translate(spec.set_headers.as_ref().ok_or_else(missing)?)?)
+            Filter::SetHeaders(headers::translate(spec.set_headers.as_deref().ok_or_else(missing)?)?)
         }
         OwnFilterType::ResponseRewrite => {
             Filter::ResponseRewrite(response::rewrite(spec.response_rewrite.as_ref().ok_or_else(missing)?)?)

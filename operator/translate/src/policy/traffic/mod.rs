@@ -100,7 +100,8 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         invalid.add("until then, nothing is cached".into());
     }
     spec.response_headers
-        .iter()
+        .as_deref()
+        .into_iter()
         .flat_map(settings::unsupported_patterns)
         .take(MAX_ENTRIES)
         .for_each(|why| invalid.add(why));

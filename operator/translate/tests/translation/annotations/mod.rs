@@ -1,5 +1,6 @@
 //! Ingresses that are served with the annotations of ingress-nginx.
 
+mod alike;
 mod built_in;
 mod changes;
 mod cleartext;

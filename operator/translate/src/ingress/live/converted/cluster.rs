@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::core::v1::ServiceSpec;
+use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use postern_api::types::{ConfigMap, Ingress, Secret, Service, TrafficPolicy};
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{Cluster, Options, allows_other_namespaces, unapplied_keys};
@@ -100,7 +100,15 @@ impl Cluster for Visible<'_, '_> {
         let is_visible = self.namespaces.contains(key.namespace.as_str())
             || default_backend.is_some_and(|(service, _)| service == key)
             || referrers.any(|from| self.inputs.permit(from, SERVICE, key).is_ok());
-        is_visible.then(|| self.inputs.get::<Service>(key)?.clone())?
+        let spec = is_visible.then(|| self.inputs.get::<Service>(key))??.as_ref()?;
+        // Without their addresses, selectors and node ports, many Services are equal, and their Ingresses can share a template.
+        let port = |port: &ServicePort| ServicePort { node_port: None, ..port.clone() };
+        Some(ServiceSpec {
+            ports: spec.ports.as_ref().map(|all| all.iter().map(port).collect()),
+            type_: spec.type_.clone(),
+            external_name: spec.external_name.clone(),
+            ..ServiceSpec::default()
+        })
     }
 
     fn missing_secret(&self, key: &ObjectKey) -> Option<String> {

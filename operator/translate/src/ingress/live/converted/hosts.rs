@@ -133,6 +133,9 @@ fn oldest_first<'m>(members: &'m Members<'_>) -> Vec<(&'m ObjectKey, &'m Ingress
 
 /// Returns a warning for each path of an Ingress that an older one has for the same host.
 pub(super) fn repeated_paths(members: &Members<'_>) -> Vec<(ObjectKey, Refusal)> {
+    if members.len() == 1 {
+        return Vec::new();
+    }
     let (mut first, mut warnings) = (BTreeMap::new(), Vec::new());
     for (key, ingress) in oldest_first(members).into_iter().filter(|(_, it)| !is_set(it, "canary")) {
         for rule in ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()) {

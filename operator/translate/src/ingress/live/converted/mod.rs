@@ -8,8 +8,10 @@ mod cluster;
 mod groups;
 mod hosts;
 mod objects;
+mod outcome;
 mod resources;
 mod shares;
+mod templates;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

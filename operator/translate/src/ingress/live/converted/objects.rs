@@ -22,7 +22,7 @@ use crate::inputs::merged::KINDS;
 use crate::refusal::{Reason, Refusal};
 
 /// An object that an Ingress has been converted into.
-#[derive(Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Object {
     /// As in `kind:`
     pub(crate) kind: &'static str,

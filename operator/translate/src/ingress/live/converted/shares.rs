@@ -9,15 +9,15 @@ use postern_api::types::{HttpRoute, Ingress};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 use postern_convert::Verdict;
 use postern_convert::accepted::Accepted;
-use postern_convert::ingress_nginx::{DENIED, FORBIDDEN, Finding, OF_CONTROLLER, Options, Target, convert};
-use postern_convert::json::key_of;
+use postern_convert::ingress_nginx::{DENIED, FORBIDDEN, Finding, OF_CONTROLLER, Options, Target};
 
 use super::cluster::{self, Visible};
 use super::grouped;
 use super::groups::{Group, Members, hosts, without_challenges};
 use super::hosts::{Host, Hosts, host_of, repeated_paths};
-use super::objects::{self, Object, Read};
-use super::resources;
+use super::objects::{Object, Read};
+use super::outcome::Outcome;
+use super::templates::Templates;
 use crate::ingress::live::paths;
 use crate::inputs::Inputs;
 use crate::installation;
@@ -31,6 +31,7 @@ pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
 #[derive(Default)]
 pub(super) struct Common {
     accepted: Accepted,
+    templates: Templates,
     /// The warning about the ConfigMap of each Gateway.
     unapplied: RefCell<BTreeMap<ObjectKey, Option<Refusal>>>,
 }
@@ -152,23 +153,9 @@ fn converted(
     let inherits_retry = visible.has_retry(gateway);
     let (forbidden_secrets, accepted) = (visible.forbidden_secrets.clone(), common.accepted.clone());
     let options = Options { target, inherits_retry, forbidden_secrets, accepted, ..options };
-    let ingresses =
-        Vec::from_iter(members.values().map(|ingress| resources::disguised(ingress, options.is_drop_in)));
-    let conversion = convert(&Vec::from_iter(ingresses.iter().map(Arc::as_ref)), &options, &visible);
-    let origins =
-        conversion.objects.iter().filter_map(|route| Some((route.origin.clone()?, key_of(&route.value))));
-    let mut origins = BTreeMap::from_iter(origins.map(|(origin, key)| (key, Arc::new(origin))));
-    let restricted = conversion.objects.iter().filter(|route| !route.tls_options.is_empty());
-    verdicts.tls_options =
-        restricted.map(|route| (key_of(&route.value), route.tls_options.clone())).collect();
-    let mut values = Vec::from_iter(conversion.objects.into_iter().map(|it| it.value));
-    if ingresses.iter().zip(members.values()).any(|(converted, given)| !Arc::ptr_eq(converted, given)) {
-        values.iter_mut().for_each(resources::restore);
-    }
-    let (mut objects, mut warnings) = objects::read(&values, members, &options.accepted)?;
-    for (_, route) in objects.iter_mut().filter(|(_, object)| object.kind == RouteKind::Http.as_str()) {
-        route.origin = origins.remove(&route.object.key());
-    }
+    let Outcome { objects, refusals: mut warnings, findings, tls_options } =
+        common.templates.convert(gateway, members, &options, &visible)?;
+    verdicts.tls_options.extend(tls_options);
     warnings.extend(visible.refusals);
     verdicts.unapplied = common
         .unapplied
@@ -177,8 +164,7 @@ fn converted(
         .or_insert_with(|| cluster::unapplied(class, &options))
         .clone();
     warnings.extend(repeated_paths(members));
-    verdicts.findings =
-        grouped(conversion.findings.into_iter().map(|finding| (finding.ingress.clone(), finding)));
+    verdicts.findings = grouped(findings.into_iter().map(|finding| (finding.ingress.clone(), finding)));
     Ok((objects, warnings))
 }
 

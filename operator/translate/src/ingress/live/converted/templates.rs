@@ -1,0 +1,210 @@
+//! Converts Ingresses of the same [`Shape`] once, and gives each a copy of the result with its own names.
+//!
+//! A template is kept only if its first copy equals the conversion of the real Ingress. That rules out all whose names end up in
+//! another place or form than those that are restored here.
+
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use k8s_openapi::api::core::v1::ServiceSpec;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::{self, AnyObject};
+use postern_api::types::{HttpFilter, HttpRouteSpec, Ingress};
+use postern_config::ObjectKey;
+use postern_convert::Verdict;
+use postern_convert::ingress_nginx::{Cluster, Options, Shape};
+use serde_json::Value;
+
+use super::groups::Members;
+use super::objects::Object;
+use super::outcome::Outcome;
+use crate::refusal::Refusal;
+
+/// A template costs about two conversions, so it is made only after this many Ingresses of a shape have lacked one.
+const MISSES_FOR_TEMPLATE: usize = 4;
+/// The most templates that are made for one shape. They differ in what the converter has read, such as the ports of Services.
+const MAX_TEMPLATES: usize = 8;
+
+/// The templates by Gateway and shape. They last for one refresh, in which the options of a Gateway stay the same.
+#[derive(Default)]
+pub(super) struct Templates(RefCell<BTreeMap<(ObjectKey, String), OfShape>>);
+
+#[derive(Default)]
+struct OfShape {
+    misses: usize,
+    templates: Vec<Template>,
+}
+
+/// The conversion of an Ingress with placeholders.
+struct Template {
+    outcome: Outcome,
+    /// What the converter has read for it.
+    answers: Vec<(ObjectKey, Answer)>,
+}
+
+/// The result of a method of [`Cluster`].
+#[derive(PartialEq)]
+enum Answer {
+    Service(Box<Option<ServiceSpec>>),
+    ConfigMap(Option<BTreeMap<String, String>>),
+    MissingSecret(Option<String>),
+}
+
+/// Shows the real objects to the conversion of a shape, and records them.
+struct Recorder<'a> {
+    cluster: &'a dyn Cluster,
+    shape: &'a Shape,
+    answers: RefCell<Vec<(ObjectKey, Answer)>>,
+}
+
+impl Templates {
+    /// Returns what [`Outcome::of`] returns, and reads the same objects of the cluster or more.
+    pub(super) fn convert(
+        &self,
+        gateway: &ObjectKey,
+        members: &Members<'_>,
+        options: &Options,
+        cluster: &dyn Cluster,
+    ) -> Result<Outcome, Refusal> {
+        let alone = members.values().next().filter(|_| members.len() == 1);
+        let shaped = alone.and_then(|ingress| {
+            let shape = Shape::of(ingress, options)?;
+            Some((ingress, serde_json::to_string(&shape.ingress).ok()?, shape))
+        });
+        let Some((ingress, text, shape)) = shaped else { return Outcome::of(members, options, cluster) };
+        let mut all = self.0.borrow_mut();
+        let known = all.entry((gateway.clone(), text)).or_default();
+        if let Some(template) = known.templates.iter().find(|template| template.fits(&shape, cluster)) {
+            return Ok(template.copy(&shape, ingress));
+        }
+        let outcome = Outcome::of(members, options, cluster)?;
+        known.misses += 1;
+        if known.misses.is_multiple_of(MISSES_FOR_TEMPLATE)
+            && known.misses <= MISSES_FOR_TEMPLATE * MAX_TEMPLATES
+        {
+            let template = Template::new(&shape, options, cluster);
+            known.templates.extend(template.filter(|template| template.copy(&shape, ingress) == outcome));
+        }
+        Ok(outcome)
+    }
+}
+
+impl Template {
+    /// Converts a shape; `None` if a path fails, or an ExternalName is followed, which may be the name of the Ingress's namespace.
+    fn new(shape: &Shape, options: &Options, cluster: &dyn Cluster) -> Option<Self> {
+        let key = kinds::key(&shape.ingress.metadata);
+        let members = Members::from([(&key, Arc::new(shape.ingress.clone()))]);
+        let recorder = Recorder { cluster, shape, answers: RefCell::default() };
+        let outcome = Outcome::of(&members, options, &recorder).ok()?;
+        let answers = recorder.answers.into_inner();
+        let has_alias = answers.iter().any(|(_, answer)| match answer {
+            Answer::Service(spec) => spec.iter().any(|spec| spec.external_name.is_some()),
+            Answer::ConfigMap(_) | Answer::MissingSecret(_) => false,
+        });
+        let fails = outcome.findings.iter().any(|finding| matches!(finding.verdict, Verdict::Unsupported(_)));
+        (!has_alias && !fails && outcome.refusals.is_empty()).then_some(Self { outcome, answers })
+    }
+
+    /// Returns whether the converter would read the same for the names of a shape.
+    fn fits(&self, shape: &Shape, cluster: &dyn Cluster) -> bool {
+        self.answers.iter().all(|(key, answer)| {
+            let key = restored(shape, key);
+            match answer {
+                Answer::Service(spec) => cluster.service(&key) == **spec,
+                Answer::ConfigMap(data) => cluster.config_map(&key) == *data,
+                Answer::MissingSecret(why) => cluster.missing_secret(&key) == *why,
+            }
+        })
+    }
+
+    /// Returns the outcome for an Ingress with this shape.
+    fn copy(&self, shape: &Shape, ingress: &Ingress) -> Outcome {
+        let (owner, mut outcome) = (kinds::key(&ingress.metadata), self.outcome.clone());
+        for (key, object) in &mut outcome.objects {
+            key.clone_from(&owner);
+            restore_object(shape, &ingress.metadata, object);
+        }
+        outcome.findings.iter_mut().for_each(|finding| finding.ingress.clone_from(&owner));
+        outcome.tls_options.iter_mut().for_each(|(route, _)| *route = restored(shape, route));
+        outcome
+    }
+}
+
+impl Recorder<'_> {
+    fn record(&self, key: &ObjectKey, answer: Answer) {
+        let (mut all, entry) = (self.answers.borrow_mut(), (key.clone(), answer));
+        if !all.contains(&entry) {
+            all.push(entry);
+        }
+    }
+}
+
+impl Cluster for Recorder<'_> {
+    fn service(&self, key: &ObjectKey) -> Option<ServiceSpec> {
+        let spec = self.cluster.service(&restored(self.shape, key));
+        self.record(key, Answer::Service(Box::new(spec.clone())));
+        spec
+    }
+
+    fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>> {
+        let data = self.cluster.config_map(&restored(self.shape, key));
+        self.record(key, Answer::ConfigMap(data.clone()));
+        data
+    }
+
+    fn missing_secret(&self, key: &ObjectKey) -> Option<String> {
+        let why = self.cluster.missing_secret(&restored(self.shape, key));
+        self.record(key, Answer::MissingSecret(why.clone()));
+        why
+    }
+}
+
+fn restored(shape: &Shape, key: &ObjectKey) -> ObjectKey {
+    let mut key = key.clone();
+    shape.restore(&mut key.namespace);
+    shape.restore(&mut key.name);
+    key
+}
+
+/// Gives an object the names and the age of an Ingress.
+fn restore_object(shape: &Shape, ingress: &ObjectMeta, Object { object, needs, origin, .. }: &mut Object) {
+    let metadata = object.metadata_mut();
+    metadata.name.iter_mut().for_each(|name| shape.restore(name));
+    metadata.namespace.clone_from(&ingress.namespace);
+    metadata.creation_timestamp.clone_from(&ingress.creation_timestamp);
+    needs.iter_mut().flatten().for_each(|route| route.key = restored(shape, &route.key));
+    if let Some(origin) = origin.as_mut().map(Arc::make_mut) {
+        shape.restore(&mut origin.host);
+        let paths = origin.rules.iter_mut().chain(&mut origin.unmatched);
+        let names = paths.flat_map(|path| [&mut path.namespace, &mut path.ingress, &mut path.service]);
+        names.for_each(|name| shape.restore(name));
+    }
+    let targets = match object {
+        AnyObject::HttpRoute(route) => return restore_route(shape, &mut Arc::make_mut(route).spec),
+        AnyObject::AccessPolicy(policy) => &mut Arc::make_mut(policy).spec.target_refs,
+        AnyObject::BackendPolicy(policy) => &mut Arc::make_mut(policy).spec.target_refs,
+        AnyObject::RateLimitPolicy(policy) => &mut Arc::make_mut(policy).spec.target_refs,
+        AnyObject::TrafficPolicy(policy) => &mut Arc::make_mut(policy).spec.target_refs,
+        _ => return,
+    };
+    targets.iter_mut().for_each(|target| shape.restore(&mut target.name));
+}
+
+fn restore_route(shape: &Shape, route: &mut HttpRouteSpec) {
+    let restore_filter = |filter: &mut HttpFilter| {
+        if let Some(Value::String(name)) =
+            filter.extension_ref.as_mut().and_then(|named| named.get_mut("name"))
+        {
+            shape.restore(name);
+        }
+    };
+    route.hostnames.iter_mut().for_each(|host| shape.restore(host));
+    for rule in &mut route.rules {
+        rule.filters.iter_mut().for_each(restore_filter);
+        for backend in &mut rule.backend_refs {
+            shape.restore(&mut backend.reference.name);
+            backend.filters.iter_mut().for_each(restore_filter);
+        }
+    }
+}
