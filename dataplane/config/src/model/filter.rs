@@ -1,6 +1,7 @@
 //! Filters: what a rule or a backendRef does to requests and responses.
 
 use std::fmt;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +35,7 @@ pub enum Filter {
     /// Responds with a fixed response; nothing is forwarded.
     DirectResponse(DirectResponse),
     /// Sets headers from attributes of the request.
-    SetHeaders(SetHeaders),
+    SetHeaders(Arc<SetHeaders>),
     /// Changes the URLs and the scope of cookies in a backend's response.
     ResponseRewrite(ResponseRewrite),
     /// Sends a secret header to the backend.

@@ -46,8 +46,15 @@ impl TrafficTable {
         }
         let before = previous.map(|it| it.config.traffic_policies.clone()).unwrap_or_default();
         let mut policies = previous.map(|it| it.policies.clone()).unwrap_or_default();
+        let mut compiled = HashMap::<usize, Arc<Traffic>>::default();
         for change in before.changes(&config.traffic_policies) {
             match change.new {
+                // Translation gives equal policies one value. Those with a cache need an edition each.
+                Some(policy) if policy.cache.is_none() => {
+                    let entry = compiled.entry(Arc::as_ptr(policy).addr());
+                    let shared = entry.or_insert_with(|| Arc::new(Traffic::compile(policy, backend)));
+                    policies.insert(change.key.clone(), Arc::clone(shared))
+                }
                 Some(policy) => {
                     policies.insert(change.key.clone(), Arc::new(Traffic::compile(policy, backend)))
                 }

@@ -18,6 +18,7 @@ pub(crate) mod selectors;
 mod slices;
 pub(crate) mod targets;
 
+use std::any::Any;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -123,6 +124,15 @@ impl<'a> Inputs<'a> {
         parse: impl FnOnce(&K) -> V,
     ) -> Option<Arc<V>> {
         Some(self.parsed.get(key, self.object::<K>(key)?, parse))
+    }
+
+    /// Returns what `make` makes of settings that many objects may have. It must depend on nothing else.
+    pub(crate) fn once<S: Any + Clone + PartialEq + Send, V: Any + Clone + Send>(
+        &self,
+        settings: &S,
+        make: impl FnOnce() -> V,
+    ) -> V {
+        self.parsed.once(settings, make)
     }
 
     /// Returns why a regular expression cannot be used, as a message for its author.

@@ -19,11 +19,16 @@ type Results = BTreeMap<(&'static str, ObjectKey), (Shared, Shared)>;
 /// Maximum size in bytes of all expressions that are kept.
 const MAX_EXPRESSIONS: usize = 4 << 20;
 
+/// The most results that are kept by the content of what they were made of.
+const MAX_RECENT: usize = 32;
+
 /// The results of all kinds.
 #[derive(Debug, Default)]
 pub(crate) struct Parsed {
     objects: RefCell<Results>,
     expressions: RefCell<Expressions>,
+    /// Pairs of settings and their result, from the most recently used on.
+    recent: RefCell<Vec<Box<dyn Any + Send>>>,
 }
 
 /// Regular expressions, each with why it cannot be used.
@@ -50,6 +55,28 @@ impl Parsed {
         }
         let result = Arc::new(parse(object));
         self.objects.borrow_mut().insert(name, (object.clone(), result.clone()));
+        result
+    }
+
+    /// Returns the result of `make`, which is not called if equal settings have had one recently.
+    pub(super) fn once<S: Any + Clone + PartialEq + Send, V: Any + Clone + Send>(
+        &self,
+        settings: &S,
+        make: impl FnOnce() -> V,
+    ) -> V {
+        let mut recent = self.recent.take();
+        let found = recent.iter().enumerate().find_map(|(place, entry)| {
+            let (known, result) = entry.downcast_ref::<(S, V)>()?;
+            (known == settings).then(|| (place, result.clone()))
+        });
+        let (place, result) = found.unwrap_or_else(|| {
+            let result = make();
+            recent.truncate(MAX_RECENT - 1);
+            recent.push(Box::new((settings.clone(), result.clone())));
+            (recent.len() - 1, result)
+        });
+        recent[..=place].rotate_right(1);
+        self.recent.replace(recent);
         result
     }
 

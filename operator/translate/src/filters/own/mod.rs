@@ -52,12 +52,20 @@ impl TranslatedFilter {
         claims: TranslateClaims,
     ) -> Self {
         let (mut stale, mut backend) = (None, None);
-        let filter = check(inputs, key, spec)
-            .and_then(|()| translate(inputs, key, spec, &mut stale, &mut backend, claims));
-        let size = |filter: &Option<Filter>| {
-            with_secrets_exposed(|| serde_json::to_vec(filter)).0.map_or(0, |it| it.len())
+        let mut sized = || {
+            let filter = translate(inputs, key, spec, &mut stale, &mut backend, claims)?;
+            let size = with_secrets_exposed(|| serde_json::to_vec(&filter)).0.map_or(0, |bytes| bytes.len());
+            Ok::<_, Refusal>((filter, size))
         };
-        Self { size: filter.as_ref().map_or(0, size), filter, backend, stale }
+        let result = check(inputs, key, spec).and_then(|()| match spec.r#type {
+            // These refer to nothing.
+            OwnFilterType::RegexRedirect | OwnFilterType::RegexRewrite | OwnFilterType::SetHeaders => {
+                inputs.once(spec, sized)
+            }
+            _ => sized(),
+        });
+        let size = result.as_ref().map_or(0, |(_, size)| *size);
+        Self { size, filter: result.map(|(filter, _)| filter), backend, stale }
     }
 }
 
@@ -139,7 +147,7 @@ fn translate(
             Filter::DirectResponse(response::direct(inputs, namespace, wanted, stale)?)
         }
         OwnFilterType::SetHeaders => {
-            Filter::SetHeaders(headers::translate(spec.set_headers.as_deref().ok_or_else(missing)?)?)
+            Filter::SetHeaders(headers::translate(spec.set_headers.as_deref().ok_or_else(missing)?)?.into())
         }
         OwnFilterType::ResponseRewrite => {
             Filter::ResponseRewrite(response::rewrite(spec.response_rewrite.as_ref().ok_or_else(missing)?)?)

@@ -37,12 +37,17 @@ impl OfObject for TranslatedPolicy {
     type Object = TrafficPolicy;
 
     fn translate(Context { inputs, .. }: &Context<'_>, key: &ObjectKey, policy: &Arc<TrafficPolicy>) -> Self {
-        inputs.on_behalf_of(key, || translate(inputs, &key.namespace, &policy.spec))
+        let make = || translate(inputs, &key.namespace, &policy.spec);
+        // No other setting refers to an object.
+        if policy.spec.error_responses.is_some() {
+            return inputs.on_behalf_of(key, make);
+        }
+        inputs.once(&TrafficPolicySpec { target_refs: Vec::new(), ..policy.spec.clone() }, make)
     }
 }
 
 /// What a TrafficPolicy asks for.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct TranslatedPolicy {
     /// Its valid settings.
     pub(crate) settings: Arc<config::TrafficPolicy>,
