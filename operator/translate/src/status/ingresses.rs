@@ -187,7 +187,8 @@ impl IngressOutcomes {
     /// Returns what the statuses of the objects that an Ingress is converted into would report, except for those of HTTPRoutes.
     fn problems_of_objects(&self, share: &Share, routes: &RouteResults) -> Vec<Warning> {
         let mut all = Vec::new();
-        for (kind, key) in share.objects.iter().map(|it| (it.kind, it.object.key())) {
+        let objects = share.objects.iter().filter(|converted| converted.kind != RouteKind::Http.as_str());
+        for (kind, key) in objects.map(|converted| (converted.kind, converted.object.key())) {
             let conditions = if kind == RouteKind::Tls.as_str() {
                 let result = routes.peek(&RouteName { key, kind: RouteKind::Tls });
                 let parents = result.iter().flat_map(|it| &it.status).flat_map(|it| &it.parents);

@@ -15,6 +15,7 @@ mod parents;
 pub(crate) mod policies;
 mod risks;
 mod routes;
+mod watched;
 
 pub(crate) use classes::ClassStatuses;
 pub(crate) use descendants::DescendantStatuses;

@@ -11,8 +11,9 @@ use postern_config::{ObjectKey, ResourceKey, RouteName};
 
 use super::own::programmed;
 use super::policies::entry;
+use super::watched::Watched;
 use crate::conditions::Conditions;
-use crate::filters::own::{OwnFilters, named};
+use crate::filters::own::{OwnFilters, TranslatedFilter, named};
 use crate::gateway::{Gateways, OurGateway};
 use crate::inputs::annotated::is_converted;
 use crate::inputs::{Changes, Inputs};
@@ -34,6 +35,7 @@ pub(crate) struct FilterStatuses {
     users: BTreeMap<ObjectKey, BTreeMap<ObjectKey, BTreeSet<User>>>,
     /// The Gateways for which each filter has a status.
     reported: BTreeMap<ObjectKey, Vec<ObjectKey>>,
+    watched: Watched,
     /// What was observed at the last run.
     observed: Observed,
 }
@@ -42,8 +44,14 @@ impl Stage for FilterStatuses {
     type Changed = ();
 
     fn run(&mut self, context: &mut Context<'_>) {
+        let (filters, changed) = (context.results::<OwnFilters>(), context.changed::<OwnFilters>());
+        for key in
+            changed.iter().filter(|key| is_converted(key) && filters.peek(key).is_some_and(has_problem))
+        {
+            self.watched.add(&key.namespace);
+        }
         let mut outdated = self.follow_users(context);
-        outdated.extend(context.changed::<OwnFilters>().iter().cloned());
+        outdated.extend(changed.iter().filter(|key| self.watched.covers(key)).cloned());
         let before = std::mem::replace(&mut self.observed, context.observed.clone());
         outdated.extend(programmed::concerned(context, OwnFilterSpec::KIND, &before));
         for key in outdated {
@@ -82,8 +90,14 @@ impl FilterStatuses {
             let all = self.named.range((key.clone(), None)..).take_while(|((other, _), _)| other == key);
             outdated.extend(all.flat_map(|(_, filters)| filters).cloned());
         }
-        for (gateway, names) in context.changed::<Owners>().iter() {
-            for name in names {
+        let (touched, has_grown) = (context.changed::<Owners>(), self.watched.take_growth());
+        let changed =
+            touched.iter().flat_map(|(gateway, names)| names.iter().map(move |name| (gateway, name)));
+        let skipped = routes.iter().take_while(|_| has_grown);
+        let skipped =
+            skipped.flat_map(|(name, route)| route.served.iter().map(move |(gateway, _)| (gateway, name)));
+        for (gateway, name) in changed.chain(skipped) {
+            if self.watched.covers(&name.key) {
                 let route = owners.rest(gateway, name, routes).and_then(|_| context.inputs.route(name));
                 outdated.extend(self.set(
                     gateway,
@@ -130,7 +144,7 @@ impl FilterStatuses {
     fn status(&self, context: &Context<'_>, key: &ObjectKey) -> Option<(Arc<PolicyStatus>, i64)> {
         let translated = context.results::<OwnFilters>().peek(key)?;
         // An Ingress reports only the problems of its filters.
-        if is_converted(key) && translated.filter.is_ok() && translated.stale.is_none() {
+        if is_converted(key) && !has_problem(translated) {
             return None;
         }
         let (inputs, users) = (&context.inputs, self.users.get(key)?);
@@ -160,6 +174,10 @@ impl FilterStatuses {
             generation,
         ))
     }
+}
+
+fn has_problem(translated: &TranslatedFilter) -> bool {
+    translated.filter.is_err() || translated.stale.is_some()
 }
 
 /// Returns the resources that may carry a filter to the data planes of a Gateway.

@@ -25,7 +25,9 @@ pub(crate) use self::affected::AffectedTargets;
 pub(crate) use self::backend_tls::BackendTlsMarks;
 use self::findings::{Finding, Findings};
 use super::policies::Problems;
+use super::watched::Watched;
 use crate::gateway::Gateways;
+use crate::inputs::annotated::is_converted;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Changes, Input, Inputs, Memo, Refreshed};
 use crate::plan::Plans;
@@ -41,6 +43,11 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
     /// Returns the names of the valid settings of a policy, each with whether the policy enforces it.
     fn settings(_context: &Context<'_>, _policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
         BTreeMap::new()
+    }
+
+    /// Adds the namespaces in which the latest changes may give converted policies or routes a part in a status.
+    fn watch(_context: &Context<'_>, watched: &mut Watched) {
+        watched.add_all();
     }
 
     /// Examines a target; `None` if it has no policy.
@@ -93,6 +100,21 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
 }
 
 impl OwnPolicy for TrafficPolicy {
+    /// A valid converted policy applies in full, unless a user has one for the same route or for its listeners.
+    fn watch(context: &Context<'_>, watched: &mut Watched) {
+        let mut targets = context.changes.policy_targets::<Self>();
+        if targets.any(|target| matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet)) {
+            return watched.add_all();
+        }
+        let policies = context.results::<TrafficPolicies>();
+        for key in context.changed::<TrafficPolicies>().iter() {
+            let Some(policy) = policies.peek(key) else { continue };
+            if !is_converted(key) || policy.invalid.is_some() || policy.unresolved.is_some() {
+                watched.add(&key.namespace);
+            }
+        }
+    }
+
     fn settings(context: &Context<'_>, policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
         let Some(policy) = context.results::<TrafficPolicies>().get(&context.inputs, policy) else {
             return BTreeMap::new();
@@ -159,6 +181,7 @@ pub(crate) struct OwnStatuses<P> {
     targets: Memo<Target, Findings>,
     tallies: BTreeMap<ObjectKey, Tally>,
     policies: Memo<ObjectKey, Reported>,
+    watched: Watched,
     /// What was observed at the last run.
     observed: Observed,
     kind: PhantomData<fn() -> P>,
@@ -177,8 +200,8 @@ struct Reported {
 
 impl<P> Default for OwnStatuses<P> {
     fn default() -> Self {
-        let (targets, tallies, policies, observed, kind) = Default::default();
-        Self { targets, tallies, policies, observed, kind }
+        let (targets, tallies, policies, watched, observed, kind) = Default::default();
+        Self { targets, tallies, policies, watched, observed, kind }
     }
 }
 
@@ -191,14 +214,20 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
             note_served(context);
         }
         let Context { inputs, changes, .. } = &*context;
-        let changed = changes.policy_targets::<P::Object>().cloned();
+        P::watch(context, &mut self.watched);
+        let has_grown = self.watched.take_growth();
+        let skipped = if has_grown { inputs.policy_targets::<P::Object>() } else { Vec::new() };
+        let changed = changes.policy_targets::<P::Object>().chain(skipped);
+        let changed = changed.filter(|target| self.watched.covers(&target.key)).cloned();
         let examined = self.targets.refresh(inputs, changes, changed, |it| P::findings(context, it));
         let mut outdated = self.count(&examined);
         let before = std::mem::replace(&mut self.observed, context.observed.clone());
         outdated.extend(programmed::concerned(context, P::Object::KIND, &before));
         let removed = outdated.iter().filter_map(|key| Some((key.clone(), self.policies.remove(key)?)));
         let removed = Vec::from_iter(removed);
-        let changed = outdated.into_iter().chain(changes.objects::<P::Object>());
+        let skipped = inputs.all::<P::Object>().keys().take_while(|_| has_grown).cloned();
+        let changed = outdated.into_iter().chain(changes.objects::<P::Object>()).chain(skipped);
+        let changed = changed.filter(|key| self.watched.covers(key));
         let tallies = &self.tallies;
         let refreshed = self
             .policies

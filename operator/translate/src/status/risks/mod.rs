@@ -18,6 +18,7 @@ use self::ways::{Ways, relevant_parts};
 use super::marked::Marked;
 use crate::conditions::add_warning;
 use crate::ingress::live::ingress_of;
+use crate::inputs::annotated::is_converted;
 use crate::inputs::{Changes, Inputs};
 use crate::refusal::{Reason, sentence};
 use crate::risks::{ObjectRisk, Risk, Risks};
@@ -36,6 +37,8 @@ pub(crate) struct RouteRisks {
     /// The plans at the last run.
     plans: SharedMap<ObjectKey, Plan>,
     index: Index,
+    /// Whether users have had routes. Until then, only solvers have risks, since Ingresses are not compared with each other.
+    has_routes: bool,
     found: BTreeMap<RouteName, Vec<ObjectRisk>>,
     /// The risks that the statuses below have.
     marked: Risks,
@@ -66,8 +69,12 @@ impl RouteRisks {
             let [old, new] = [change.old, change.new].map(|plan| plan.map_or(&empty, |plan| &*plan.config));
             outdated.extend(changed_routes(old, new));
         }
+        if !self.has_routes && translated.made.iter().any(|name| !is_converted(&name.key)) {
+            self.has_routes = true;
+            outdated.extend(self.plans.values().flat_map(|plan| plan.config.routes.keys()));
+        }
         let (was_empty, mut shifts) = (self.index.is_empty(), index::Shifts::new());
-        for name in &outdated {
+        for name in outdated.iter().filter(|_| self.has_routes) {
             self.index.offer(name, Ways::of(context, name), &mut shifts);
         }
         let concerned = self.index.concerned(&shifts);
@@ -76,7 +83,7 @@ impl RouteRisks {
             outdated.extend(self.plans.values().flat_map(|plan| plan.config.routes.keys()));
         }
         for name in outdated {
-            let ways = Ways::of(context, name);
+            let ways = if self.has_routes { Ways::of(context, name) } else { None };
             let others = self.index.others(name, ways.as_ref());
             let found =
                 ways.map_or_else(|| solvers::of_route(context, name), |ways| checks::risks(&ways, &others));

@@ -83,3 +83,25 @@ fn copy_of_a_conversion_follows_its_own_service() {
     put(&mut snapshot, &moved);
     assert_eq!(translator.translate(&snapshot), translate(&snapshot));
 }
+
+#[test]
+fn later_policy_of_a_user_is_compared_with_those_of_ingresses() {
+    let group = "gateway.networking.k8s.io";
+    for (name, mut spec) in [
+        ("infra/limit", json!({ "targetRefs": [{ "group": group, "kind": "Gateway", "name": "web" }] })),
+        (
+            "a/a-limit",
+            json!({ "targetRefs": [{ "group": group, "kind": "HTTPRoute", "name": "ingress:app:x.test" }] }),
+        ),
+    ] {
+        let (mut snapshot, mut translator) =
+            (cluster(&[ingress("a/app", "x.test/", "web", &[])]), Translator::default());
+        translator.translate(&snapshot);
+        spec["requestBody"] = json!({ "max": "5" });
+        put(&mut snapshot, &named("postern.dev/v1alpha1", "TrafficPolicy", name, json!({ "spec": spec })));
+        let translation = translator.translate(&snapshot);
+        assert_eq!(translation, translate(&snapshot));
+        let statuses = format!("{:?}", translation.statuses);
+        assert!(statuses.contains("sets `requestBody`"), "{statuses}");
+    }
+}

@@ -1,0 +1,39 @@
+//! Which converted objects need a status. An Ingress reports only their problems, and most of them cannot have any.
+
+use std::collections::BTreeSet;
+
+use postern_config::ObjectKey;
+
+use crate::inputs::annotated::is_converted;
+
+/// With more namespaces, all are watched.
+const MAX_NAMESPACES: usize = 1024;
+
+/// The namespaces whose converted objects are examined. None is ever removed: examining more changes no status.
+#[derive(Debug, Default)]
+pub(crate) struct Watched {
+    namespaces: BTreeSet<String>,
+    has_all: bool,
+    has_grown: bool,
+}
+
+impl Watched {
+    pub(super) fn add(&mut self, namespace: &str) {
+        self.has_grown |= !self.has_all && self.namespaces.insert(namespace.into());
+        self.has_all |= self.namespaces.len() > MAX_NAMESPACES;
+    }
+
+    pub(super) fn add_all(&mut self) {
+        self.has_grown |= !std::mem::replace(&mut self.has_all, true);
+    }
+
+    /// Returns whether anything was added since the last call, so that objects which were skipped have to be examined.
+    pub(super) fn take_growth(&mut self) -> bool {
+        std::mem::take(&mut self.has_grown)
+    }
+
+    /// Returns whether an object is examined. Those of users always are.
+    pub(super) fn covers(&self, object: &ObjectKey) -> bool {
+        self.has_all || !is_converted(object) || self.namespaces.contains(&object.namespace)
+    }
+}
