@@ -106,7 +106,7 @@ pub(crate) struct Changes {
     objects: BTreeMap<&'static str, BTreeSet<ObjectKey>>,
     /// The targets that have other policies than before, or changed ones, by the kind of those policies.
     targets: BTreeSet<(&'static str, Target)>,
-    /// Everything that changed, these objects included.
+    /// Everything that changed, these objects included. With `all`, nothing is added.
     pub(super) topics: BTreeSet<Topic>,
 }
 
@@ -141,7 +141,7 @@ impl Changes {
             targets.extend(of_kind.map(|target| (*kind, target)));
         }
         self.note(targets.iter().map(|(kind, target)| Subject::Policies(kind, target)));
-        self.targets.extend(targets);
+        self.targets.append(&mut BTreeSet::from_iter(targets));
     }
 
     /// Adds a target that Gateways may serve otherwise than before.
@@ -155,7 +155,9 @@ impl Changes {
     }
 
     pub(super) fn note<'a>(&mut self, subjects: impl IntoIterator<Item = Subject<'a>>) {
-        self.topics.extend(subjects.into_iter().map(Subject::topic));
+        if !self.all {
+            self.topics.extend(subjects.into_iter().map(Subject::topic));
+        }
     }
 
     /// Adds the Ingresses that were translated anew, or are gone.

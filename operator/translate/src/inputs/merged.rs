@@ -69,6 +69,11 @@ impl Merged {
         self.all.get(kind, &object.key()).is_some()
     }
 
+    /// Adds a converted object.
+    pub(crate) fn add(&mut self, object: &AnyObject) {
+        self.all.insert(object.clone());
+    }
+
     /// Adds a converted object, or removes it. Returns whether that is a change.
     pub(crate) fn set(&mut self, kind: &str, object: &AnyObject, is_wanted: bool) -> bool {
         match (self.has(kind, object), is_wanted) {

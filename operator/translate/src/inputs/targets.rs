@@ -156,7 +156,9 @@ impl Targets {
     pub(super) fn refresh(&mut self, name: &PolicyKey, objects: &ObjectSet) -> Vec<Target> {
         let (namespace, policy) = (&name.1.namespace, objects.descendant(name.0, &name.1));
         let mut now = BTreeSet::from_iter(policy.iter().flat_map(named));
-        for kind in ObjectKind::all() {
+        let may_select =
+            !self.selecting.is_empty() || policy.is_some_and(|policy| !policy.target_selectors.is_empty());
+        for kind in ObjectKind::all().filter(|_| may_select) {
             let has_kind = |it: &AnyDescendant<'_>| {
                 it.target_selectors.iter().any(|it| selectors::kind(it) == Some(kind))
             };
@@ -200,8 +202,15 @@ impl Targets {
 
     fn set(&mut self, name: &PolicyKey, place: &Place, is_target: bool) {
         let ((kind, policy), (target, section)) = (name.clone(), place.clone());
-        self.entries.set(&TargetEntry { kind, target, policy, section }, is_target.then_some(()));
-        self.by_policy.set(&(name.clone(), Some(place.clone())), is_target.then_some(()));
+        let (entry, of_policy) =
+            (TargetEntry { kind, target, policy, section }, (name.clone(), Some(place.clone())));
+        if is_target {
+            self.entries.insert(entry, ());
+            self.by_policy.insert(of_policy, ());
+        } else {
+            self.entries.remove(&entry);
+            self.by_policy.remove(&of_policy);
+        }
     }
 
     /// Returns the targets of a policy, each with the section that it names.
@@ -219,9 +228,12 @@ impl Targets {
     }
 
     /// Returns the targets of the policies of a kind, in order and each once.
-    pub(super) fn all(&self, kind: &str) -> Vec<&Target> {
-        let mut targets =
-            Vec::from_iter(self.entries.keys().filter(|it| it.kind == kind).map(|it| &it.target));
+    pub(super) fn all(&self, kind: &'static str) -> Vec<&Target> {
+        let least = ObjectKey::new("", "");
+        let first = TargetEntry { kind, target: Target::gateway(&least), policy: least, section: None };
+        let entries =
+            self.entries.range(first..).map(|(entry, ())| entry).take_while(|entry| entry.kind == kind);
+        let mut targets = Vec::from_iter(entries.map(|entry| &entry.target));
         targets.dedup();
         targets
     }

@@ -175,7 +175,12 @@ impl<P: Planned> PolicyPlan<P> {
             outdated.routes.extend(self.inheriting.iter().cloned());
         }
         let touched = context.changed::<Owners>();
-        for name in outdated.routes.iter().chain(touched.get(gateway).into_iter().flatten()) {
+        let none = BTreeSet::new();
+        for name in outdated.routes.union(touched.get(gateway).unwrap_or(&none)) {
+            let has_no_policy = || context.inputs.policies_of::<P::Object>(&Target::route(name)).is_empty();
+            if !P::TRACKS_INHERITANCE && !self.config.routes.contains_key(name) && has_no_policy() {
+                continue;
+            }
             self.inheriting.remove(name);
             let served = context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>());
             // The routes of Ingresses are objects, and so targets, only if they are converted.

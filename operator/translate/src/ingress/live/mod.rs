@@ -258,7 +258,11 @@ fn of_conversion(
         Ok(gateway) => gateway,
         Err(refusal) => return OurIngress::refused(inputs, key, &member.ingress, refusal.clone()),
     };
-    let challenges = paths::rules(inputs, key, &member.ingress).1;
+    let challenges = if paths::has_solver(&member.ingress) {
+        paths::rules(inputs, key, &member.ingress).1
+    } else {
+        Rules::new()
+    };
     let mut ours = OurIngress::with_solvers(inputs, &member.ingress, gateway, challenges);
     let Some(share) = share else { return ours };
     (ours.warnings, ours.share) = (share.warnings.clone(), Some(share.clone()));

@@ -77,6 +77,12 @@ pub(super) fn is_of_solver(ingress: &Ingress, path: &HTTPIngressPath) -> bool {
     (has_label || has_service) && challenge(path).is_some()
 }
 
+/// Returns whether an Ingress has such a path.
+pub(super) fn has_solver(ingress: &Ingress) -> bool {
+    let rules = ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten());
+    rules.flat_map(|rule| &rule.http).flat_map(|http| &http.paths).any(|path| is_of_solver(ingress, path))
+}
+
 /// Makes all rules of a route respond with 500, which those without a backend do.
 pub(super) fn close(route: &mut HttpRoute) {
     for rule in &mut route.spec.rules {

@@ -14,7 +14,7 @@ use postern_convert::ingress_nginx::{annotation, counterpart, is_set};
 use super::built_in::BUILT_IN;
 use super::{grouped, resources};
 use crate::ingress::live::classes;
-use crate::ingress::live::paths::is_of_solver;
+use crate::ingress::live::paths::{has_solver, is_of_solver};
 use crate::inputs::disjoint_sets::DisjointSets;
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::refusal::Refusal;
@@ -71,9 +71,7 @@ impl Member {
 
 /// Returns an Ingress without the paths of cert-manager's solvers, which no annotation applies to; `None` if it has no others.
 pub(super) fn without_challenges(ingress: &Arc<Ingress>) -> Option<Arc<Ingress>> {
-    let rules = ingress.spec.as_ref()?.rules.iter().flatten();
-    let mut paths = rules.flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
-    if paths.all(|path| !is_of_solver(ingress, path)) {
+    if ingress.spec.is_some() && !has_solver(ingress) {
         return Some(ingress.clone());
     }
     let mut rest = Ingress::clone(ingress);

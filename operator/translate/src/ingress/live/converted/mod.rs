@@ -121,7 +121,7 @@ impl Conversions {
     }
 
     fn add(&mut self, ingress: ObjectKey, share: Arc<Share>) {
-        share.objects.iter().for_each(|it| _ = self.objects.set(it.kind, &it.object, true));
+        share.objects.iter().for_each(|converted| self.objects.add(&converted.object));
         if share.objects.iter().any(|it| it.needs.is_some()) {
             self.conditional.insert(ingress.clone());
         }
