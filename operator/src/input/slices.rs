@@ -1,5 +1,6 @@
 //! Matches EndpointSlices to Services and ServiceImports, and to XBackends by the Services that find their pods.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
@@ -33,7 +34,7 @@ pub fn services_without_slices(objects: &ObjectSet) -> Vec<ServiceKey> {
 
 /// Returns the XBackends that select pods without any EndpointSlice.
 pub fn x_backends_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
-    let lacking = services_without_slices(objects);
+    let lacking = LazyCell::new(|| services_without_slices(objects));
     let lacks =
         |key: &&ObjectKey| lacking.contains(&(BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
     objects.x_backends.keys().filter(lacks).cloned().collect()

@@ -236,7 +236,7 @@ pub fn read_regular(path: &Path) -> io::Result<String> {
     if metadata.len() > MAX_BYTES {
         return Err(too_large(MAX_BYTES));
     }
-    File::open(path).and_then(read_limited)
+    read_into(Vec::with_capacity(metadata.len() as usize), File::open(path)?, MAX_BYTES)
 }
 
 pub(super) fn read_limited(from: impl Read) -> io::Result<String> {
@@ -245,7 +245,10 @@ pub(super) fn read_limited(from: impl Read) -> io::Result<String> {
 
 /// Reads and decodes a text. Fails if it has more than `limit` bytes.
 pub(super) fn read_at_most(from: impl Read, limit: u64) -> io::Result<String> {
-    let mut bytes = Vec::new();
+    read_into(Vec::new(), from, limit)
+}
+
+fn read_into(mut bytes: Vec<u8>, from: impl Read, limit: u64) -> io::Result<String> {
     if from.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
         return Err(too_large(limit));
     }

@@ -354,7 +354,7 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
                 1 => "1 route".into(),
                 count => format!("{count} routes"),
             };
-            match ingresses.get(name.as_str()).map(BTreeSet::len) {
+            match ingresses.get(name.as_str()).map(Vec::len) {
                 None => {}
                 Some(1) => routes += ", 1 Ingress",
                 Some(count) => routes += &format!(", {count} Ingresses"),
@@ -372,15 +372,19 @@ fn listeners(translation: &Translation, served: &AppliedPlans) -> String {
 }
 
 /// Returns the Ingresses that each listener serves. The status of a listener does not count them.
-fn ingresses_by_listener(plan: &Plan) -> BTreeMap<&str, BTreeSet<ObjectKey>> {
-    let mut all = BTreeMap::<_, BTreeSet<_>>::new();
+fn ingresses_by_listener(plan: &Plan) -> BTreeMap<&str, Vec<ObjectKey>> {
+    let mut all = BTreeMap::<_, Vec<ObjectKey>>::new();
     for (name, route) in &plan.config.routes {
         // Those for the health check and the default backend are made up.
         let Some(ingress) = ingress_of(&name.key).filter(|key| !key.name.starts_with('_')) else { continue };
         for attachment in &route.attachments {
             // An Ingress's host has a listener of its own, which is named `LISTENER:HOST` after the one whose port it shares.
             let listener = attachment.listener.split(':').next().unwrap_or_default();
-            all.entry(listener).or_default().insert(ingress.clone());
+            let served = all.entry(listener).or_default();
+            // The names of an Ingress's routes begin alike, so they follow each other.
+            if served.last() != Some(&ingress) {
+                served.push(ingress.clone());
+            }
         }
     }
     all

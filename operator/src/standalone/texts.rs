@@ -74,10 +74,12 @@ impl LastTexts {
             }
         }
         broken.retain(|name| !restored.contains(name));
-        *self = Self {
-            texts: sources.iter().map(|source| (source.name.clone(), source.text.clone())).collect(),
-            broken,
-        };
+        let mut before = std::mem::take(&mut self.texts);
+        for Source { name, text } in &*sources {
+            let unchanged = before.remove(name).filter(|last| last == text);
+            self.texts.insert(name.clone(), unchanged.unwrap_or_else(|| text.clone()));
+        }
+        self.broken = broken;
         restored
     }
 

@@ -1,14 +1,16 @@
 //! Loads manifests again after an edit, and parses only the documents that have changed.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
+
+use postern_config::{ObjectKey, SharedMap};
 
 use super::{
     Foreign, Generated, Ignored, Loaded, Loading, MAX_LOADED_VALUES, Origin, Placement, Skip, Skipped,
     Source, Text,
 };
-use crate::kinds::{AnyObject, KindInfo};
+use crate::kinds::{AnyObject, KindInfo, ObjectSet};
 
 /// A valid object with its place.
 pub(super) type Found = (Origin, &'static KindInfo, AnyObject);
@@ -23,6 +25,15 @@ pub struct Cache {
     current: BTreeMap<Key, Vec<Arc<Parsed>>>,
     /// Those that were loaded before it.
     previous: BTreeMap<Key, Vec<Arc<Parsed>>>,
+    last: Assembly,
+}
+
+/// The objects of some texts that have no error, and define no object twice.
+#[derive(Default)]
+struct Assembly {
+    texts: Vec<Arc<Parsed>>,
+    objects: ObjectSet,
+    origins: SharedMap<(&'static str, ObjectKey), Origin>,
 }
 
 /// One version of a text.
@@ -57,7 +68,9 @@ impl Cache {
     }
 
     pub(super) fn read<'a>(&mut self, sources: &[impl Text], namespace: &'a str) -> Loading<'a> {
-        Loading::read(sources, namespace, |loading, source, placement| {
+        // The texts whose objects are not inserted yet.
+        let mut pending: Vec<Arc<Parsed>> = Vec::new();
+        let mut loading = Loading::read(sources, namespace, |loading, source, placement| {
             let room = if placement.is_unlimited {
                 usize::MAX
             } else {
@@ -70,11 +83,29 @@ impl Cache {
             {
                 Some(parsed) => {
                     parsed.parts.iter().for_each(|part| part.contribution.add_to(loading, part.lines_before));
+                    pending.push(parsed);
                     Ok(())
                 }
-                None => loading.text(source, placement),
+                None => {
+                    pending.drain(..).for_each(|parsed| parsed.insert_into(loading));
+                    loading.text(source, placement)
+                }
             }
-        })
+        });
+        let last = std::mem::take(&mut self.last);
+        if loading.loaded.is_too_large {
+            return loading;
+        }
+        let is_whole = pending.len() == sources.len();
+        match is_whole.then(|| last.with_texts(&pending)).flatten() {
+            Some(now) => (loading.loaded.objects, loading.loaded.origins) = (now.objects, now.origins),
+            None => pending.iter().for_each(|parsed| parsed.insert_into(&mut loading)),
+        }
+        let Loaded { objects, origins, duplicates, .. } = &loading.loaded;
+        if is_whole && duplicates.is_empty() {
+            self.last = Assembly { texts: pending, objects: objects.clone(), origins: origins.clone() };
+        }
+        loading
     }
 
     /// Forgets what was not loaded since the last sweep.
@@ -96,6 +127,30 @@ impl Cache {
         };
         current.push(parsed.clone());
         Some(parsed)
+    }
+}
+
+impl Assembly {
+    /// Exchanges the objects of the texts that differ. Returns `None` if all differ, or if an object is defined twice.
+    fn with_texts(mut self, texts: &[Arc<Parsed>]) -> Option<Self> {
+        let [old, new] =
+            [self.texts.as_slice(), texts].map(|all| BTreeSet::from_iter(all.iter().map(Arc::as_ptr)));
+        if new.len() < texts.len() || old.is_disjoint(&new) {
+            return None;
+        }
+        let gone = self.texts.iter().filter(|text| !new.contains(&Arc::as_ptr(text)));
+        for (_, info, object) in gone.flat_map(|text| text.objects()) {
+            self.objects.remove(info.kind, &object.key());
+            self.origins.remove(&(info.kind, object.key()));
+        }
+        let added = texts.iter().filter(|text| !old.contains(&Arc::as_ptr(text)));
+        for (origin, info, object) in added.flat_map(|text| text.objects()) {
+            self.origins.insert((info.kind, object.key()), origin);
+            if self.objects.insert(object) {
+                return None;
+            }
+        }
+        Some(Self { texts: texts.to_vec(), ..self })
     }
 }
 
@@ -131,6 +186,19 @@ impl Parsed {
             }
         }
         of_parts(vec![text])
+    }
+
+    /// Returns its objects, with their lines in the whole text.
+    fn objects(&self) -> impl Iterator<Item = Found> {
+        self.parts.iter().flat_map(|part| {
+            part.contribution.objects.iter().map(move |(origin, info, object)| {
+                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, *info, object.clone())
+            })
+        })
+    }
+
+    fn insert_into(&self, loading: &mut Loading<'_>) {
+        self.objects().for_each(|(origin, info, object)| loading.insert(origin, info, object));
     }
 
     fn size(&self) -> usize {
@@ -181,11 +249,9 @@ impl Contribution {
         })
     }
 
+    /// Adds all but the objects.
     fn add_to(&self, loading: &mut Loading<'_>, lines_before: usize) {
         let moved = |origin: &Origin| Origin { line: origin.line + lines_before, ..origin.clone() };
-        for (origin, info, object) in &self.objects {
-            loading.insert(moved(origin), info, object.clone());
-        }
         let placed =
             |object: &Foreign| Foreign { origin: object.origin.as_ref().map(moved), ..object.clone() };
         loading.loaded.foreign.extend(self.foreign.iter().map(placed));

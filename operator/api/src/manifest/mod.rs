@@ -33,7 +33,7 @@ pub use last_valid::{Held, Hold, LastValid, Outdated};
 use object::Validated;
 pub use object::is_like_path;
 pub use placement::{Placed, Placement, Source, Text, Treatment};
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, SharedMap};
 use rejected::Rejected;
 pub use report::{Duplicate, FieldError, Ignored, ManifestError, Origin, Skip, Skipped};
 pub use schema::{openapi, openapi_of_version};
@@ -59,7 +59,7 @@ pub struct Loaded {
     /// The valid objects, with defaults.
     pub objects: ObjectSet,
     /// The origin of each object, by kind (`HTTPRoute`) and name.
-    pub origins: BTreeMap<(&'static str, ObjectKey), Origin>,
+    pub origins: SharedMap<(&'static str, ObjectKey), Origin>,
     /// The errors in the order of the texts. An object with an error is not in `objects`, but may have a
     /// [stand-in](crate::unread) there.
     pub errors: Vec<ManifestError>,

@@ -3,11 +3,11 @@
 mod clusters;
 pub(crate) mod tables;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
-use postern_config::{BackendKind, Config, ObjectKey};
+use postern_config::{BackendKind, Config, ObjectKey, SharedMap};
 use postern_translate::Translation;
 use postern_translate::api::{GatewaySpec, Kind};
 use postern_translate::manifest::{self, ManifestError, Origin};
@@ -33,7 +33,7 @@ pub struct Input {
     /// The objects.
     pub snapshot: Snapshot,
     /// The places of the objects in files, by kind and name.
-    pub origins: BTreeMap<(&'static str, ObjectKey), Origin>,
+    pub origins: SharedMap<(&'static str, ObjectKey), Origin>,
     /// The configuration of each Gateway, and the statuses.
     pub translation: Translation,
     /// Services and ServiceImports whose endpoints are unknown, since the input has no EndpointSlice of them.

@@ -396,7 +396,7 @@ impl Reading {
         differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));
         Input {
             snapshot,
-            origins: BTreeMap::new(),
+            origins: Default::default(),
             translation,
             unknown_endpoints,
             has_errors,

@@ -109,3 +109,17 @@ fn any_sequence_of_documents_loads_alike() {
         }
     }
 }
+
+#[test]
+fn objects_that_move_between_texts_load_alike() {
+    let (mut cache, mut random) = (Cache::default(), fastrand::Rng::with_seed(1));
+    let mut texts = ["a", "b", "c"].map(|name| source(name, ""));
+    for _ in 0..200 {
+        // The port 0 is invalid.
+        let object = service(random.u16(0..8)).replace("app", &format!("app-{}", random.u8(0..6)));
+        texts[random.usize(0..3)].text = "\n".repeat(random.usize(0..3)) + &object;
+        let given = &texts[random.usize(0..2)..];
+        cache.sweep();
+        assert_eq!(shown(&cache.load_into(given, "default")), shown(&load(given)));
+    }
+}
