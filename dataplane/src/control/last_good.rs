@@ -145,6 +145,8 @@ pub fn load(path: &Path) -> Result<Option<ReceivedUpdate>, LoadError> {
         all.resources.extend(resources);
         (all.version, all.refused) = (version, refused);
     }
+    // The resources can use its memory.
+    drop(file);
     let mut update = ReceivedUpdate { version: Some(all.version), ..ReceivedUpdate::default() };
     for (key, resource) in all.resources {
         if let Some((digest, body)) = resource {

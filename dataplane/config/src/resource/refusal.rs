@@ -115,7 +115,11 @@ impl Resource {
     ///
     /// Fails if this version does not know all of its fields: one that is ignored could have protected a backend.
     pub fn parse(key: &ResourceKey, body: &[u8]) -> Result<Self, Refusal> {
-        Self::from_body(key, body).map_err(|error| Refusal::new(key, body, &error))
+        match Self::from_body(key, body).map_err(|error| Refusal::new(key, body, &error))? {
+            // A parsed list has room for at least four elements, and most lists of a route have one. A copy has no spare room.
+            Self::Route(name, route) => Ok(Self::Route(name, Route::clone(&route).into())),
+            other => Ok(other),
+        }
     }
 
     /// Returns a resource that claims the same, and fails with this message.
