@@ -9,13 +9,13 @@ import load
 import proxies
 
 SIZES = ["1 KiB", "16 KiB", "1 MiB"]
+PEERS = ["nginx", "haproxy", "haproxy-splice"]
 
 
 def layer4(started):
     """The proxies, and files of each size behind them."""
     started.spawn("datagrams", proxies.LOAD_CORE, [sys.executable, os.path.join(proxies.HERE, "datagrams.py"), str(started.backend)])
-    names = [name for name, _ in started.args.binary] or ["postern-quiet", "postern"]
-    running = {name: started.start(name) for name in [*names, "nginx", "haproxy", "haproxy-splice"]}
+    running = {name: started.start(name) for name in started.args.proxies.split(",")}
     return {name: proxy for name, proxy in running.items() if proxy}
 
 

@@ -17,7 +17,7 @@ from typing import Any
 KINDS = {
     "listeners": "listener", "routes": "route", "backends": "backend", "certificates": "certificate", "balancing": "balancing",
     "trafficPolicies": "traffic-policy", "listenerPolicies": "listener-policies",
-    "rateLimitPolicies": "rate-limit-policy", "listenerLimits": "listener-limits", "http3": "http3",
+    "rateLimitPolicies": "rate-limit-policy", "listenerLimits": "listener-limits", "http3": "http3", "layer4Routes": "layer4-route",
 }
 # Seconds that `postern serve` may take to start.
 PATIENCE = 60

@@ -116,7 +116,7 @@ class Started:
         manifests = self.written("layer4/postern.yaml" if is_layer4 else "postern.yaml", infrastructure=json.dumps(infrastructure), **pair)
         binary = dict(self.args.binary).get(name, self.args.dataplane or self.args.postern)
         others = [f"--backend=bench/web:{to}:{self.backend}" for to in ("81=h2c://127.0.0.6", "82=http://127.0.0.7")]
-        more = ["--bind", f"53/udp=127.0.0.1:{plain}"] if is_layer4 else others
+        more = ["--bind", f"80/udp=127.0.0.1:{plain}"] if is_layer4 else others
         return [
             binary, "serve", "-f", manifests, "--backend", f"bench/web:80=http://127.0.0.1:{self.backend}",
             "--bind", f"80=127.0.0.1:{plain}", "--bind", f"443=127.0.0.1:{tls}",

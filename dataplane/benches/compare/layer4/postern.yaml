@@ -5,7 +5,7 @@ spec:
   gatewayClassName: postern
   listeners:
   - { name: plain, port: 80, protocol: TCP }
-  - { name: datagrams, port: 53, protocol: UDP }
+  - { name: datagrams, port: 80, protocol: UDP }
   - { name: tls, port: 443, protocol: TLS, tls: { mode: Passthrough } }
 ---
 apiVersion: gateway.networking.k8s.io/v1
