@@ -247,6 +247,7 @@ impl Machine {
     }
 
     fn wake_tasks(&mut self) {
+        let mut now = None;
         while let Some(event) = self.quinn.poll() {
             match event {
                 Event::Stream(StreamEvent::Opened { dir }) => self.acceptors[dir as usize].wake(),
@@ -263,7 +264,7 @@ impl Machine {
                 }
                 Event::Stream(StreamEvent::Stopped { id, error_code }) => self.stop(id, error_code.into()),
                 Event::Stream(StreamEvent::Finished { .. }) => {
-                    self.last_delivery = Some(tokio::time::Instant::now())
+                    self.last_delivery = Some(*now.get_or_insert_with(tokio::time::Instant::now));
                 }
                 Event::ConnectionLost { reason } => {
                     self.end(Closed::from(&reason));
