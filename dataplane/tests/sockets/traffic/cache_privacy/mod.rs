@@ -5,7 +5,7 @@
 
 mod origin;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::SeqCst};
 
@@ -15,7 +15,7 @@ use postern_dataplane_support::grammar::{Generator, items};
 use postern_dataplane_support::{report, test_size};
 use serde_json::{Value, json};
 
-use self::origin::{REUSABLE, SINGLE_USE};
+use self::origin::{FOREIGN_304S, REUSABLE, SINGLE_USE};
 
 const TENANTS: [&str; 2] = ["shop", "blog"];
 const BACKENDS: [&str; 4] = ["shop/stable:80", "shop/canary:80", "blog/stable:80", "blog/canary:80"];
@@ -30,6 +30,14 @@ struct World {
     uncached: Gateway,
 }
 
+/// How often the steps have given the cache a chance to go wrong.
+#[derive(Debug, Default)]
+struct Chances {
+    hits: usize,
+    /// Repeated requests for a response with a lifetime, of a client that only a trusted proxy has identified.
+    named_by_proxy: usize,
+}
+
 #[test]
 fn clients_get_only_what_the_backend_would_give_them() {
     let text = std::fs::read_to_string("tests/sockets/traffic/cache_privacy/grammar.yaml").expect("a file");
@@ -37,22 +45,35 @@ fn clients_get_only_what_the_backend_would_give_them() {
     let only = std::env::var("CACHE_SEED").ok().map(|seed| seed.parse::<u64>().expect("a number"));
     let seeds = only.map_or(0..test_size(9, 210), |seed| seed..seed + 1);
     let steps = seeds.clone().count() * STEPS;
-    let hits: usize = seeds.map(|seed| play(&grammar, seed)).sum();
-    report(format!("{hits} hits in {steps} steps"));
-    assert!(only.is_some() || hits * 10 > steps, "{hits} hits in {steps} steps show too little");
+    let mut chances = Chances::default();
+    seeds.for_each(|seed| play(grammar.clone(), seed, &mut chances));
+    let foreign = FOREIGN_304S.load(SeqCst);
+    let summary = format!("{chances:?} and {foreign} foreign 304s in {steps} steps");
+    let is_enough = chances.hits * 10 > steps && chances.named_by_proxy > 0 && foreign > 0;
+    assert!(only.is_some() || is_enough, "{summary} show too little");
+    report(summary);
 }
 
-/// Plays the steps of a seed, and returns how many responses were reused.
-fn play(grammar: &Value, seed: u64) -> usize {
-    let mut generator = Generator::new(grammar, seed);
+/// Plays the steps of a seed.
+fn play(mut grammar: Value, seed: u64, chances: &mut Chances) {
+    let has_login_in_front = seed.is_multiple_of(4);
+    if has_login_in_front {
+        grammar["request"]["identity"] = json!({ "use": "identity" });
+        grammar["request"]["authorization"] = Value::Null;
+        grammar["tenant"]["access"] = Value::Null;
+    }
+    let mut generator = Generator::new(&grammar, seed);
     let mut world = World::start(&mut generator, seed % 4 != 2);
-    let (mut request, mut hits) = (generator.generate("request"), 0);
+    let (mut request, mut asked) = (generator.generate("request"), BTreeSet::new());
     let stored = Vec::from_iter(REUSABLE.iter().map(|(name, ..)| *name).chain(["checked", "hasty"]));
     let usual = stored[seed as usize % stored.len()];
     let mut page = usual;
     for step in 0..STEPS {
         match generator.below(12) {
-            0 => world.edit(&mut generator),
+            0 => {
+                world.edit(&mut generator);
+                asked.clear();
+            }
             1 => page = SINGLE_USE[generator.below(SINGLE_USE.len())].0,
             2..=4 => page = usual,
             _ => {}
@@ -74,10 +95,18 @@ fn play(grammar: &Value, seed: u64) -> usize {
                 world.tenant(&request).0,
                 answer.head
             );
-            hits += usize::from(world.check(&request, page, &answer, first_serial, &context));
+            chances.hits += usize::from(world.check(&request, page, &answer, first_serial, &context));
+            // Any client can send `X-WebAuth-User`.
+            let text = request.to_string();
+            if has_login_in_front
+                && page == "account"
+                && request["method"] == "GET"
+                && !text.contains("webauth")
+            {
+                chances.named_by_proxy += usize::from(!asked.insert(text));
+            }
         }
     }
-    hits
 }
 
 /// Generates one field of a value again.

@@ -66,6 +66,9 @@ pub fn start(name: &'static str, serial: &Arc<AtomicUsize>) -> Backend {
     })
 }
 
+/// How many 304s have named another response than the one that the cache asked about.
+pub static FOREIGN_304S: AtomicUsize = AtomicUsize::new(0);
+
 fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
     let mut pages = REUSABLE.iter().chain(&SINGLE_USE);
     let (page, lines, further) =
@@ -84,7 +87,9 @@ fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
     let lines = format!("{lines}etag: {tag}\r\nx-serial: {serial}\r\n");
     let is_conditional =
         ["if-none-match", "if-modified-since"].iter().any(|name| !request.header(name).is_empty());
-    if request.header("if-none-match") == [tag.as_str()] || *page == "hasty" && is_conditional {
+    let is_current = request.header("if-none-match") == [tag.as_str()];
+    if is_current || *page == "hasty" && is_conditional {
+        FOREIGN_304S.fetch_add(usize::from(!is_current), SeqCst);
         return format!("HTTP/1.1 304 \r\n{lines}\r\n");
     }
     crate::traffic::response(200, &lines, &body)
