@@ -21,6 +21,46 @@ configs:
           - edge/tls
           type: https
   edge/invalid: {}
+  edge/shared:
+    certificates:
+      edge/tls:
+        chain: "[1 certificate]"
+        key: "[redacted]"
+    http3:
+      data-plane:
+        advertisedPort: 443
+    listeners:
+      edge/guest/https:
+        port: 443
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
+      https:
+        port: 8443
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
+  edge/to-udp:
+    certificates:
+      edge/tls:
+        chain: "[1 certificate]"
+        key: "[redacted]"
+    http3:
+      data-plane:
+        advertisedPort: 443
+    listeners:
+      https:
+        port: 8443
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
+      udp:
+        port: 443/udp
+        protocol:
+          type: udp
   edge/web:
     authorities:
       ConfigMap/edge/ca: "[1 certificate]"
@@ -121,7 +161,7 @@ gateways:
         conditions:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
-          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 clients of all ports are sent to port 443, where another listener may serve them: remove `dataPlane.http3.advertisedPort`, or use one Gateway for each port"
+          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because `dataPlane.http3.advertisedPort` can stand for only one port, which is 443"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
   edge/invalid:
@@ -139,6 +179,48 @@ gateways:
           Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
+  edge/shared:
+    addresses: "192.0.2.4"
+    attachedListenerSets: 1
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      https:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener, also over HTTP/3"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+  edge/to-udp:
+    addresses: "192.0.2.3"
+    attachedListenerSets: 0
+    conditions:
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
+      AddressesAssigned: "True/AddressesAssigned: The Gateway has all of its addresses"
+      Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
+      ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+    listeners:
+      https:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because `dataPlane.http3.advertisedPort` is the port of a UDP listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      udp:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved"
+        supportedKinds: UDPRoute
   edge/web:
     addresses: "192.0.2.1"
     attachedListenerSets: 1
@@ -221,6 +303,19 @@ gateways:
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: UDPRoute
 listenerSets:
+  edge/guest:
+    conditions:
+      Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"
+      Programmed: "True/Programmed: The data plane is serving the listeners"
+    listeners:
+      https:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because `dataPlane.http3.advertisedPort` can stand for only one port, which is 8443"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
   edge/team:
     conditions:
       Accepted: "True/Accepted: The ListenerSet and all of its listeners are valid"

@@ -19,6 +19,20 @@ configs:
           certificates:
           - edge/tls
           type: https
+      c:
+        port: 8443
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
+      d:
+        alpn:
+        - http/1.1
+        port: 8444
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
   edge/web:
     certificates:
       edge/tls:
@@ -45,6 +59,12 @@ configs:
           certificates:
           - edge/tls
           type: https
+      d:
+        port: 446
+        protocol:
+          certificates:
+          - edge/tls
+          type: https
       udp:
         port: 445/udp
         protocol:
@@ -60,7 +80,7 @@ gateways:
   edge/behind:
     addresses: "127.0.0.1"
     conditions:
-      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: Service `edge/old` does not forward HTTP/3: add a port with `protocol: UDP` and `targetPort: 443`"
+      Accepted: "True/Accepted: The Gateway and all of its listeners are valid. Warning: port 443 of Service `edge/old` leads to UDP port 8444, where the Gateway does not offer HTTP/3: set `dataPlane.http3` and see the status of the listener, or remove the port; Service `edge/old` does not forward HTTP/3: add a port with `protocol: UDP` and `targetPort: 443`; Service `edge/old` has HTTP/3 on port 445, but clients are sent to port 8443: set `dataPlane.http3.advertisedPort`"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -78,6 +98,22 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener, also over HTTP/3"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      c:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener, also over HTTP/3"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      d:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because the listener's ALPN protocols allow only HTTP/1"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
   edge/web:
@@ -109,6 +145,14 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener. Warning: HTTP/3 is not offered, because a UDP listener has the same port"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      d:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          Programmed: "True/Programmed: The data plane is serving the listener, also over HTTP/3"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `edge/tls` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       udp:
@@ -345,6 +389,12 @@ workloads:
             protocol: TCP
           - port: 444
             protocol: UDP
+          - port: 8443
+            protocol: TCP
+          - port: 8443
+            protocol: UDP
+          - port: 8444
+            protocol: TCP
         podSelector:
           matchLabels:
             app.kubernetes.io/managed-by: postern
@@ -391,6 +441,18 @@ workloads:
           port: 444
           protocol: UDP
           targetPort: 444
+        - name: tcp-8443
+          port: 8443
+          protocol: TCP
+          targetPort: 8443
+        - name: udp-8443
+          port: 8443
+          protocol: UDP
+          targetPort: 8443
+        - name: tcp-8444
+          port: 8444
+          protocol: TCP
+          targetPort: 8444
         selector:
           app.kubernetes.io/managed-by: postern
           gateway.networking.k8s.io/gateway-name: behind
@@ -448,7 +510,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 13e9477a51d70bf4
+          postern.dev/revision: dd3cc472d65e609e
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-nodes
@@ -536,6 +598,14 @@ workloads:
               - containerPort: 445
                 hostPort: 445
                 name: udp-445
+                protocol: UDP
+              - containerPort: 446
+                hostPort: 446
+                name: tcp-446
+                protocol: TCP
+              - containerPort: 446
+                hostPort: 446
+                name: udp-446
                 protocol: UDP
               readinessProbe:
                 failureThreshold: 3
@@ -635,6 +705,10 @@ workloads:
             protocol: TCP
           - port: 445
             protocol: UDP
+          - port: 446
+            protocol: TCP
+          - port: 446
+            protocol: UDP
         podSelector:
           matchLabels:
             app.kubernetes.io/instance: web-nodes
@@ -694,6 +768,15 @@ workloads:
           port: 445
           protocol: UDP
           targetPort: 445
+        - name: tcp-446
+          nodePort: 31444
+          port: 446
+          protocol: TCP
+          targetPort: 446
+        - name: udp-446
+          port: 446
+          protocol: UDP
+          targetPort: 446
         selector:
           app.kubernetes.io/instance: web-nodes
           app.kubernetes.io/name: postern-dataplane
@@ -705,7 +788,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[443,444,445]},\"dataPlane\":{\"http3\":{}}}"
+          postern.dev/listener-limits: "{\"daemonSet\":{\"ports\":[443,444,445,446]},\"dataPlane\":{\"http3\":{}}}"
         labels:
           app.kubernetes.io/component: identity
           app.kubernetes.io/instance: web-nodes
