@@ -277,3 +277,15 @@ fn describe(error: &Error) -> String {
     let known = if message.starts_with("unknown ") { message.find(", expected") } else { None };
     message[..known.unwrap_or(message.len())].into()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn traffic_policy_that_is_too_large_keeps_the_cache_off() {
+        let exemption =
+            Resource::TrafficPolicy("shop/own".into(), without_cache(TrafficPolicy::default()).into());
+        assert_eq!(exemption.failing("too large"), exemption);
+    }
+}

@@ -90,3 +90,17 @@ fn mistake_in_an_exemption_turns_off_the_cache_and_nothing_else() {
         assert!(upload.contains("shop/cart:") && !upload.contains("body_too_large"), "{wrong}: {upload}");
     }
 }
+
+#[test]
+fn invalid_route_with_an_exemption_leaves_no_request_to_a_route_that_caches() {
+    let rule =
+        "{matches: [{path: {value: /cart/mine}}], backendRefs: [{name: cart, port: 8080}], timeots: {}}";
+    let route = object("HTTPRoute", "mine", &format!("parentRefs: [{{name: web}}], rules: [{rule}]"))
+        .replace("postern.dev/v1alpha1", "gateway.networking.k8s.io/v1");
+    for (cache, falls_through) in [("{}", true), ("{maxObject: 0}", false)] {
+        let policy =
+            object("TrafficPolicy", "own", &format!("{}, cache: {cache}", target("HTTPRoute", "mine")));
+        let explained = json("route -f - GET http://a.test/cart/mine", &(careful() + &route + &policy));
+        assert_eq!(explained["cache"].is_object(), falls_through, "{explained}");
+    }
+}

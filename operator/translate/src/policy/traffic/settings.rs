@@ -180,3 +180,14 @@ pub(super) fn headers(
     let computed = computed_headers("responseHeaders.computed", &wanted.computed);
     Ok((fixed, computed.map_err(|refusal| refusal.message)?))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cache_with_a_field_of_a_newer_api_is_invalid() {
+        let wanted = serde_json::from_str(r#"{"maxObject": 9, "key": ["cookie"]}"#).expect("settings");
+        assert_eq!(cache(&wanted), Err("the field `cache.key` is not known: remove it".into()));
+    }
+}
