@@ -30,6 +30,8 @@ const HTTPS: u8 = 0xc0 | 23;
 const CANCELLED: VarInt = VarInt::from_u32(0x10c);
 /// The length that an endless frame declares.
 const ENDLESS: u32 = (1 << 30) - 1;
+/// How many bytes of each response the clients accept.
+const WINDOW: u32 = 4096;
 const PAUSE: Duration = Duration::from_millis(5);
 
 /// How many clients leave their responses unread.
@@ -76,7 +78,7 @@ impl Drop for Client {
 fn config() -> quinn::ClientConfig {
     let (mut config, mut transport) =
         (http3::config(&any_certificate::client(&[])), quinn::TransportConfig::default());
-    transport.stream_receive_window(4096_u32.into());
+    transport.stream_receive_window(WINDOW.into());
     config.transport_config(Arc::new(transport));
     config
 }
@@ -147,7 +149,11 @@ pub async fn unread_responses(address: SocketAddr) -> io::Result<()> {
         send.write_all(&head(GET, "/bytes/300000")).await?;
         unread.push(response);
     }
-    while client.quic.stats().frame_rx.stream_data_blocked < unread.len() as u64 {
+    for response in &mut unread {
+        // It shows that the response has begun, and is too little to open the window.
+        response.read_exact(&mut [0]).await.map_err(io::Error::other)?;
+    }
+    while client.quic.stats().udp_rx.bytes < u64::from(STREAMS * WINDOW) {
         sleep(PAUSE).await;
     }
     if FULL.fetch_add(1, Relaxed) + 1 == READERS {
