@@ -29,6 +29,13 @@ spec:
   - backendRefs:
     - name: app
       port: 80
+    matches:
+    - path:
+        type: RegularExpression
+        value: (?i)/app(?:[^/]|$).*
+  - backendRefs:
+    - name: app
+      port: 80
     filters:
     - type: URLRewrite
       urlRewrite:
@@ -38,4 +45,4 @@ spec:
     matches:
     - path:
         type: RegularExpression
-        value: (?i)/app.*
+        value: (?i)/app/.*
