@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 
 /// Changes that wait for their batch to be flushed.
 #[derive(Debug, Default)]
@@ -45,16 +45,6 @@ impl Debounce {
     pub fn flush(&mut self, now: Instant) -> Option<Instant> {
         (self.last_flush, self.last) = (Some(now), None);
         self.first.take()
-    }
-}
-
-/// Waits until a [`Debounce::deadline`], or forever if there is none.
-pub async fn until(deadline: Option<Instant>) {
-    match deadline {
-        None => std::future::pending().await,
-        // A timer would wait for its next tick, which takes up to two milliseconds.
-        Some(deadline) if deadline <= Instant::now() => {}
-        Some(deadline) => sleep_until(deadline).await,
     }
 }
 

@@ -129,7 +129,7 @@ pub async fn run(
             },
             () = store.contents.progress(&mut store.state) => debounce.changed(Instant::now()),
             () = store.order.progress() => debounce.changed(Instant::now()),
-            () = debounce::until(deadline) => {
+            () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
                 // Events that are queued already belong to this batch.
                 for _ in 0..events.len() {
                     events.try_recv().into_iter().for_each(|event| _ = store.apply(event));

@@ -17,7 +17,7 @@ use kube::Client;
 use pace::Pace;
 use postern_translate::shadows::Shadowed;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
 
 use crate::object::ObjectRef;
@@ -25,10 +25,6 @@ use crate::queue::{FairQueue, RETRY_BACKOFF};
 use crate::status::events::{Events, Notice};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
-
-/// How long the status of a change waits for its push. On a small cluster, the API server would spend on the write the processors
-/// that the push needs.
-const HEAD_START: Duration = Duration::from_millis(10);
 
 /// Writes statuses.
 pub struct StatusWriter {
@@ -97,12 +93,7 @@ impl StatusWriter {
                 writes.push(write.map(move |written| (written, began.map(|began| began.elapsed()))));
             }
             tokio::select! {
-                changed = desired.changed() => match changed {
-                    Err(_) => return,
-                    // A pause would stall the writes that are under way.
-                    Ok(()) if writes.is_empty() => sleep(HEAD_START).await,
-                    Ok(()) => {}
-                },
+                changed = desired.changed() => if changed.is_err() { return },
                 changed = leads.changed() => if changed.is_err() { return },
                 Ok(()) = shadowed.changed() => {}
                 () = sleep_until(self.wake_at.unwrap_or_else(Instant::now)), if self.wake_at.is_some() => {}
