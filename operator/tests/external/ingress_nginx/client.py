@@ -71,6 +71,8 @@ class Exchange:
     is_unmatched: bool = False
     # nginx only: whether the Service of the location has no pod.
     lacks_pods: bool = False
+    # nginx only: the status for which it has chosen an error page, or 0.
+    error: int = 0
     # nginx only: whether it has chosen an error page, and responded with a page of its own.
     is_page_denied: bool = False
 
@@ -163,6 +165,6 @@ class Client:
         for line in (self.running.folder / "proxy.log").read_text().split("\n")[:-1]:
             probe, page, server, ingress, is_unmatched, lacks_pods, *_ = [*line.split("|"), "", ""]
             if exchange := self.exchanges.get(probe):
-                exchange.lacks_pods = bool(lacks_pods)
+                exchange.lacks_pods, exchange.error = bool(lacks_pods), int(page or 0)
                 exchange.is_page_denied = bool(page) and not exchange.body.startswith("pod ")
                 exchange.server, exchange.ingress, exchange.is_unmatched = server, ingress, bool(is_unmatched)

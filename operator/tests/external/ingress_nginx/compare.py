@@ -11,6 +11,7 @@ from dataclasses import replace
 from ipaddress import ip_address, ip_network
 from typing import Any
 
+from added import Added, has_all
 from client import Exchange, Request
 from cluster import EDGE
 
@@ -20,6 +21,8 @@ OF_CONNECTIONS = {"connection", "content-length", "date", "keep-alive", "server"
 MASKED = {"paths", "password prompts", "cookies", "redirects", "header names", "error pages"}
 SET_BY_PROXIES = r"(x-(original-)?)?forwarded|x-(real-ip|request-id|tenant|user)$"
 FRAMING = ("content-length", "transfer-encoding")
+# The cookie of the authorization service, as `masked` returns it.
+LOGIN_COOKIE = [["session=renewed", "path=/"]]
 # They have the target of the request, which Postern normalizes before anything reads it.
 SPELLED_TARGETS = {"location", "x-auth-request-redirect", "x-original-uri", "x-original-url", "x-uri"}
 
@@ -59,16 +62,17 @@ def general_outcomes(theirs: Exchange, ours: Exchange) -> Iterator[str]:
     if is_canary_alone(theirs, ours):
         yield "canaries"
     is_guarded = not ours.is_served and (300 < ours.status < 404 or (ours.status == 500 and ours.calls))
-    is_early = theirs.status in (413, 503) or (theirs.is_page_denied and theirs.lacks_pods)
+    is_early = (theirs.error or theirs.status) in (413, 503)
     if is_early and not theirs.calls and is_guarded:
         # nginx checks Content-Length and the Service's pods before guards and redirects, and Postern after them.
         yield "order of checks"
-    if theirs.status == 403 and theirs.is_page_denied and is_page(ours) and theirs.is_served == ours.is_served:
+    is_same_error = theirs.error == ours.status and theirs.is_served == ours.is_served
+    if theirs.status == 403 and theirs.is_page_denied and is_page(ours) and is_same_error:
         # An address that is denied for the whole host or controller is denied nginx's error pages, too.
         yield "error pages"
 
 
-def differences(theirs, ours, is_drop_in, allows):
+def differences(theirs, ours, added, is_drop_in, allows):
     """Returns nginx's and Postern's value of each aspect that differs. `allows` judges the subject of a general difference."""
     if any(map(allows, general_outcomes(theirs, ours))):
         return {}
@@ -83,7 +87,7 @@ def differences(theirs, ours, is_drop_in, allows):
             before, after = ({name: value for name, value in it.items() if name not in details} for it in (before, after))
     for name in [name for name in before | after if before.get(name) != after.get(name)]:
         values = (name, before.get(name), after.get(name), theirs)
-        subjects = (general(*values, path), is_drop_in and general_with_drop_in(*values))
+        subjects = (general(*values, path), of_added(*values, added), is_drop_in and general_with_drop_in(*values))
         if any(subject and allows(subject) for subject in subjects):
             before[name] = after[name] = None
     if theirs.status != ours.status or before.get("backend service") != after.get("backend service"):
@@ -112,7 +116,7 @@ def general(aspect, before, after, theirs, path):
             return after is None and "authorization services"
         case "calls" if role == "auth":
             # The service is asked before the size and the pods are looked at, and also about the path with single slashes.
-            is_early = theirs.status in (413, 503) and not theirs.calls
+            is_early = (theirs.error or theirs.status) in (413, 503) and not theirs.calls
             return (is_early or ("//" in path and (before, after) == (1, 2))) and "authorization services"
         case "set-cookie" if theirs.status == 503 and theirs.lacks_pods and not theirs.calls:
             # It is the cookie of that service.
@@ -128,22 +132,33 @@ def general(aspect, before, after, theirs, path):
     if aspect == "certificate":
         # A host gets the certificate that any of its Ingresses names, not only the first that has a `tls` section.
         return (before, after) == ("default", "own") and "certificates"
-    is_for_slash = theirs.status == 301 and normal(theirs.headers["location"][0].partition("?")[0]).endswith(normal(path) + "/")
-    if (is_for_slash or theirs.status == 413) and aspect.startswith("response access-control-") and before is None:
-        # nginx sends these before it reaches the directives for CORS.
-        return "added headers"
     if theirs.is_unmatched and role == "response" and rest != "location" and not theirs.calls:
         # The redirect of a path that no Ingress has lacks the headers of the host's first Ingress.
         return after is None and ("unknown hosts" if theirs.server == "_" and not theirs.ingress else "unmatched paths")
     if theirs.server == "_" and not theirs.ingress:
         # For a host that no Ingress names, the default backend is asked once, without nginx's headers, limit and error pages.
-        return (role in ("errors", "body") or (role == "response" and rest != "location") or theirs.status == 413) and "unknown hosts"
-    # nginx adds fewer headers to 413, to the redirect to the sign-in page, and to what a server-snippet responds before any location.
-    is_bare = theirs.status == 413 or is_signing_in(theirs) or not theirs.ingress
-    if aspect == "response x-frame-options" and before and after:
-        # Where the ConfigMap and the location set a header, these responses have the ConfigMap's value.
-        return (is_signing_in(theirs) or is_page(theirs)) and "added headers"
-    return role == "response" and is_bare and before is None and rest not in ("location", "set-cookie") and "added headers"
+        is_missing = after is None and role in ("errors", "response") and rest not in ("calls", "location")
+        is_replaced = theirs.error and aspect in ("body", "response framing", "response content-type")
+        return (is_missing or is_replaced or theirs.status == 413) and "unknown hosts"
+    return False
+
+
+def of_added(aspect: str, before: Any, after: Any, theirs: Exchange, added: Added) -> str | bool:
+    """Returns the subject of a difference if a special response has the same added headers as the others of its path."""
+    role, _, name = aspect.partition(" ")
+    if role != "response":
+        return False
+    if theirs.error and after is None:
+        # A page inherits the server's `add_header` even where the location does not, and by the status that it has itself.
+        return has_all(added.of_server, name, before) and "added headers"
+    if theirs.error and name == "set-cookie":
+        return (before, after) == (None, LOGIN_COOKIE) and "added headers"
+    path = normal(theirs.request.target.partition("?")[0])
+    is_for_slash = theirs.status == 301 and normal(theirs.headers["location"][0].partition("?")[0]).endswith(path + "/")
+    # nginx sends these before it reaches the directives for CORS, and those from another location or from none.
+    lacks_cors = (is_for_slash or theirs.status == 413) and name.startswith("access-control-")
+    is_elsewhere = theirs.error or is_signing_in(theirs) or not theirs.ingress
+    return (lacks_cors or is_elsewhere) and added.are_extra(name, before, after) and "added headers"
 
 
 def general_with_drop_in(aspect: str, before: Any, after: Any, theirs: Exchange) -> str | bool:
@@ -169,21 +184,31 @@ def general_with_drop_in(aspect: str, before: Any, after: Any, theirs: Exchange)
 
 
 def is_untrusted(request: Request, settings: dict[str, str]) -> bool:
-    """Returns whether a peer outside of the trusted networks claims another scheme, which nginx believes all the same."""
+    """Returns whether a peer outside of the trusted networks sends forwarding headers, which nginx uses all the same."""
     networks = settings.get("proxy-real-ip-cidr", "0.0.0.0/0").split(",")
     return (
         settings.get("use-forwarded-headers") == "true"
-        and dict(request.headers).get("X-Forwarded-Proto", request.scheme) != request.scheme
+        and any(name.startswith("X-Forwarded-") for name, _ in request.headers)
         and not any(ip_address(request.source) in ip_network(network) for network in networks)
     )
 
 
-def without_claimed_scheme(found: dict[str, Any], ours: Exchange) -> dict[str, Any]:
-    """Returns the differences that remain although Postern goes by the scheme of the connection."""
-    if ours.request.scheme == "http" and is_redirect(ours) and ours.headers["location"][0].startswith("https://"):
-        return {}
-    schemes = (" header x-forwarded-proto", " header x-forwarded-scheme", " header x-scheme")
-    return {name: values for name, values in found.items() if not (name.endswith(schemes) and values[1] == [ours.request.scheme])}
+def without_claims(found: dict[str, Any], ours: Exchange) -> dict[str, Any]:
+    """Returns the differences that remain although Postern goes by the scheme and the address of the connection."""
+    request = ours.request
+    expected = {" header x-forwarded-for": [request.source]}
+    if request.scheme == "http" and ("X-Forwarded-Proto", "https") in request.headers:
+        if is_redirect(ours) and ours.headers["location"][0].startswith(f"https://{request.host}"):
+            return {}
+        expected |= {f" header {name}": ["http"] for name in ("x-forwarded-proto", "x-forwarded-scheme", "x-scheme")}
+        # The redirects to `www` and to the sign-in page name the scheme.
+        urls = found.get("response location", [None])[0] or []
+        expected["response location"] = masked("location", [re.sub(r"^https(?=://[^/]*:80)|(?<==)https", "http", url) for url in urls])
+    return {
+        name: (before, after)
+        for name, (before, after) in found.items()
+        if not any(name.endswith(end) and after == value for end, value in expected.items())
+    }
 
 
 def is_answered_by_choice(exchange):
@@ -198,7 +223,7 @@ def is_canary_alone(theirs, ours):
     """
     services = {call.facts["service"] for call in ours.calls if call.role == "backend"}
     is_of_canary = bool(services) and all(service.endswith("-canary") for service in services)
-    return theirs.lacks_pods and is_of_canary and (theirs.is_served or theirs.status == 503)
+    return theirs.lacks_pods and is_of_canary and (theirs.is_served or (theirs.error or theirs.status) == 503)
 
 
 def is_page(exchange):
@@ -285,10 +310,14 @@ def normal(target):
     return "/" + "/".join(segments + [""] * (parts[-1:] in ([""], ["."], [".."]))) + mark + query
 
 
+def server_of(theirs: Exchange) -> str:
+    """Returns the host of the server that nginx has chosen, as an Ingress spells it."""
+    return re.sub(r"^~\^.*?\)\\", "*", theirs.server or theirs.request.host).replace("\\", "").removesuffix("$")
+
+
 def announcements(running, proxy, theirs):
     """Returns the verdicts `changed` and `unsupported` about the Ingress or the host that nginx has given a request to."""
-    request = theirs.request
-    server = re.sub(r"^~\^.*?\)\\", "*", theirs.server or request.host).replace("\\", "").removesuffix("$")
+    request, server = theirs.request, server_of(theirs)
     hosts = {"" if server == "_" else running.controller.www_redirects().get(server, server)}
     neighbors = {it.key for it in running.cluster.ingresses if hosts & set(it.hosts)}
 
@@ -310,47 +339,41 @@ OF_HOSTS = r"server-snippet|server-alias|auth-tls-|ssl-passthrough|app-root|cana
 SESSION_COOKIES = r"(INGRESSCOOKIE|route)="
 # What a verdict `changed` can announce, by its subject. A verdict about a cookie excuses no other status.
 ANNOUNCED = {
-    r"cors": r"response (access-control-|vary)",
     r"mirror-target": r"mirror (sni|header (host|authorization|forwarded|proxy|x-(original-)?forwarded-[a-z]+|x-request-id|x-real-ip|x-user|x-email))$",
     r"connection-proxy-header": r"backend header connection$",
     r"mirror-request-body": r"mirror size$",
-    r"proxy-cookie-": r"response set-cookie",
-    r"proxy-redirect-|-redirect$|app-root|use-port-in-redirects": r"response location",
-    r"x-forwarded-prefix": r"backend header x-forwarded-prefix",
 }
 
 
-def of_error_pages(found, messages, snippet, theirs, ours):
+def of_error_pages(messages: list[str], snippet: str, theirs: Exchange, ours: Exchange) -> list[str]:
     """Returns the aspects that the verdicts about error pages announce. The Service and the error that it is told must be the same."""
-    # The headers of the original response stay.
-    kept = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
     if not is_page(theirs):
-        # Without a default backend, nginx replaces errors with one of its own.
-        is_replaced = theirs.status >= 400 and not theirs.body.startswith("pod ") and not is_page(ours)
-        if is_replaced and any(it.startswith("error responses are not replaced") for it in messages):
-            return ["response |body|status"]
-        # A snippet has returned the status, and nginx denies its page to the client.
-        harmless = [aspect for aspect in kept if aspect not in ("response location$", "response set-cookie$")]
-        return harmless * (theirs.is_page_denied and f"return {ours.status}" in snippet)
+        # Without a default backend, nginx asks a server of its own, whose 404 becomes 500 if the ConfigMap has a page for it.
+        error = theirs.error or (theirs.is_unmatched and theirs.status == 500 and 404)
+        is_unknown = any(message.startswith("error responses are not replaced") for message in messages)
+        is_returned = not ours.calls and (not theirs.ingress or f"return {error}" in snippet)
+        is_original = ours.status == error and not is_page(ours)
+        return (["response |body|status"] * is_unknown + ["status"] * is_returned) * is_original
     if (not theirs.ingress or f"return {theirs.status}" in snippet) and not ours.calls and not is_page(ours):
         # A snippet has returned the status.
-        return ["body", "response content-type$", *kept]
+        return ["body", "response content-type$"]
     # nginx has no names yet when it refuses a body.
-    compared = None if theirs.ingress else 3
-    is_same = theirs.body.split()[:compared] == ours.body.split()[:compared]
-    return ["body", "response (cache-control|vary)$", *kept] * is_same
+    compared = None if theirs.ingress and theirs.status != 413 else 3
+    return ["body"] * (theirs.body.split()[:compared] == ours.body.split()[:compared])
 
 
 def of_two_logins(theirs: Exchange, ours: Exchange) -> list[str]:
     """Returns the aspects of a refusal that the verdict about `satisfy: any` announces. The cookie decides what the service says."""
     cookie = dict(ours.request.headers).get("Cookie", "")
-    if "session=banned" in cookie and is_signing_in(theirs) and ours.status == 401:
+    if "session=banned" in cookie and is_signing_in(theirs) and ours.status == 401 and "www-authenticate" in ours.headers:
         return ["status|response location"]
     has_failed = bool(re.search("session=(broken|moved)", cookie)) and ours.status == 500
-    return ["status|response www-authenticate"] * (has_failed and theirs.status in (401, 500) and not theirs.is_served)
+    lacks_prompt = has_failed and "www-authenticate" not in ours.headers
+    has_asked = theirs.status in (401, 500) and theirs.headers.get("www-authenticate", [""])[0].startswith("Basic ")
+    return ["status|response www-authenticate"] * (lacks_prompt and has_asked and not theirs.is_served)
 
 
-def unannounced(found, verdicts, snippet, theirs, ours):
+def unannounced(found, verdicts, snippet, theirs, ours, is_drop_in):
     """Returns those of the differences that no verdict has announced. `snippet` is the configuration-snippet of the location."""
     if ours.is_served and not theirs.is_served and not is_canary_alone(theirs, ours):
         # No verdict excuses this.
@@ -361,6 +384,9 @@ def unannounced(found, verdicts, snippet, theirs, ours):
         return {}
     subjects = [it["subject"] for it in verdicts if it["verdict"] == "changed"]
     excused = [aspect for subject, aspect in ANNOUNCED.items() if any(re.search(subject, it) for it in subjects)]
+    extra = [f"{name}$" for name, (before, _) in found.items() if name.startswith("response ") and before is None]
+    if any(subject.endswith("/enable-cors") for subject in subjects):
+        excused += [aspect for aspect in extra if aspect.startswith("response access-control-")]
     if any("auth-tls-" in it for it in subjects):
         # Postern ends the handshake where nginx responds with 400, and sends none of these headers.
         excused += [""] * (theirs.status == 400 and not theirs.calls and not ours.status)
@@ -386,7 +412,10 @@ def unannounced(found, verdicts, snippet, theirs, ours):
         excused.append("" if is_refused else "auth calls|response (set-cookie|cache-control)")
     messages = [it["message"] for it in verdicts if it["verdict"] == "changed"]
     if any(re.search("custom-http-errors|default-backend", it) for it in subjects):
-        excused += of_error_pages(found, messages, snippet, theirs, ours)
+        excused += of_error_pages(messages, snippet, theirs, ours)
+        if is_page(theirs) and is_page(ours) and not is_drop_in:
+            # The response keeps the backend's headers, and is not cached.
+            excused += ["response (cache-control|vary)$", *extra]
     domains = [it.removeprefix("host *") for it in subjects if it.startswith("host *.")]
     is_nested = any("." in ours.request.host.removesuffix(it) for it in domains if ours.request.host.endswith(it))
     if is_nested and ours.status == 404 and not ours.calls and any(it.startswith("nested subdomains") for it in messages):
@@ -395,8 +424,9 @@ def unannounced(found, verdicts, snippet, theirs, ours):
         excused.append("certificate")
         if is_to_https and "http" in (ours.request.scheme, sent.get("x-forwarded-proto")) and any("server-alias" in it for it in subjects):
             return {}
-    if theirs.status >= 400 and any("error pages of the ConfigMap apply" in it for it in messages):
-        excused.append("errors |response |body|status")
-    if found.get("status") == (302, 401) and any(it.endswith("auth-signin") for it in subjects):
+    if is_page(ours) and not theirs.error and any("error pages of the ConfigMap apply" in it for it in messages):
+        excused.append("response |body")
+    cause = "a 401 of the backend" if theirs.is_served else "clients without a valid password"
+    if found.get("status") == (302, 401) and any(message.startswith(cause) for message in messages):
         excused.append("status|response location")
     return {name: values for name, values in found.items() if not any(re.match(aspect, name) for aspect in excused)}

@@ -41,7 +41,7 @@ def error_locations(errors):
     for upstream, code in errors:
         headers = {"X-Code": code, "X-Original-URI": "$request_uri", "X-Forwarded-For": "$remote_addr", "Host": "$best_http_host"}
         lines += [f"location @custom_{upstream}_{code} {{", "proxy_intercept_errors off;", *set_headers(headers | ABOUT_INGRESS)]
-        lines += [f"set $proxy_upstream_name {upstream}; set $page yes;", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
+        lines += [f"set $proxy_upstream_name {upstream}; set $page {code};", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
     return lines
 
 

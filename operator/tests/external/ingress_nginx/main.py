@@ -16,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
+import added
 import compare
 import fixed
 import fronts
@@ -91,13 +92,14 @@ class Comparison:
             self.fail("nginx does not respond", f"{place}\n{theirs.body}")
         annotations = running.controller.annotations.get(theirs.ingress)
         snippet = annotations.values.get("configuration-snippet", "") if annotations else ""
+        headers = added.for_request(running.controller, compare.server_of(theirs), theirs)
         for proxy, exchange in exchanges.items():
             ours = compare.without_page_calls(exchange)
             verdicts = compare.announcements(running, proxy, theirs)
-            found = compare.differences(theirs, ours, proxy == "drop-in", partial(self.allows, running, proxy))
-            left = compare.unannounced(found, verdicts, snippet, theirs, ours)
+            found = compare.differences(theirs, ours, headers, proxy == "drop-in", partial(self.allows, running, proxy))
+            left = compare.unannounced(found, verdicts, snippet, theirs, ours, proxy == "drop-in")
             if left and proxy == "drop-in" and compare.is_untrusted(request, running.cluster.settings):
-                left = compare.without_claimed_scheme(left, ours) if self.allows(running, proxy, "untrusted peers") else left
+                left = compare.without_claims(left, ours) if self.allows(running, proxy, "untrusted peers") else left
             self.counts[f"{proxy}: {'not announced' if left else 'announced' if found else 'the same'}"] += 1
             if not found and theirs.ingress:
                 self.note_compared(running, theirs)

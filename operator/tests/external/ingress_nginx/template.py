@@ -3,7 +3,7 @@
 import json
 
 from cluster import HEADERS
-from controller import DEFAULT_SERVER, DEFAULT_UPSTREAM
+from controller import DEFAULT_SERVER, DEFAULT_UPSTREAM, Values
 from locations import Locations, Unloadable, error_locations, quoted
 
 MODULES = ["ndk_http_module", "ngx_http_lua_module", "ngx_http_headers_more_filter_module", "ngx_stream_module"]
@@ -146,12 +146,15 @@ def streams(controller):
     return ["stream {", *lines, "}"] if lines else []
 
 
+def hsts(settings: Values) -> str:
+    flags = "; includeSubDomains" * settings.is_on("hsts-include-subdomains") + "; preload" * settings.is_on("hsts-preload")
+    return f"max-age={settings.text('hsts-max-age')}{flags}"
+
+
 def lua_configuration(controller):
     settings = controller.settings
-    hsts = f"max-age={settings.text('hsts-max-age')}"
-    hsts += "; includeSubDomains" * settings.is_on("hsts-include-subdomains") + "; preload" * settings.is_on("hsts-preload")
     return {
-        "hsts": settings.is_on("hsts") and hsts,
+        "hsts": settings.is_on("hsts") and hsts(settings),
         "uses_forwarded_headers": settings.is_on("use-forwarded-headers"),
         "redirect_code": settings.number("http-redirect-code"),
         "certificates": controller.certificates(),

@@ -268,3 +268,12 @@ case(
 # Upstream takes away the permission to read IngressClasses. Here, the class does not exist.
 case(11, "the annotation needs no IngressClass", arguments("--ingress-class=blue"), *classes(("@blue", 200)))
 case(12, "the field needs one", arguments("--ingress-class=blue"), *classes(("unseen", 404)))
+
+Source("operation/paths")(
+    "repeated",
+    "a repeated path behind one of another type still makes the host's paths expressions",
+    ingress("/a", "/a app Exact"),
+    get("/A").gives(404),
+    ingress("/a app Exact", use_regex=True).named("newer"),
+    get("/A").gives(200),
+)
