@@ -1,7 +1,8 @@
 //! What thousands of annotated TLS hosts cost the operator and `serve`, compared with the same Ingresses without annotations.
 //!
 //! `cargo t --test external ingress_scale -- --ignored --nocapture --test-threads 1`. `SCALE_HOSTS` sets their number,
-//! `SCALE_PROGRAM` names another build of `postern`, and `SCALE_FLAG` replaces `--ingress-drop-in`.
+//! `SCALE_PROGRAM` names another build of `postern`, and `SCALE_FLAG` replaces `--ingress-drop-in`. With `SCALE_DISTINCT`, each
+//! Ingress also has a body limit of its own, so that no two share a conversion.
 
 use std::error::Error;
 use std::io::Write;
@@ -148,7 +149,10 @@ impl World {
     /// Returns an Ingress with what it refers to. An edit adds a host. No endpoint is ready, so that no request is forwarded.
     fn objects(&self, index: usize, is_edited: bool) -> [Value; 4] {
         let (name, namespace) = (format!("app-{index}"), format!("team-{}", index / TEAM));
-        let annotations = ANNOTATIONS[index % ANNOTATIONS.len()].iter().filter(|_| self.is_annotated);
+        let limit = env::var_os("SCALE_DISTINCT").map(|_| format!("{}k", index + 1));
+        let own = limit.as_deref().map(|size| ("proxy-body-size", size));
+        let annotations =
+            ANNOTATIONS[index % ANNOTATIONS.len()].iter().chain(&own).filter(|_| self.is_annotated);
         let annotations = Value::from_iter(
             annotations.map(|(key, value)| (format!("nginx.ingress.kubernetes.io/{key}"), *value)),
         );
