@@ -39,6 +39,8 @@ pub(crate) struct Machine {
     pub(super) writers: HashMap<StreamId, Writer, RandomState>,
     /// The blocked writers for which there has been room, by the turn in which they have written last.
     writable: BinaryHeap<Reverse<(u64, StreamId)>>,
+    /// Whether the endpoint's next turn wakes one of them. One for each datagram and each write would mostly find no room.
+    pub(super) may_have_room: bool,
     /// How many writes have made progress.
     pub(super) turns: u64,
     /// How many bidirectional streams were accepted.
@@ -93,6 +95,7 @@ impl Machine {
             readers: HashMap::default(),
             writers: HashMap::default(),
             writable: BinaryHeap::new(),
+            may_have_room: false,
             turns: 0,
             accepted: 0,
             own_streams: 0,
@@ -118,6 +121,7 @@ impl Machine {
     /// Processes a datagram of `size` bytes.
     pub(crate) fn receive(&mut self, datagram: ConnectionEvent, size: usize) {
         self.windows.record_datagram(size);
+        self.may_have_room = true;
         self.change(|quinn| quinn.handle_event(datagram));
     }
 
@@ -136,7 +140,6 @@ impl Machine {
             self.wake_path_waiters();
         }
         self.wake_tasks();
-        self.wake_writer();
         self.queue();
     }
 
@@ -147,9 +150,8 @@ impl Machine {
         self.windows.adjust(&mut self.quinn, is_delivered);
         stream_credit::announce(&mut self.quinn);
         // A larger window and a reset both make room for writers.
-        let listed = self.writable.len();
         self.wake_tasks();
-        if self.writable.len() > listed {
+        if std::mem::take(&mut self.may_have_room) {
             self.wake_writer();
         }
     }
@@ -260,6 +262,7 @@ impl Machine {
                         && !std::mem::replace(&mut writer.is_listed, true)
                     {
                         self.writable.push(Reverse((writer.turn, id)));
+                        self.may_have_room = true;
                     }
                 }
                 Event::Stream(StreamEvent::Stopped { id, error_code }) => self.stop(id, error_code.into()),

@@ -183,7 +183,7 @@ impl SendStream {
             Ok(count) => {
                 machine.turns += 1;
                 (writer.turn, writer.is_blocked) = (machine.turns, false);
-                machine.wake_writer();
+                machine.may_have_room = true;
                 Poll::Ready(Ok(count))
             }
             Err(WriteError::Blocked) if !self.has_ended => {
