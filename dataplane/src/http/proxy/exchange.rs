@@ -252,12 +252,7 @@ pub(super) async fn copy_response_body(
         };
         deadlines.record_activity();
         match chunk {
-            Some(chunk) => {
-                progress.bytes += chunk.len() as u64;
-                writer
-                    .write(chunk)
-                    .map_err(|_| Fault::Upstream("the body is longer than its Content-Length".into()))?;
-            }
+            Some(chunk) => write_chunk(writer, chunk, progress)?,
             None => break source.read_trailers().await?,
         }
     };
@@ -266,6 +261,17 @@ pub(super) async fn copy_response_body(
     }
     finish_body(writer, trailers, source, options)?;
     flush_to_client(writer, deadlines).await
+}
+
+/// Hands a chunk of the response body to a writer that is not full.
+#[inline]
+pub(super) fn write_chunk(
+    writer: &mut BodyWriter,
+    chunk: Bytes,
+    progress: &mut ResponseProgress,
+) -> Result<(), Fault> {
+    progress.bytes += chunk.len() as u64;
+    writer.write(chunk).map_err(|_| Fault::Upstream("the body is longer than its Content-Length".into()))
 }
 
 /// Ends the response body, with the endpoint's trailers if there are any.

@@ -23,7 +23,7 @@ const MAX_WAITS: usize = 3;
 
 impl Cached<'_, '_, '_> {
     /// Continues [`Self::serve`].
-    pub(super) async fn miss(&mut self, latest: Local<Latest>) -> Result<Option<LocalReply>, Fault> {
+    pub(super) async fn miss(mut self, latest: Local<Latest>) -> Result<Option<LocalReply>, Fault> {
         announce(self.passage, CacheOutcome::Miss { was_stale: false, reason: Some(Reason::Incomplete) });
         // The waits watch the timeouts themselves, so that a stale response can replace a 504.
         let (deadlines, began) = (self.live.deadlines, self.live.began);

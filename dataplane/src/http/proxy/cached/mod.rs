@@ -16,7 +16,9 @@ use futures::future::BoxFuture;
 use http::{HeaderMap, HeaderName, HeaderValue, header};
 
 use super::effects::Live;
-use super::exchange::{copy_response_body, write_head};
+use super::exchange::{
+    ResponseOptions, copy_response_body, finish_body, flush_to_client, write_chunk, write_head,
+};
 use super::source::ResponseSource;
 use super::upstream_call::UpstreamCall;
 use crate::backend::{Backend, Latest, Lineage};
@@ -30,6 +32,9 @@ use crate::state::local::Local;
 use crate::telemetry::cache::{CacheOutcome, Reason};
 
 const CACHE_STATUS: HeaderName = HeaderName::from_static("cache-status");
+
+/// The rest of a request that uses the cache.
+type Serving<'a> = BoxFuture<'a, Result<Option<LocalReply>, Fault>>;
 
 /// Where the response to a request is stored, and on which terms.
 #[derive(Clone, Copy)]
@@ -94,14 +99,14 @@ impl<'a> Cached<'a, '_, '_> {
     /// Sends the response, or returns the reply that the client has to get instead.
     /// Boxed and opaque, so that other requests pay neither for its size nor for its code.
     #[inline(never)]
-    pub(super) fn serve(mut self, latest: Local<Latest>) -> BoxFuture<'a, Result<Option<LocalReply>, Fault>> {
+    pub(super) fn serve(mut self, latest: Local<Latest>) -> Serving<'a> {
         if let Some(entry) = self.find() {
             let age = entry.freshness.age();
             if entry.freshness.is_fresh(age) {
-                return Box::pin(async move { self.send(entry, age, CacheOutcome::Hit).await });
+                return self.send(entry, age, CacheOutcome::Hit);
             }
         }
-        Box::pin(async move { self.miss(latest).await })
+        Box::pin(self.miss(latest))
     }
 
     fn find(&mut self) -> Option<Arc<Entry>> {
@@ -112,35 +117,48 @@ impl<'a> Cached<'a, '_, '_> {
     }
 
     /// Sends a stored response through the steps of a response.
-    async fn send(
-        &mut self,
-        entry: Arc<Entry>,
-        age: Duration,
-        outcome: CacheOutcome,
-    ) -> Result<Option<LocalReply>, Fault> {
-        announce(self.passage, outcome);
+    fn send(self, entry: Arc<Entry>, age: Duration, outcome: CacheOutcome) -> Serving<'a> {
+        let Self { live, passage, destination, lineage, .. } = self;
+        announce(passage, outcome);
         // The conversion from a number would allocate twice.
         let age = HeaderValue::from_str(itoa::Buffer::new().format(age.as_secs()));
-        self.passage.filters.added_headers.extend(age.map(|age| (header::AGE, age)));
-        let Live { downstream, context, deadlines, record, .. } = &mut *self.live;
-        let mut source = Selection::new(entry, downstream.request());
-        let options = {
-            let call = UpstreamCall::new(context, deadlines, self.lineage, self.destination, self.passage);
-            // A hit prolongs a session, but begins none, since no endpoint has seen the client.
-            let confirming = record.endpoint.filter(|_| outcome == CacheOutcome::Revalidated);
-            let endpoint = confirming.or_else(|| self.destination.session.as_ref()?.endpoint());
-            endpoint.map_or(call.options, |endpoint| call.options_for(endpoint))
-        };
-        // Unlike other requests, this one has no body to send meanwhile, and is no gRPC call.
-        let body = {
-            let (head, mut transforms) = (source.head(), Transforms::default());
-            let writer = write_head(downstream, &head, source.is_done(), &options, &mut transforms)?;
-            record.progress.status = Some(head.status);
-            copy_response_body(&mut source, writer, transforms, &options, deadlines, &mut record.progress)
-        };
-        body.await?;
-        Ok(None)
+        passage.filters.added_headers.extend(age.map(|age| (header::AGE, age)));
+        let call = UpstreamCall::new(live.context, live.deadlines, lineage, destination, passage);
+        // A hit prolongs a session, but begins none, since no endpoint has seen the client.
+        let confirming = live.record.endpoint.filter(|_| outcome == CacheOutcome::Revalidated);
+        let endpoint = confirming.or_else(|| destination.session.as_ref()?.endpoint());
+        let options = endpoint.map_or(call.options, |endpoint| call.options_for(endpoint));
+        let source = Selection::new(entry, live.downstream.request());
+        respond(live, source, options).unwrap_or_else(|fault| Box::pin(std::future::ready(Err(fault))))
     }
+}
+
+/// Writes as much of a stored response as needs no waiting. Its request has no body to send meanwhile, and is no gRPC call.
+fn respond<'a>(
+    live: &'a mut Live<'_>,
+    mut source: Selection,
+    options: ResponseOptions<'a>,
+) -> Result<Serving<'a>, Fault> {
+    let (deadlines, progress) = (live.deadlines, &mut live.record.progress);
+    let (head, mut transforms) = (source.head(), Transforms::default());
+    let mut writer = write_head(live.downstream, &head, source.is_done(), &options, &mut transforms)?;
+    progress.status = Some(head.status);
+    if transforms.is_empty() && !writer.is_complete() && !writer.is_full() {
+        if let Some(chunk) = source.next_chunk() {
+            deadlines.record_activity();
+            write_chunk(&mut writer, chunk, progress)?;
+        }
+        // Most bodies have one block, and then a far smaller future.
+        if source.is_done() {
+            finish_body(&mut writer, None, &source, &options)?;
+            return Ok(Box::pin(async move { flush_to_client(&mut writer, deadlines).await.map(|()| None) }));
+        }
+    }
+    Ok(Box::pin(async move {
+        copy_response_body(&mut source, writer, transforms, &options, deadlines, progress)
+            .await
+            .map(|()| None)
+    }))
 }
 
 impl ResponseSource for Selection {
