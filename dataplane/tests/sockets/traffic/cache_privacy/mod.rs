@@ -84,6 +84,10 @@ fn play(mut grammar: Value, seed: u64, chances: &mut Chances) {
         for _ in 0..=generator.below(2) {
             request["method"] = "GET".into();
             change_field(&mut generator, "request", &mut request);
+            if page == "hasty" {
+                // Its responses have to differ within one key.
+                request["accept-language"] = generator.generate("request")["accept-language"].take();
+            }
             let mut client = world.cached.client();
             client.send(message(&request, page));
             open.push((request.clone(), client));
