@@ -30,6 +30,7 @@ mod telemetry;
 mod tls;
 
 pub use self::control::{Applied, Channel, ChannelError, Plane, Subscriber, last_good};
+pub use self::listen::DrainingSocket;
 pub use self::net::own_cgroups;
 pub use self::settings::{
     AccessLogOutput, Arguments, Binds, BoundPorts, Challenges, ClientAddress, Dns, ForwardedCertificate,

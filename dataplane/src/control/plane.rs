@@ -16,7 +16,7 @@ use super::retire::Reclaimer;
 use crate::backend::resolver::{self, HostAddresses, HostResolver};
 use crate::guards::counters::Counters;
 use crate::guards::provider::{Arbiters, Providers};
-use crate::listen::{ConnectionTask, Ports, QuicPorts, Workers};
+use crate::listen::{ConnectionTask, DrainingSocket, Ports, QuicPorts, Workers};
 use crate::net::AbortOnDrop;
 use crate::settings::{self, Binds, BoundPorts, Settings};
 use crate::state::Shared;
@@ -119,8 +119,7 @@ impl Plane {
         self.shared.metrics.keep_only(compiler.served());
         checks.follow(compiler.take_checked_backends(), &self.shared);
         let wanted = state.ports();
-        quic.close_unwanted(&state.http3_ports(), self.shared.settings.drain);
-        quic.free(|port| wanted.contains(&Port::udp(port))).await;
+        quic.vacate(&state.http3_ports(), |port| wanted.contains(&Port::udp(port))).await;
         // Connections still queued on a port that closes are accepted under the routes they were made for.
         ports.close_unwanted(&wanted, workers, self.shared.settings.drain).await;
         let has_new_tls = !Arc::ptr_eq(&state.tls, &self.shared.state.load().tls);
@@ -138,6 +137,12 @@ impl Plane {
         }
         // New ports open after the swap, so that their first connection finds its routes.
         let (open, mut failed) = ports.open_wanted(&wanted, binds, workers);
+        for (port, why) in &mut failed {
+            let delay = quic.draining().iter().find_map(|old| old.delays(*port, binds.address(*port)?));
+            if let Some(delay) = delay {
+                *why = delay;
+            }
+        }
         self.shared.bound_ports.store(Arc::new(BoundPorts(open.clone())));
         quic.advertised_port = config.http3.values().find_map(|settings| settings.advertised_port);
         let (without_http3, awaited) = quic.open_wanted(binds, workers).await;
@@ -184,10 +189,16 @@ impl Plane {
         self.control.lock().await.binds = binds;
     }
 
-    /// Closes all ports, and returns when their addresses are free. Open connections are drained; [`Plane::drain`] waits for them.
+    /// Returns the sockets of closed ports that HTTP/3 connections may still need. No other port can open at their addresses.
+    pub async fn draining_sockets(&self) -> Vec<DrainingSocket> {
+        self.control.lock().await.quic.draining()
+    }
+
+    /// Closes all ports, and returns when their addresses are free, except for [`Plane::draining_sockets`]. Open connections are
+    /// drained; [`Plane::drain`] waits for them.
     pub async fn close_ports(&self) {
         let Control { ports, quic, workers, .. } = &mut *self.control.lock().await;
-        quic.free_all().await;
+        quic.vacate(&BTreeSet::new(), |_| true).await;
         ports.close_unwanted(&BTreeSet::new(), workers, self.shared.settings.drain).await;
     }
 

@@ -9,5 +9,6 @@ mod starttls;
 mod worker;
 
 pub(crate) use self::bind::Ports;
+pub use self::quic::DrainingSocket;
 pub(crate) use self::quic::QuicPorts;
 pub(crate) use self::worker::{ConnectionTask, Workers};

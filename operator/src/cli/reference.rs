@@ -128,7 +128,7 @@ const ENDPOINTS: &[[&str; 3]] = &[
         "/debug/memory",
         "Memory use as the kernel reports it, and the current step of overload protection.",
     ],
-    ["serve", "/readyz", "200 if all listener ports are open, otherwise 503."],
+    ["serve", "/readyz", "200 if all listener ports are open or wait for a drain, otherwise 503."],
     ["serve", "/ready", "The same as `/readyz`."],
     ["serve", "/status", "The objects with their statuses, as a JSON `List`."],
     ["serve", "/config", "The configuration of each Gateway as JSON, with private keys redacted."],

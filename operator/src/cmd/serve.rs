@@ -141,7 +141,7 @@ async fn serve(args: Args) -> Result<Verdict, Failure> {
     let state = args.state.as_deref().map(StateFolder::open).transpose()?.map(Arc::new);
     let session_keys = state.as_deref().map(SessionKeys::load).transpose()?;
     let acme = state.as_ref().map_or(Ok(None), |folder| Acme::load(&args.acme, folder, trigger.clone()))?;
-    let gateways = DataPlanes::new(addresses, args.dev, args.access_log, args.zone)
+    let gateways = DataPlanes::new(addresses, args.dev, args.access_log, args.zone, trigger.clone())
         .with_state(session_keys, acme.as_ref().map(Acme::challenges));
     let gateways =
         Arc::new(Mutex::new(gateways.with_log_reader(prepared.as_ref().map(Prepared::log_reader))));

@@ -7,12 +7,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::{Config, ObjectKey, Port, SharedMap};
-use postern_dataplane::{AccessLogOutput, Applied, Binds, Challenges, Location, Options, Plane, Settings};
+use postern_dataplane::{
+    AccessLogOutput, Applied, Binds, Challenges, DrainingSocket, Location, Options, Plane, Settings,
+};
 use postern_translate::{Plan, Variables};
 use tokio::task::JoinSet;
 
 use super::addresses::{Addresses, PortConflict};
 use super::state::sessions::SessionKeys;
+use super::watch::Trigger;
 
 /// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` counts.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
@@ -25,6 +28,9 @@ pub struct DataPlanes {
     planes: BTreeMap<ObjectKey, Running>,
     /// The drains of those that are gone or replaced.
     draining: JoinSet<()>,
+    /// What HTTP/3 connections of the Gateways that are gone still have bound.
+    left_sockets: Vec<DrainingSocket>,
+    trigger: Trigger,
     addresses: Addresses,
     is_dev: bool,
     access_log: bool,
@@ -49,15 +55,25 @@ pub struct AppliedPlans {
     pub conflicts: Vec<PortConflict>,
     /// The ports of HTTP/3 that could not be opened, and why. TCP works without them, so `applied` does not count them as failed.
     pub without_http3: BTreeMap<ObjectKey, BTreeMap<Port, String>>,
+    /// Whether each listener port is open, or only waits for a drain.
+    pub is_ready: bool,
 }
 
 impl DataPlanes {
-    /// Creates an empty set, whose data planes will be in this zone.
-    pub fn new(addresses: Addresses, is_dev: bool, access_log: bool, zone: Option<String>) -> Self {
+    /// Creates an empty set, whose data planes will be in this zone. `trigger` is used when an awaited address becomes free.
+    pub fn new(
+        addresses: Addresses,
+        is_dev: bool,
+        access_log: bool,
+        zone: Option<String>,
+        trigger: Trigger,
+    ) -> Self {
         let location = zone.map_or(Location::Unknown, Location::Zone);
         Self {
             planes: BTreeMap::new(),
             draining: JoinSet::new(),
+            left_sockets: Vec::new(),
+            trigger,
             addresses,
             is_dev,
             access_log,
@@ -86,6 +102,7 @@ impl DataPlanes {
         for (_, running) in gone {
             // A Gateway that takes its place needs the addresses.
             running.plane.close_ports().await;
+            self.left_sockets.extend(running.plane.draining_sockets().await);
             self.retire(running);
         }
         let ports = |(gateway, plan): (&ObjectKey, &Plan)| {
@@ -107,17 +124,57 @@ impl DataPlanes {
             plane.rebind(Binds { overrides: self.addresses.for_gateway(gateway), ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(self.config(gateway, plan)).await);
         }
-        let mut without_http3 = BTreeMap::new();
+        let (mut without_http3, mut is_ready) = (BTreeMap::new(), true);
+        // Before the last attempt, so that none closes unnoticed after it has been in the way.
+        let sockets = self.draining_sockets().await;
         // An address that moves to another Gateway may have become free only after that one has tried it.
         for (gateway, plan) in plans {
             if let Some(result) = applied.get_mut(gateway).filter(|result| !result.failed.is_empty()) {
                 *result = self.planes[gateway].plane.apply(self.config(gateway, plan)).await;
+                let delayed = self.retry_after_drains(gateway, result, &sockets);
                 let ports = plan.config.http3_offers().ports().into_iter().map(Port::udp);
                 let failed = BTreeMap::from_iter(ports.filter_map(|port| result.failed.remove_entry(&port)));
                 without_http3.insert(gateway.clone(), failed);
+                is_ready &= result.failed.keys().all(|port| delayed.contains(port));
             }
         }
-        Ok(AppliedPlans { applied, conflicts, without_http3 })
+        Ok(AppliedPlans { applied, conflicts, without_http3, is_ready })
+    }
+
+    async fn draining_sockets(&mut self) -> Vec<DrainingSocket> {
+        self.left_sockets.retain(|socket| !socket.is_closed());
+        let mut sockets = self.left_sockets.clone();
+        for running in self.planes.values() {
+            sockets.extend(running.plane.draining_sockets().await);
+        }
+        sockets
+    }
+
+    /// Returns the failed ports that wait for one of `sockets`. Says so in their messages, and has a reload open them.
+    fn retry_after_drains(
+        &self,
+        gateway: &ObjectKey,
+        applied: &mut Applied,
+        sockets: &[DrainingSocket],
+    ) -> BTreeSet<Port> {
+        let (addresses, mut delayed) = (self.addresses.for_gateway(gateway), BTreeSet::new());
+        for (port, why) in &mut applied.failed {
+            // HTTP/3 has the address of its TCP port.
+            let Some(&address) = addresses.get(port).or(applied.open.get(&Port::from(port.number))) else {
+                continue;
+            };
+            for socket in sockets {
+                let Some(delay) = socket.delays(*port, address) else { continue };
+                *why = delay;
+                delayed.insert(*port);
+                let (socket, trigger) = (socket.clone(), self.trigger.clone());
+                tokio::spawn(async move {
+                    socket.closed().await;
+                    trigger.reload();
+                });
+            }
+        }
+        delayed
     }
 
     /// Returns the metrics of each data plane by Gateway.

@@ -258,9 +258,8 @@ impl Reloader {
         let Some(pages) = &self.pages else { return };
         let configs =
             translation.plans.iter().map(|(gateway, plan)| (gateway.to_string(), json!(plan.config)));
-        let is_ready = served.applied.values().all(|applied| applied.failed.is_empty());
         let status = stamp::list(objects, CONTROLLER_NAME, &self.statuses, |_| true);
-        let shown = Pages::new(&status, &Value::Object(configs.collect()), is_ready);
+        let shown = Pages::new(&status, &Value::Object(configs.collect()), served.is_ready);
         *pages.write().expect("no reader panics") = shown;
     }
 

@@ -2,7 +2,7 @@
 
 use std::net::{SocketAddr, UdpSocket};
 
-use postern_dataplane_support::{Http3, any_certificate, reserved_address};
+use postern_dataplane_support::{Http3, any_certificate, http3, reserved_address};
 use postern_support::client::get;
 use postern_support::folder::Folder;
 use postern_support::run::{changed, postern};
@@ -50,6 +50,44 @@ fn serve_warns_of_a_udp_port_that_is_taken_and_keeps_serving() {
     assert_eq!(server.listener_with_http3("shop/web https"), (address, None));
     server.says("warning: Gateway shop/web listener https: a data plane does not offer HTTP/3");
     assert_eq!(get(http, "a", "/", &[]).status, 200);
+}
+
+/// Replaces the files during a request, so that another port needs its socket. Waits for the line of that port.
+async fn request_outlasts(name: &str, edit: fn(&str) -> String, awaited: &str) {
+    let before = manifests("{http3: {}, drainSeconds: 300}", &[]);
+    let folder = Folder::with(name, &[("on.yaml", &before)]);
+    // No client of another test gets a port of this IP address.
+    let address = SocketAddr::from(([127, 0, 61, 4], taken_for_udp().0.port()));
+    let binds = format!("--bind 80=127.0.0.1:0 --bind 443={address} --bind 443/udp={address}");
+    let line = format!("-f on.yaml --dev --all-parameters {binds}");
+    let mut server = Server::start_in(&folder.0, words(&line));
+    server.listener("shop/web http");
+    assert_eq!(server.listener_with_http3("shop/web https").1, Some(address));
+    let client =
+        Http3::connect(address, &any_certificate::client(&[]), "localhost").await.expect("a handshake");
+    let request = http::Request::post("https://localhost/").body(()).expect("a request");
+    let mut upload = client.send(request).await.expect("open");
+    // Streams are accepted in order.
+    assert_eq!(client.get("https://localhost/").await.expect("a response").status, 200);
+
+    folder.write("on.yaml", edit(&before));
+    server.says("port 443/udp opens when the earlier HTTP/3 connections");
+    upload.finish().await.expect("open");
+    assert_eq!(http3::answer(&mut upload).await.expect("a response").status, 200);
+    client.quic.close(0x100u32.into(), b"");
+    while !server.line().contains(awaited) {}
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn serve_finishes_the_requests_of_a_removed_gateway_and_then_offers_it_for_the_next() {
+    request_outlasts("http3-renamed", |text| text.replace("name: web", "name: next"), "HTTP/3").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn serve_finishes_the_requests_and_then_opens_the_udp_listener() {
+    let add =
+        |text: &str| text.replace("listeners:", "listeners:\n  - {name: own, port: 443, protocol: UDP}");
+    request_outlasts("http3-displaced", add, "shop/web own").await;
 }
 
 /// Returns an address that is reserved for TCP, and the socket that has it for UDP.

@@ -1,6 +1,7 @@
 //! HTTP/3 up to an established connection: the UDP sockets beside HTTPS ports, and their endpoints (decision 114).
 
 mod admission;
+mod draining;
 mod endpoint;
 mod lease;
 mod ports;
@@ -9,4 +10,5 @@ mod serve;
 mod session;
 mod transport;
 
+pub use self::draining::DrainingSocket;
 pub(crate) use self::ports::QuicPorts;

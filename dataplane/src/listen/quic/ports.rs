@@ -7,10 +7,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::FutureExt as _;
-use futures::future::{self, BoxFuture, join_all};
+use futures::future::join_all;
 use http::HeaderValue;
 use postern_config::Port;
 
+use super::draining::{Closed, DrainingSocket};
 use super::endpoint::Endpoint;
 use super::lease::Lease;
 use super::routing::Router;
@@ -20,8 +21,8 @@ use crate::net::Drainer;
 use crate::settings::Binds;
 use crate::state::Shared;
 
-/// How long the requests at a closed port may still take when another listener needs its address. Changes wait for it.
-const EVICTION: Duration = Duration::from_secs(1);
+/// How long a change waits for the address of a port that it closes. That is enough for one without connections.
+const IDLE_CLOSE: Duration = Duration::from_secs(1);
 /// For how many seconds clients remember `Alt-Svc`.
 const MAX_AGE: u32 = 3600;
 /// Size in bytes that is asked for the queue of datagrams to send, which all connections of a worker share.
@@ -37,9 +38,6 @@ pub(crate) struct QuicPorts {
     /// The port in `Alt-Svc`, if it is not the listener's. Only one port is wanted then.
     pub(crate) advertised_port: Option<u16>,
 }
-
-/// Ready when the sockets of a port are closed.
-type Closed = future::Shared<BoxFuture<'static, ()>>;
 
 struct Open {
     address: SocketAddr,
@@ -77,31 +75,28 @@ impl QuicPorts {
         self.draining.iter().for_each(|(_, old)| old.drainer.start(drain));
     }
 
-    /// Cuts the drain of the ports that other listeners need short. Returns when their addresses are free.
-    pub(crate) async fn free(&mut self, is_needed: impl Fn(u16) -> bool) {
-        let mut closing = Vec::new();
-        for (_, old) in self.draining.extract_if(.., |(port, _)| is_needed(*port)) {
-            old.drainer.start(EVICTION);
-            closing.push(old.closed);
+    /// Does the same, and gives those that it closes a moment to free their addresses if they are needed.
+    pub(crate) async fn vacate(&mut self, wanted: &BTreeSet<u16>, is_needed: impl Fn(u16) -> bool) {
+        let needed = self.open.iter().filter(|(port, _)| !wanted.contains(*port) && is_needed(**port));
+        let closing = Vec::from_iter(needed.map(|(_, open)| open.closed.clone()));
+        self.close_unwanted(wanted, self.shared.settings.drain);
+        if !closing.is_empty() {
+            let _ = tokio::time::timeout(IDLE_CLOSE, join_all(closing)).await;
         }
-        join_all(closing).await;
+    }
+
+    /// Returns the sockets that may still be draining.
+    pub(crate) fn draining(&self) -> Vec<DrainingSocket> {
+        let ports = self.draining.iter();
+        ports.map(|(_, old)| DrainingSocket { address: old.address, closed: old.closed.clone() }).collect()
     }
 
     /// Drains all ports. The successor opens each when its requests have ended, and its clients use TCP until then.
     pub(crate) async fn hand_over(&mut self, successor: &mut Self) {
-        self.close_unwanted(&BTreeSet::new(), self.shared.settings.drain);
-        let closing = Vec::from_iter(self.draining.iter().map(|(_, old)| old.closed.clone()));
-        // Ports without connections are free at once.
-        let _ = tokio::time::timeout(EVICTION, join_all(closing)).await;
+        self.vacate(&BTreeSet::new(), |_| true).await;
         successor
             .draining
             .extend(self.draining.drain(..).map(|(port, old)| (port, Open { tcp: None, ..old })));
-    }
-
-    /// Closes all ports. Returns when their addresses are free.
-    pub(crate) async fn free_all(&mut self) {
-        self.close_unwanted(&BTreeSet::new(), self.shared.settings.drain);
-        self.free(|_| true).await;
     }
 
     /// Opens the wanted ports at the addresses of their TCP sockets. Returns those that fail, each with a message, and the draining

@@ -71,6 +71,7 @@ async fn until_open(world: &mut World, config: Option<Arc<postern_config::Config
     let applying = async {
         world.apply(Arc::clone(&config)).await;
         while !world.applied.failed.is_empty() {
+            tokio::time::sleep(Duration::from_millis(2)).await;
             world.apply(Arc::clone(&config)).await;
         }
     };
@@ -78,11 +79,15 @@ async fn until_open(world: &mut World, config: Option<Arc<postern_config::Config
 }
 
 #[tokio::test]
-async fn udp_listener_takes_the_port_from_open_connections() {
+async fn udp_listener_gets_the_port_when_the_open_requests_have_ended() {
     let mut world = alone_at(Ipv4Addr::new(127, 0, 61, 2)).await;
     let (address, client) = (world.address(), world.connect("a.test").await.expect("a handshake"));
-    let _running = download(&client, LARGE).await;
+    let running = download(&client, LARGE).await;
     let config = with_http3(&world.builder.clone().layer4("udp", Port::udp(443), "", Protocol::Udp));
+    world.apply(Arc::clone(&config)).await;
+    assert!(world.applied.failed[&Port::udp(443)].contains("opens when the earlier HTTP/3 connections"));
+    assert_eq!(finish(running).await, LARGE);
+    client.quic.close(0x100u32.into(), b"");
     until_open(&mut world, Some(config)).await;
     assert_eq!((world.applied.open[&Port::udp(443)], world.alt_svc("a.test").await), (address, None));
 }
