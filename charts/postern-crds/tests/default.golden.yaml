@@ -5096,6 +5096,7 @@ spec:
                 type: object
               cache:
                 description: "Caches responses in the memory of each pod, as far as their `Cache-Control` allows. `{}` turns it on with the defaults. Default: inherited, or else off."
+                nullable: true
                 properties:
                   defaultTTL:
                     description: "The lifetime of responses that state none. It never applies to requests with credentials or cookies. Default: none."
@@ -5108,6 +5109,7 @@ spec:
                     - type: string
                     description: "The largest body that is stored, up to `1Gi`. `0` turns the cache off. Default: `1Mi`."
                     minimum: 0
+                    nullable: true
                     pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$
                     x-kubernetes-int-or-string: true
                 type: object
