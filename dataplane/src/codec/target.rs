@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use bytes::BytesMut;
-use http::{Method, Version, header};
+use http::{HeaderValue, Method, Version, header};
 use memchr::{memchr, memchr2, memrchr};
 use postern_config::routing::{self, path};
 
@@ -69,7 +69,16 @@ pub(crate) fn normalize(path: &str) -> Cow<'_, str> {
 pub(crate) fn authority(request: &RequestHeader) -> &str {
     match request.uri.authority() {
         Some(authority) => authority.as_str(),
-        None => request.headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default(),
+        None => host_header(request).and_then(|host| host.to_str().ok()).unwrap_or_default(),
+    }
+}
+
+/// Returns `Host`. Nearly all clients send it first, which saves a lookup.
+#[inline]
+fn host_header(request: &RequestHeader) -> Option<&HeaderValue> {
+    match request.headers.iter().next() {
+        Some((name, host)) if matches!(*name, header::HOST) => Some(host),
+        _ => request.headers.get(header::HOST),
     }
 }
 
@@ -149,7 +158,7 @@ pub(crate) fn check(request: &RequestHeader) -> Result<(), Fault> {
     }
     let authority = match request.uri.authority() {
         Some(authority) => authority.as_str().as_bytes(),
-        None => request.headers.get(header::HOST).map_or(&b""[..], |host| host.as_bytes()),
+        None => host_header(request).map_or(&b""[..], |host| host.as_bytes()),
     };
     let required = request.version != Version::HTTP_10 || !authority.is_empty();
     if required && !is_authority(authority) {

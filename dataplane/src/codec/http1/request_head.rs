@@ -12,8 +12,8 @@ use crate::codec::{RequestHeader, raw_target};
 const MAX_HEADERS: usize = 256;
 /// A larger limit on heads allows another header for each so many bytes.
 const BYTES_PER_HEADER: usize = 256;
-/// The room that most requests need.
-const USUAL_HEADERS: usize = 24;
+/// The room that most requests need. mimalloc is faster for a power of two.
+const USUAL_HEADERS: usize = 32;
 /// The room for headers that filters add.
 const ADDED_HEADERS: usize = 4;
 
