@@ -83,10 +83,11 @@ fn play(mut grammar: Value, seed: u64, chances: &mut Chances) {
         let mut open = Vec::new();
         for _ in 0..=generator.below(2) {
             request["method"] = "GET".into();
-            change_field(&mut generator, "request", &mut request);
-            if page == "hasty" {
+            if page == "hasty" && generator.below(8) > 0 {
                 // Its responses have to differ within one key.
                 request["accept-language"] = generator.generate("request")["accept-language"].take();
+            } else {
+                change_field(&mut generator, "request", &mut request);
             }
             let mut client = world.cached.client();
             client.send(message(&request, page));
