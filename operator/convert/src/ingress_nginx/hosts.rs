@@ -273,6 +273,7 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
             report.add(&source.key, &format!("{PREFIX}server-alias"), Verdict::Changed(what));
         }
     }
+    report_partial_exemptions(server, options, report);
     let mut change =
         |what: &str| report.add(&server.source().key, &server.subject(), Verdict::Changed(what.into()));
     if server.host.starts_with("*.") && server.alias_of.is_none() {
@@ -288,6 +289,20 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
             "it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: pass that with \
              --default-certificate, or add a secretName for the host in spec.tls",
         );
+    }
+}
+
+/// Reports the prefixes that ingress-nginx exempts only because it adds a slash to them. They keep their protection.
+fn report_partial_exemptions(server: &Server<'_>, options: &Options, report: &mut Report) {
+    let keys = ["no-auth-locations", "no-tls-redirect-locations"];
+    for key in keys.into_iter().filter(|key| options.config_map.contains_key(*key)) {
+        for location in server.locations.iter().filter(|location| location.has_slash_added()) {
+            let path = &location.path;
+            if options.exempts(key, &format!("{path}/")) && !options.exempts(key, path) {
+                let what = format!("`{key}` does not exempt the requests below {path}: add the path {path}/");
+                report.add(&location.source.key, &server.subject(), Verdict::Changed(what));
+            }
+        }
     }
 }
 

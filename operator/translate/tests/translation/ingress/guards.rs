@@ -147,6 +147,20 @@ fn redirect_that_ignores_a_step_of_the_server_is_reported() {
 }
 
 #[test]
+fn exemption_that_needs_the_added_slash_is_reported() {
+    for key in ["no-auth-locations", "no-tls-redirect-locations"] {
+        let is_reported = |entry: &str, path| {
+            let conversion = converted(config_map(&json!({ key: entry })) + &ingress("web", path, &[]));
+            let mut verdicts = conversion.findings.iter().map(|finding| &finding.verdict);
+            verdicts.any(|verdict| matches!(verdict, Verdict::Changed(what) if what.contains(key)))
+        };
+        assert!(is_reported("/open/", "/open"));
+        assert!(!is_reported("/open/", "/open/"));
+        assert!(!is_reported("/open", "/open"));
+    }
+}
+
+#[test]
 fn empty_list_under_the_old_name_is_ignored_and_an_empty_entry_is_reported() {
     let web = |list| converted(ingress("web", "/", &[("whitelist-source-range", list)]));
     assert!(reaches(&web(""), "HTTPRoute", "web"));
