@@ -1,4 +1,4 @@
-# Publishes a tag such as v0.1.0: the image and the charts in your registry, and all files as a GitHub release. Needs:
+# Publishes a tag such as v0.2.0: the image and the charts in your registry, and all files as a GitHub release. Needs:
 #
 # - the variable REGISTRY, such as registry.example.com/team, and the secrets REGISTRY_USERNAME and REGISTRY_PASSWORD
 # - the secrets COSIGN_PRIVATE_KEY and COSIGN_PASSWORD, from `cosign generate-key-pair`
