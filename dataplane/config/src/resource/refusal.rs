@@ -27,6 +27,9 @@ pub struct Refusal {
 
 type Object = Map<String, Value>;
 
+/// The name of the TrafficPolicy that stands in for those of a refused list. No object can have it.
+const REFUSED_POLICIES: &str = "(refused)";
+
 impl Refusal {
     /// Refuses a body that could not be parsed.
     fn new(key: &ResourceKey, body: &[u8], error: &Error) -> Self {
@@ -182,16 +185,31 @@ impl Resource {
 }
 
 impl Config {
-    /// Turns off the cache for the targets of the TrafficPolicies that are `refused`, since each may have done that itself.
+    /// Turns off the cache wherever a `refused` resource may have done that: for the targets of a TrafficPolicy, and for a listener
+    /// or route whose list of policies may name a new one.
     pub fn turn_off_caches_of<'k>(&mut self, refused: impl Iterator<Item = &'k ResourceKey>) {
+        if self.traffic_policies.values().all(|policy| policy.cache.is_none()) {
+            return;
+        }
         for key in refused {
-            if let ResourceKey::TrafficPolicy(name) = key
-                && self.traffic_policies.values().any(|policy| policy.cache.is_some())
-            {
-                let previous = self.traffic_policies.get(name).map(|policy| TrafficPolicy::clone(policy));
-                self.traffic_policies
-                    .insert(name.clone(), Arc::new(without_cache(previous.unwrap_or_default())));
-            }
+            let name = match key {
+                ResourceKey::TrafficPolicy(name) => name.clone(),
+                ResourceKey::ListenerPolicies(listener) => {
+                    let mut levels = self.listener_policies.get(listener).cloned().unwrap_or_default();
+                    Arc::make_mut(&mut levels).insert(0, vec![REFUSED_POLICIES.into()]);
+                    self.listener_policies.insert(listener.clone(), levels);
+                    REFUSED_POLICIES.into()
+                }
+                ResourceKey::RoutePolicies(route) => {
+                    let mut policies = self.route_policies.get(route).cloned().unwrap_or_default();
+                    Arc::make_mut(&mut policies).route.insert(0, REFUSED_POLICIES.into());
+                    self.route_policies.insert(route.clone(), policies);
+                    REFUSED_POLICIES.into()
+                }
+                _ => continue,
+            };
+            let previous = self.traffic_policies.get(&name).map(|policy| TrafficPolicy::clone(policy));
+            self.traffic_policies.insert(name, Arc::new(without_cache(previous.unwrap_or_default())));
         }
     }
 }

@@ -3,6 +3,7 @@
 use postern_config::routing::RouteTable;
 use postern_config::{
     Backend, Config, Delta, Listener, PathMatch, Protocol, Refusal, Resource, ResourceKey, Route, RuleAction,
+    TrafficField, inherit,
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -141,4 +142,36 @@ fn refused_traffic_policy_keeps_its_previous_settings_but_caches_nothing() {
     let settings = (config.traffic_policies.values())
         .map(|policy| (policy.cache.map(|cache| cache.is_on()), policy.request_body));
     assert_eq!(Vec::from_iter(settings), [(Some(false), Some(5)), (Some(false), None), (Some(true), None)]);
+}
+
+#[test]
+fn refused_list_of_policies_turns_off_the_cache_of_its_listener_or_route() {
+    let (list, other) = ("route-policies/HTTPRoute/shop/app", "route-policies/HTTPRoute/shop/other");
+    let resources = [
+        ("traffic-policy/shop/cached", json!({ "cache": { "maxObject": 9 } })),
+        ("listener-policies/web", json!([["shop/cached"]])),
+        (list, json!({ "route": ["shop/cached"], "rules": { "0": ["shop/cached"] } })),
+    ];
+    let set =
+        resources.map(|(name, body)| Resource::parse(&key(name), body.to_string().as_bytes()).expect(name));
+    for (refused, expected) in [
+        (list, [false, true, false]),
+        (other, [true, false, true]),
+        ("listener-policies/web", [false, false, true]),
+        ("listener-policies/inner", [true, true, false]),
+        ("backend/shop/a:80", [true, true, true]),
+    ] {
+        let mut config = Config::default();
+        config.apply(Delta { set: set.to_vec(), removed: Vec::new() });
+        config.turn_off_caches_of([key(refused)].iter());
+        let are_cached = [("web", list), ("web", other), ("inner", list)].map(|(listener, list)| {
+            let ResourceKey::RoutePolicies(route) = key(list) else { panic!("a route's list") };
+            let cache = inherit(config.traffic_levels(listener, Some((&route, 0))), |name| {
+                let policy = config.traffic_policies.get(name)?;
+                Some((policy.cache?.is_on(), policy.enforce.contains(&TrafficField::Cache)))
+            });
+            cache.is_some_and(|cache| cache.value)
+        });
+        assert_eq!(are_cached, expected, "{refused}");
+    }
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::wire::{ClientState, ReceivedUpdate};
-use postern_config::{Config, Digest, Port, Resource};
+use postern_config::{Config, Digest, Port, Resource, ResourceKey};
 use tokio::sync::watch;
 
 use super::{Saved, Subscriber};
@@ -53,7 +53,6 @@ impl Subscriber {
         }
         let mut config = Config::clone(&self.held.config);
         config.apply(delta);
-        config.turn_off_caches_of(refused.keys());
         if let Some(log) = self.log.as_ref().filter(|_| config.log_level != self.held.config.log_level) {
             // Fails only if nothing is logged any more.
             let _ = log.reload(log_filter(&config));
@@ -62,7 +61,7 @@ impl Subscriber {
         if let Some(version) = version {
             self.held.version = version;
         }
-        let failed = self.plane.apply(Arc::clone(&self.held.config)).await.failed;
+        let failed = self.plane.apply(self.served(&refused)).await.failed;
         self.has_shared_limits
             .send_replace(self.held.config.rate_limit_policies.values().any(|it| it.is_shared()));
         tracing::debug!(version = %self.held.version, "serving a new version of the configuration");
@@ -77,12 +76,22 @@ impl Subscriber {
         });
     }
 
+    /// Returns the configuration to serve. The held one stays as it was received, so that nothing outlasts a refusal.
+    fn served(&self, refused: &BTreeMap<ResourceKey, String>) -> Arc<Config> {
+        let mut config = Arc::clone(&self.held.config);
+        if !refused.is_empty() {
+            Arc::make_mut(&mut config).turn_off_caches_of(refused.keys());
+        }
+        config
+    }
+
     /// Tries to open the ports that could not be opened. Returns whether anything changed.
     pub(super) async fn retry_ports(&mut self) -> bool {
         if self.state.borrow().failed.is_empty() {
             return false;
         }
-        let failed: BTreeMap<Port, String> = self.plane.apply(Arc::clone(&self.held.config)).await.failed;
+        let config = self.served(&self.state.borrow().refused);
+        let failed: BTreeMap<Port, String> = self.plane.apply(config).await.failed;
         self.state.send_if_modified(|state| {
             let changed = state.failed != failed;
             state.failed = failed;
@@ -142,5 +151,32 @@ pub(super) async fn save_all(path: PathBuf, mut to_save: watch::Receiver<Option<
             );
         }
         tokio::time::sleep(SAVE_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::control::plane::Plane;
+    use crate::settings::Settings;
+
+    #[tokio::test]
+    async fn cache_is_off_only_while_a_list_of_policies_is_refused() {
+        let plane = Arc::new(Plane::start(Settings { workers: 1, ..Settings::default() }).expect("threads"));
+        let mut subscriber = Subscriber::new(Arc::clone(&plane));
+        let (policy, list) = ("traffic-policy/shop/cached", "route-policies/HTTPRoute/shop/app");
+        for (key, body, are_on) in [
+            (policy, r#"{"cache": {"maxObject": 9}}"#, vec![true]),
+            (list, r#"{"newer": 1}"#, vec![false, true]),
+            (policy, r#"{"cache": {"maxObject": 8}}"#, vec![false, true]),
+            (list, r#"{"route": ["shop/cached"]}"#, vec![true]),
+        ] {
+            let mut update = ReceivedUpdate::default();
+            update.set(ResourceKey::from(key.to_owned()), Digest::of(body.as_bytes()), body.as_bytes());
+            subscriber.apply(update).await;
+            let served = plane.config().await;
+            let caches = served.traffic_policies.values().filter_map(|policy| policy.cache);
+            assert_eq!(Vec::from_iter(caches.map(|cache| cache.is_on())), are_on, "{body}");
+        }
     }
 }
