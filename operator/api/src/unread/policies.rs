@@ -116,7 +116,11 @@ pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
             if caches::may_be_set(policy) {
                 caches::turn_off(settings.get_or_insert_default());
             }
-            traffic_policy(policy, targets, settings?)
+            let mut stand_in = traffic_policy(policy, targets, settings?);
+            if Targets::of(policy).is_none() {
+                caches::put_first(&mut stand_in);
+            }
+            stand_in
         }
         _ => return None,
     })

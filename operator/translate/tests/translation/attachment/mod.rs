@@ -2,6 +2,7 @@
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
 mod access;
+mod caches;
 mod changes;
 mod gep_713;
 mod last_good;
