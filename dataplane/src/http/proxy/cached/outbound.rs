@@ -59,11 +59,8 @@ pub(super) struct Attempts {
 impl Outbound {
     pub(super) fn new(request: &mut Cached<'_, '_, '_>, latest: Local<Latest>, detached: Detached) -> Self {
         let context = Arc::clone(request.live.context);
-        let mut passage = Passage::new(&context.inbound);
-        passage.rewrites = request.passage.rewrites.clone();
+        let mut passage = of_same_client(request.passage, &context);
         passage.filters.traffic = request.passage.filters.traffic.clone();
-        passage.filters.arrival = request.passage.filters.arrival;
-        passage.sender = request.passage.sender.clone();
         request.passage.share_permits(&mut passage);
         let record = RequestRecord {
             upload: Upload::new(false, &context),
@@ -147,9 +144,8 @@ impl Outbound {
     /// Writes the attempts that no client has taken to the access log and the metrics of the backend.
     pub(super) fn report(&mut self) {
         let (Some(began), Ok(destination)) = (self.unreported.take(), self.destination.get()) else { return };
-        let mut passage = Passage::new(&self.context.inbound);
-        (passage.matched, passage.filters.arrival) = (destination.matched, self.passage.filters.arrival);
-        (passage.rewrites, passage.sender) = (self.passage.rewrites.clone(), self.passage.sender.clone());
+        let mut passage = of_same_client(&self.passage, &self.context);
+        passage.matched = destination.matched;
         passage.sender.get_or_insert_default().cache = Some(CacheOutcome::Background(self.not_stored));
         self.record.report(self.downstream.request(), &self.context, &passage, began);
     }
@@ -162,6 +158,15 @@ impl Outbound {
         let (first_byte, time_left) = (self.record.progress.first_byte, self.deadlines.attempt_left());
         Attempts { endpoint, tries, is_sent, connect, first_byte, observation, time_left }
     }
+}
+
+/// Starts a passage with the arrival, the sender and the rewrites of the `original`, from which it borrows nothing.
+fn of_same_client<'m>(original: &Passage<'_>, context: &ConnectionContext) -> Passage<'m> {
+    let mut passage = Passage::new(&context.inbound);
+    passage.filters.arrival = original.filters.arrival;
+    passage.sender = original.sender.clone();
+    passage.rewrites = original.rewrites.clone();
+    passage
 }
 
 impl Drop for Outbound {
