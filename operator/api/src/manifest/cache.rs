@@ -18,6 +18,9 @@ pub(super) type Found = (Origin, &'static KindInfo, AnyObject);
 /// What the objects of a text depend on besides its content: its name, the default namespace, and its placement.
 type Key = (String, String, Placement);
 
+/// The places of objects, by kind and name.
+type Origins = SharedMap<(&'static str, ObjectKey), Origin>;
+
 /// The objects of the documents that were loaded before.
 #[derive(Default)]
 pub struct Cache {
@@ -33,7 +36,7 @@ pub struct Cache {
 struct Assembly {
     texts: Vec<Arc<Parsed>>,
     objects: ObjectSet,
-    origins: SharedMap<(&'static str, ObjectKey), Origin>,
+    origins: Origins,
 }
 
 /// One version of a text.
@@ -97,8 +100,8 @@ impl Cache {
             return loading;
         }
         let is_whole = pending.len() == sources.len();
-        match is_whole.then(|| last.with_texts(&pending)).flatten() {
-            Some(now) => (loading.loaded.objects, loading.loaded.origins) = (now.objects, now.origins),
+        match is_whole.then(|| last.into_objects_of(&pending)).flatten() {
+            Some(now) => (loading.loaded.objects, loading.loaded.origins) = now,
             None => pending.iter().for_each(|parsed| parsed.insert_into(&mut loading)),
         }
         let Loaded { objects, origins, duplicates, .. } = &loading.loaded;
@@ -132,7 +135,7 @@ impl Cache {
 
 impl Assembly {
     /// Exchanges the objects of the texts that differ. Returns `None` if all differ, or if an object is defined twice.
-    fn with_texts(mut self, texts: &[Arc<Parsed>]) -> Option<Self> {
+    fn into_objects_of(mut self, texts: &[Arc<Parsed>]) -> Option<(ObjectSet, Origins)> {
         let [old, new] =
             [self.texts.as_slice(), texts].map(|all| BTreeSet::from_iter(all.iter().map(Arc::as_ptr)));
         if new.len() < texts.len() || old.is_disjoint(&new) {
@@ -150,7 +153,7 @@ impl Assembly {
                 return None;
             }
         }
-        Some(Self { texts: texts.to_vec(), ..self })
+        Some((self.objects, self.origins))
     }
 }
 
