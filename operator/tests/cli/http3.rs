@@ -59,7 +59,7 @@ async fn request_outlasts(name: &str, edit: fn(&str) -> String, awaited: &str) {
     // No client of another test gets a port of this IP address.
     let address = SocketAddr::from(([127, 0, 61, 4], taken_for_udp().0.port()));
     let binds = format!("--bind 80=127.0.0.1:0 --bind 443={address} --bind 443/udp={address}");
-    let line = format!("-f on.yaml --dev --all-parameters {binds}");
+    let line = format!("-f on.yaml --dev --all-parameters --admin 127.0.0.1:0 {binds}");
     let mut server = Server::start_in(&folder.0, words(&line));
     server.listener("shop/web http");
     assert_eq!(server.listener_with_http3("shop/web https").1, Some(address));
@@ -72,6 +72,8 @@ async fn request_outlasts(name: &str, edit: fn(&str) -> String, awaited: &str) {
 
     folder.write("on.yaml", edit(&before));
     server.says("port 443/udp opens when the earlier HTTP/3 connections");
+    // The pages are replaced before the messages are printed.
+    assert_eq!(get(server.admin(), "admin", "/readyz", &[]).status, 200, "a wait for a drain is no failure");
     upload.finish().await.expect("open");
     assert_eq!(http3::answer(&mut upload).await.expect("a response").status, 200);
     client.quic.close(0x100u32.into(), b"");

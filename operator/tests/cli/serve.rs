@@ -447,9 +447,7 @@ fn admin_shows_status_config_and_metrics_without_private_keys() {
     let arguments = ["-f", "edge.yaml", "--dev", "--admin", "127.0.0.1:0", "--bind", "80=127.0.0.1:0"];
     let mut server = Server::start_in(&fixtures(), arguments.iter().chain(&["--bind", "443=127.0.0.1:0"]));
     let east = server.listener("edge/east http");
-    server.says("admin: http://");
-    let (_, address) = server.said.split_once("admin: http://").expect("said");
-    let admin: SocketAddr = address.lines().next().and_then(|line| line.parse().ok()).expect("an address");
+    let admin = server.admin();
     get(east, "a.east.test", "/ready", &[]);
 
     for path in ["/readyz", "/ready"] {

@@ -67,6 +67,13 @@ impl Server {
         (tcp, udp)
     }
 
+    /// Returns the address that `--admin` has got.
+    pub fn admin(&mut self) -> SocketAddr {
+        self.says("admin: http://");
+        let (_, rest) = self.said.split_once("admin: http://").expect("said");
+        rest.lines().next().and_then(|line| line.parse().ok()).expect("an address")
+    }
+
     /// Waits until standard error contains `text`.
     pub fn says(&mut self, text: &str) {
         let end = Instant::now() + TIMEOUT;
