@@ -63,13 +63,14 @@ pub struct Options {
     /// Keep the case of header names between HTTP/1 clients and HTTP/1 backends
     #[arg(long, env = "POSTERN_PRESERVE_HEADER_CASE")]
     preserve_header_case: bool,
-    /// Give Ingresses the headers of ingress-nginx: `on`, or a list of `forwarded`, `no-id`, `own-proxies`, `underscores` and `invalid`
+    /// Give Ingresses the headers of ingress-nginx: `on`, or a list of `forwarded`, `no-id`, `own-proxies`, `underscores`,
+    /// `invalid` and `http-port=PORT`
     #[arg(long, env = "POSTERN_INGRESS_HEADERS", value_name = "LIST")]
     ingress_headers: Option<IngressHeaders>,
     /// Translate gRPC-Web calls on GRPCRoutes to gRPC
     #[arg(long, env = "POSTERN_GRPC_WEB")]
     grpc_web: bool,
-    /// Maximum number of concurrent streams per HTTP/2 client connection (default: 100)
+    /// Maximum number of concurrent streams per HTTP/2 or HTTP/3 client connection (default: 100)
     #[arg(long, env = "POSTERN_STREAMS_PER_CONNECTION", value_name = "N",
         value_parser = value_parser!(u32).range(parameters::STREAMS_PER_CONNECTION))]
     streams_per_connection: Option<u32>,

@@ -86,7 +86,7 @@ pub struct Args {
     /// Port of that page on 127.0.0.1. The default is a free port
     #[arg(long, value_name = "PORT", requires = "ui")]
     ui_port: Option<u16>,
-    /// Write an access log to standard output, one JSON object per request
+    /// Write an access log to standard output, by default one JSON object per request
     #[arg(long)]
     access_log: bool,
     /// Also apply the PosternParameters that are ignored by default because they could lock out local clients: trustedProxies (and a

@@ -125,10 +125,11 @@ pub struct PosternParametersSpec {
     /// Gateway's own listeners are not limited. A change restarts no pod. Only the parameters of a GatewayClass may set it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub listener_sets: Option<ListenerSetParameters>,
-    /// Settings of the proxy that runs in the pods. A change replaces the pods in a rollout. `postern serve` ignores `adminPort`,
-    /// `metricsPort`, `logLevel` and `shutdownDelaySeconds`. It needs `--all-parameters` for `workers`, `accessLog`, `drainSeconds`,
-    /// `connections`, `connectionsPerClient`, `trustedProxies`, `proxyProtocol`, and a `clientAddress` that relies on
-    /// `trustedProxies`. It always applies the other fields.
+    /// Settings of the proxy that runs in the pods. A change replaces the pods in a rollout, except for `logLevel` and, in a
+    /// Deployment, `http3`. `postern serve` ignores `adminPort`, `metricsPort`, `logLevel` and `shutdownDelaySeconds`. It needs
+    /// `--production` or `--all-parameters` for `workers`, `accessLog`, `drainSeconds`, `connections`, `connectionsPerClient`,
+    /// `trustedProxies`, `proxyProtocol`, and a `clientAddress` that relies on `trustedProxies`. It always applies the other
+    /// fields.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub data_plane: Option<DataPlaneParameters>,
     /// Selects the addresses of Services and ServiceImports that receive traffic. A change restarts no pod.
