@@ -1,5 +1,6 @@
 //! What a connection has to send: text that was written here, and a large part of a body that is not copied.
 
+use std::cell::Cell;
 use std::io::IoSlice;
 
 use bytes::Bytes;
@@ -17,33 +18,42 @@ pub(crate) struct WriteBuffer {
 
 /// Smaller parts are copied, which costs less than to keep track of them.
 const MIN_SHARED: usize = 16 * 1024;
-/// The largest text for which an idle connection keeps room.
-const MAX_IDLE_TEXT: usize = 4096;
+/// The largest room that is kept for the next text. A head fits, with the part of its body that has arrived in the same read.
+const MAX_SPARE: usize = 8 * 1024;
 /// The most bytes that are gathered for one write: two TLS records. A client that does not read keeps as many in memory.
 const MAX_GATHERED: usize = 32 * 1024;
+
+thread_local! {
+    /// The room of the text that was sent last. Most texts are sent at once, so the connections of a worker take turns with one
+    /// buffer, which stays in the processor's cache, and idle ones have none.
+    static SPARE: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
 
 impl WriteBuffer {
     /// Returns the text behind everything else, to be appended to.
     pub(crate) fn text(&mut self) -> &mut Vec<u8> {
+        if self.text.capacity() == 0 {
+            self.text = SPARE.take();
+        }
         &mut self.text
     }
 
     /// Appends a part of a body.
     pub(crate) fn put(&mut self, part: Bytes) {
         if part.len() < MIN_SHARED || !self.shared.is_empty() {
-            return self.text.extend_from_slice(&part);
+            return self.text().extend_from_slice(&part);
         }
         (self.before, self.shared) = (self.text.len(), part);
     }
 
     /// Appends copies of as many bytes as there is room for, and returns their number.
     pub(super) fn gather(&mut self, slices: &[IoSlice<'_>]) -> usize {
-        let before = self.text.len();
+        let before = self.text().len();
         let end =
             (before + slices.iter().map(|slice| slice.len()).sum::<usize>()).min(MAX_GATHERED).max(before);
         if end > self.text.capacity() {
             // Few steps, since each one copies the text.
-            let steps = [MAX_IDLE_TEXT / 8, MAX_GATHERED / 2];
+            let steps = [512, MAX_GATHERED / 2];
             self.text
                 .reserve_exact(steps.into_iter().find(|step| end <= *step).unwrap_or(MAX_GATHERED) - before);
         }
@@ -83,10 +93,11 @@ impl WriteBuffer {
 
     /// Removes everything.
     pub(crate) fn clear(&mut self) {
-        if self.text.capacity() > MAX_IDLE_TEXT {
-            self.text = Vec::new();
+        let mut room = std::mem::take(&mut self.text);
+        if (1..=MAX_SPARE).contains(&room.capacity()) {
+            room.clear();
+            SPARE.set(room);
         }
-        self.text.clear();
         (self.shared, self.before, self.sent) = (Bytes::new(), 0, 0);
     }
 }
@@ -106,6 +117,19 @@ mod tests {
             buffer.advance(count);
         }
         sent
+    }
+
+    #[test]
+    fn next_connection_gets_small_room_without_its_bytes() {
+        for (size, is_kept) in [(MAX_SPARE, true), (MAX_SPARE + 1, false)] {
+            let (mut first, mut second) = (WriteBuffer::default(), WriteBuffer::default());
+            first.put(vec![b'x'; size].into());
+            first.advance(1);
+            first.clear();
+            second.put(Bytes::from_static(b"own"));
+            assert_eq!((first.text.capacity(), second.text.capacity() >= size), (0, is_kept));
+            assert_eq!(sent(&mut second, 2), b"own");
+        }
     }
 
     #[test]

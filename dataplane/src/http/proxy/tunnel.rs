@@ -61,7 +61,9 @@ pub(super) async fn run(
         route: options.route,
         ..head
     });
-    endpoint.put(|out| out.extend_from_slice(&ahead));
+    if !ahead.is_empty() {
+        endpoint.put(|out| out.extend_from_slice(&ahead));
+    }
     upload.bytes += ahead.len() as u64;
     client.put(|out| out.extend_from_slice(&begun));
     // Frees its buffers: a tunnel may be silent for long.
