@@ -62,6 +62,8 @@ type Direction<'a, F> = Pin<&'a mut MaybeDone<F>>;
 const READ_SIZE: usize = 64 * 1024;
 /// The same after a small read. Allocators have small buffers at hand.
 const SMALL_READ_SIZE: usize = 4096;
+/// The longest stream whose last bytes are held back to share a packet with its end.
+const MAX_CORKED: u64 = MAX_UNREAD / 2;
 /// How long a connection stays open after the last bytes of a side that is gone were sent. Lost packets have to be sent again, and
 /// many servers drop what they have not read yet as soon as one of their writes fails.
 const GRACE: Duration = Duration::from_secs(1);
@@ -155,18 +157,20 @@ impl Relay<'_> {
 async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
     let mut to = to.clone();
     to.flush().await.map_err(CopyError::Write)?;
-    let mut room = SMALL_READ_SIZE;
+    let (mut room, mut copied) = (SMALL_READ_SIZE, 0);
     loop {
         // Another one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
         let mut is_open = from.read_up_to(room, &mut buffer).await;
         room = if buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { READ_SIZE };
-        // An end that has arrived with the last bytes leaves in one packet with them.
-        if (1..READ_SIZE / 2).contains(&buffer.len())
+        copied += buffer.len() as u64;
+        // A second read finds the rest of a large message, or the end of a short stream, which then leaves with the last bytes.
+        if (room == READ_SIZE || copied <= MAX_CORKED)
+            && (1..READ_SIZE / 2).contains(&buffer.len())
             && let Some(read) = poll_immediate(from.read_up_to(room / 2, &mut buffer)).await
         {
             is_open = read;
-            if matches!(is_open, Ok(false)) && to.bytes_sent() + buffer.len() as u64 <= MAX_UNREAD / 2 {
+            if matches!(is_open, Ok(false)) && to.bytes_sent() + buffer.len() as u64 <= MAX_CORKED {
                 to.cork();
             }
         }

@@ -59,7 +59,9 @@ pub(crate) async fn connect_layer4(
             requested.map_err(|_| DialError::Timeout)??;
         }
         let Some(tls) = tls else { return Ok(Conn::to_endpoint(Socket::new(tcp), permit)) };
-        let stream = tls.connect_offering(Socket::new(tcp), opening.alpn.as_deref(), time.left()).await;
+        // Boxed: connections without TLS would allocate and copy its size.
+        let stream =
+            Box::pin(tls.connect_offering(Socket::new(tcp), opening.alpn.as_deref(), time.left())).await;
         Ok(Conn::tls_to_endpoint(stream.map_err(DialError::Tls)?, permit))
     };
     let conn = dialed.await.inspect_err(|error| record_failure(backend, endpoint, error, dialer))?;
