@@ -2,7 +2,7 @@
 
 /// Returns a byte of a name in lower case as backends may read it: PHP takes `.` for `_`, too, and lighttpd's CGI every sign.
 #[inline]
-pub fn fold(byte: u8) -> u8 {
+pub const fn fold(byte: u8) -> u8 {
     if byte.is_ascii_alphanumeric() { byte } else { b'-' }
 }
 

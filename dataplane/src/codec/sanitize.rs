@@ -8,6 +8,16 @@ use super::fault::Fault;
 use super::headers::{connection_options, is_hop_by_hop};
 use super::{RequestHeader, via};
 
+/// Whether [`fold`] leaves a byte as it is. A table, since each byte of each name is looked up.
+static IS_FOLDED: [bool; 256] = {
+    let (mut table, mut byte) = ([false; 256], 0);
+    while byte < table.len() {
+        table[byte] = fold(byte as u8) == byte as u8;
+        byte += 1;
+    }
+    table
+};
+
 /// Removes what `Connection` names, and what a client that is no trusted proxy says about itself in place of one. Headers that
 /// differ from such a name, or from one that the gateway sets itself, by `_` or another sign in place of `-` are nobody's to send:
 /// many backends read them alike, as CGI does.
@@ -39,7 +49,7 @@ pub(crate) fn sanitize(request: &mut RequestHeader, is_trusted_proxy: bool) -> R
 
 /// Returns whether a header is removed from the requests of a peer.
 pub(crate) fn is_unwanted(name: &HeaderName, is_trusted_proxy: bool) -> bool {
-    if name.as_str().as_bytes().iter().all(|&byte| byte.is_ascii_lowercase() || fold(byte) == byte) {
+    if name.as_str().bytes().fold(true, |all, byte| all & IS_FOLDED[usize::from(byte)]) {
         return !is_trusted_proxy && is_of_proxies(name);
     }
     let read = HeaderName::try_from(Vec::from_iter(name.as_str().bytes().map(fold)));

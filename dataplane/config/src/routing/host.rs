@@ -12,13 +12,16 @@ use crate::Hostname;
 /// Returns the host of an authority or `Host` header as routing compares it: in lower case, without port and without the
 /// trailing dot of the DNS root. IPv6 addresses keep their brackets. Allocates only if there are upper-case letters.
 pub fn host(authority: &str) -> Cow<'_, str> {
-    // Most hosts are plain names without a port, which one pass shows.
+    // Most hosts are plain names, which one pass shows.
     let mut rest = authority.as_bytes();
     while let [b'a'..=b'z' | b'-'..=b'9', after @ ..] = rest {
         rest = after;
     }
-    if rest.is_empty() && !matches!(authority.as_bytes(), [.., b'.']) {
-        return Cow::Borrowed(authority);
+    let name = &authority[..authority.len() - rest.len()];
+    let is_whole =
+        rest.is_empty() || matches!(rest, [b':', port @ ..] if port.iter().all(u8::is_ascii_digit));
+    if is_whole && !matches!(name.as_bytes(), [.., b'.']) {
+        return Cow::Borrowed(name);
     }
     let host = without_port(authority);
     let host = host.strip_suffix('.').unwrap_or(host);

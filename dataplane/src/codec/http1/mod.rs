@@ -5,6 +5,7 @@ pub(crate) mod chunked;
 pub(crate) mod downstream;
 pub(crate) mod head_scanner;
 pub(crate) mod header_case;
+mod header_name;
 mod request_head;
 pub(crate) mod response_head;
 mod response_repair;

@@ -3,8 +3,9 @@
 use std::ops::Range;
 
 use bytes::Bytes;
-use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, Version};
+use http::{HeaderMap, HeaderValue, Method, Uri, Version};
 
+use super::header_name;
 use crate::codec::fault::Fault;
 use crate::codec::{RequestHeader, raw_target};
 
@@ -64,7 +65,7 @@ pub(super) fn build(
     parts.version = version;
     parts.headers = HeaderMap::with_capacity(places.headers.len().min(MAX_HEADERS) + ADDED_HEADERS);
     for (name, value) in &places.headers {
-        let name = HeaderName::from_bytes(&bytes[name.clone()]).map_err(|_| INVALID)?;
+        let name = header_name::parse(&bytes[name.clone()]).ok_or(INVALID)?;
         let value = HeaderValue::from_maybe_shared(bytes.slice(value.clone())).map_err(|_| INVALID)?;
         parts.headers.append(name, value);
     }

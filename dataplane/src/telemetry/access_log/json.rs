@@ -15,7 +15,7 @@ macro_rules! key {
 pub(super) use key;
 
 /// Writes a number.
-#[inline]
+#[inline(always)]
 pub(super) fn number(out: &mut Vec<u8>, key: &'static [u8], value: u64) {
     out.extend_from_slice(key);
     digits(out, value, 1);
@@ -68,6 +68,16 @@ pub(super) fn text(out: &mut Vec<u8>, key: &'static [u8], value: &str) {
         false => out.extend_from_slice(value.as_bytes()),
         true => value.bytes().for_each(|byte| escape(out, byte)),
     }
+    out.push(b'"');
+}
+
+/// Writes a token of HTTP as a JSON string. None of its characters needs an escape.
+#[inline(always)]
+pub(super) fn token(out: &mut Vec<u8>, key: &'static [u8], value: &str) {
+    debug_assert!(!value.bytes().any(needs_escape));
+    out.extend_from_slice(key);
+    out.push(b'"');
+    out.extend_from_slice(value.as_bytes());
     out.push(b'"');
 }
 

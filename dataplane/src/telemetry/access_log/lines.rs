@@ -7,7 +7,7 @@ use std::time::SystemTime;
 use http::HeaderMap;
 use postern_config::{AccessLogSettings, CREDENTIAL_HEADERS};
 
-use super::json::{address, digits, key, number, optional, seconds, text};
+use super::json::{address, digits, key, number, optional, seconds, text, token};
 use crate::net::{Client, VerifiedCertificate};
 use crate::telemetry::metrics::version;
 use crate::telemetry::report::{ConnectionReport, Report, RuleName};
@@ -27,12 +27,12 @@ impl Lines {
         self.begin();
         let inbound = report.inbound;
         let out = &mut self.text;
-        text(out, key!("http.request.method"), report.method.as_str());
-        text(out, key!("url.scheme"), inbound.scheme().as_str());
+        token(out, key!("http.request.method"), report.method.as_str());
+        token(out, key!("url.scheme"), inbound.scheme().as_str());
         text(out, key!("server.address"), report.host);
         number(out, key!("server.port"), inbound.port.into());
         text(out, key!("url.path"), report.path);
-        text(out, key!("network.protocol.version"), version(report.version));
+        token(out, key!("network.protocol.version"), version(report.version));
         number(out, key!("http.response.status_code"), report.status.into());
         optional(out, key!("rpc.response.status_code"), report.grpc_status);
         optional(out, key!("reason"), report.reason);
