@@ -84,9 +84,7 @@ fn dashboards_and_alerts_use_documented_metrics() {
 fn data_planes_export_the_documented_metrics() {
     let arguments = ["-f", "shop.yaml", "--dev", "--admin", "127.0.0.1:0", "--bind", "80=127.0.0.1:0"];
     let mut server = Server::start_in(&fixtures(), arguments);
-    server.says("admin: http://");
-    let (_, address) = server.said.split_once("admin: http://").expect("said");
-    let admin = address.lines().next().and_then(|line| line.parse().ok()).expect("an address");
+    let admin = server.admin();
     let text = get(admin, "admin", "/metrics", &[]).body;
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
     let exported =
