@@ -165,10 +165,6 @@ class Client:
         for line in (self.running.folder / "proxy.log").read_text().split("\n")[:-1]:
             probe, page, server, ingress, is_unmatched, lacks_pods, *_ = [*line.split("|"), "", ""]
             if exchange := self.exchanges.get(probe):
-                is_original = exchange.body.startswith("pod ") and " x-code=" not in exchange.body
-                if is_original and any(call.role == "mirror" for call in exchange.calls):
-                    # A mirror shares the variables of the request, and can get an error page of its own.
-                    page = ""
                 exchange.lacks_pods, exchange.error = bool(lacks_pods), int(page or 0)
                 exchange.is_page_denied = bool(page) and not exchange.body.startswith("pod ")
                 exchange.server, exchange.ingress, exchange.is_unmatched = server, ingress, bool(is_unmatched)

@@ -41,7 +41,9 @@ def error_locations(errors):
     for upstream, code in errors:
         headers = {"X-Code": code, "X-Original-URI": "$request_uri", "X-Forwarded-For": "$remote_addr", "Host": "$best_http_host"}
         lines += [f"location @custom_{upstream}_{code} {{", "proxy_intercept_errors off;", *set_headers(headers | ABOUT_INGRESS)]
-        lines += [f"set $proxy_upstream_name {upstream}; set $page {code};", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
+        # A mirror shares the variables of the request, and can get an error page of its own.
+        lines.append(f"set_by_lua_block $page {{ return ngx.var.uri:find('^/_mirror%-') and ngx.var.page or {code} }}")
+        lines += [f"set $proxy_upstream_name {upstream};", "rewrite (.*) / break;", "proxy_pass http://upstream_balancer;", "}"]
     return lines
 
 
