@@ -7,6 +7,7 @@ use http::{HeaderName, HeaderValue, Method, header};
 use postern_config::access::spelling;
 use postern_config::{AuthService, ExternalAuth, ExternalCheck};
 
+use super::ingresses::ORIGINAL_HOST;
 use super::{Destination, MatchedRoute, Passage};
 use crate::backend::{Backend, begins_login};
 use crate::cache::{Key, KeySecret, Terms};
@@ -147,7 +148,7 @@ impl<'a> CacheRequest<'a> {
         // Without guards and computed headers, only proxies write any.
         let may_write = self.matched.guards.is_some()
             || self.passage.filters.iter().any(|filters| filters.computed.is_some());
-        let is_keyed = |name: &HeaderName| (may_write || is_of_proxies(name)) && self.is_keyed(name);
+        let is_keyed = |name: &HeaderName| (may_write || is_written_by_proxies(name)) && self.is_keyed(name);
         let mut headers = Vec::from_iter(self.head.headers.iter().filter(|(name, _)| is_keyed(name)));
         headers.sort_by(|(left, _), (right, _)| left.as_str().cmp(right.as_str()));
         for (name, value) in headers {
@@ -183,7 +184,7 @@ impl<'a> CacheRequest<'a> {
                     Some(ExternalCheck::Service(ExternalAuth { service: AuthService::Grpc(_), .. }))
                 )
         };
-        let is_written = is_of_proxies(name)
+        let is_written = is_written_by_proxies(name)
             || self.matched.guards.as_ref().is_some_and(|chain| {
                 chain.written_by_listener.covers(name)
                     || chain.written_by_rule.covers(name)
@@ -194,6 +195,11 @@ impl<'a> CacheRequest<'a> {
                 .any(|filters| filters.computed.as_ref().is_some_and(|computed| computed.covers(name)));
         is_written && !is_incidental(name)
     }
+}
+
+/// Returns whether proxies describe a request in a header, including Postern where it stands in for ingress-nginx.
+fn is_written_by_proxies(name: &HeaderName) -> bool {
+    is_of_proxies(name) || *name == ORIGINAL_HOST
 }
 
 /// Returns whether browsers send a header with most requests, and it names no user or method. That saves searching the lists.

@@ -24,7 +24,8 @@ use crate::telemetry::report::Sender;
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 const ORIGINAL_FOR: HeaderName = HeaderName::from_static("x-original-forwarded-for");
-const ORIGINAL_HOST: HeaderName = HeaderName::from_static("x-original-forwarded-host");
+/// The copy of the `X-Forwarded-Host` of any peer.
+pub(super) const ORIGINAL_HOST: HeaderName = HeaderName::from_static("x-original-forwarded-host");
 
 /// The names that ingress-nginx writes otherwise than with a capital letter at the start of each word.
 const SPELLINGS: &str = "X-Request-ID:\nX-Original-URI:\nX-Original-URL:\nssl-client-cert:\nssl-client-issuer-dn:\n\
