@@ -8,6 +8,28 @@ use super::names::{Names, plain};
 
 pub(super) const BACKEND: Field = Field::Named("backend");
 pub(super) const LOCATION: Field = Field::Named("redirect target");
+/// The reasons in Postern's log that stand for a faulty client or an outage.
+const ACCIDENTS: &[&str] = &[
+    "auth_failed",
+    "backend_limit",
+    "backend_tls",
+    "buffer_full",
+    "client_too_slow",
+    "connect",
+    "connection_limit",
+    "head_too_large",
+    "idle",
+    "loop",
+    "malformed_request",
+    "misdirected",
+    "no_endpoint",
+    "overload",
+    "provider_unavailable",
+    "rate_limit_failed",
+    "retry_budget",
+    "timeout",
+    "upstream",
+];
 
 /// How an outcome compares with the logged one.
 #[derive(Clone, Debug, Eq, Hash, PartialEq)]
@@ -101,11 +123,17 @@ impl<'a> Past<'a> {
             {
                 Likeness::Same
             }
-            // A faulty or impatient client, or an outage, is no property of the configuration.
-            _ if matches!(record.status, Some(0 | 400 | 408 | 421 | 431 | 494..=499 | 502..=504)) => {
-                Likeness::Lacks(Field::Named("cause of the failure"))
-            }
+            _ if self.has_failed_by_accident() => Likeness::Lacks(Field::Named("cause of the failure")),
             _ => Likeness::Different,
+        }
+    }
+
+    /// Returns whether a faulty or impatient client, or an outage, explains the response. Neither is a property of the configuration.
+    fn has_failed_by_accident(&self) -> bool {
+        match self.record.status {
+            // That is the status of a failed gRPC call, too.
+            Some(200) => self.record.reason.as_deref().is_some_and(|reason| ACCIDENTS.contains(&reason)),
+            status => matches!(status, Some(0 | 400 | 408 | 414 | 421 | 431 | 494..=499 | 501..=505 | 508)),
         }
     }
 

@@ -4,7 +4,7 @@ use postern_support::folder::Folder;
 
 use super::{TO_API, TO_NEXT, expect, route, shop};
 
-const OF_POSTERN: &str = r#"{"time":"2026-03-05T10:00:00.000Z","http.request.method":"GET","url.scheme":"http",
+pub(super) const OF_POSTERN: &str = r#"{"time":"2026-03-05T10:00:00.000Z","http.request.method":"GET","url.scheme":"http",
 "server.address":"shop.test","server.port":80,"url.path":"/a","network.protocol.version":"1.1","http.response.status_code":200,
 "http.request.body.size":0,"client.address":"203.0.113.9","listener":"http","route":"HTTPRoute/shop/a","rule":0,
 "backend":"shop/api:80","cache":"hit","duration":0.001}"#;

@@ -3,6 +3,7 @@
 use postern_support::folder::Folder;
 use postern_support::transcript::{run, transcript};
 
+use super::hits::OF_POSTERN;
 use super::{TO_API, TO_NEXT, expect, guarded, line, object, route, shop};
 use crate::access::cluster::serving;
 
@@ -222,4 +223,31 @@ fn body_can_be_too_large_for_an_authorization_service() {
     let folder = Folder::with("replay-forwarded-body", &[("new.yaml", &shop(&routes)), ("log", &log)]);
     let parts = ["body limit of shop/filter", "body limit of shop/policy", "2 different, 4 undecided"];
     expect(&folder, "replay log -f new.yaml FORMAT", 1, &parts);
+}
+
+#[test]
+fn faulty_client_or_outage_is_no_difference() {
+    let failed = |(status, reason): (u16, &str)| {
+        let line = OF_POSTERN.replace('\n', "").replace(":200,", &format!(":{status},"));
+        line.replace(r#""cache":"hit""#, &format!(r#""reason":"{reason}""#)) + "\n"
+    };
+    let accidents = [
+        (414, "head_too_large"),
+        (501, "coding_not_served"),
+        (505, "version_not_served"),
+        (508, "loop"),
+        (200, "no_endpoint"),
+    ];
+    let log = accidents.map(failed).concat();
+    let folder =
+        Folder::with("replay-accidents", &[("new.yaml", &shop(&[route("a", "", TO_API)])), ("log", &log)]);
+    expect(
+        &folder,
+        "replay log -f new.yaml",
+        3,
+        &["0 different, 5 undecided", "lacks the cause of the failure"],
+    );
+    // These depend on the configuration.
+    folder.write("log", [(500, "rule_not_served"), (200, "forbidden")].map(failed).concat());
+    expect(&folder, "replay log -f new.yaml", 1, &["2 different, 0 undecided"]);
 }
