@@ -4,6 +4,7 @@
 use std::path::Path;
 
 use postern_translate::api;
+use postern_translate::manifest::{self, Source};
 use serde_json::Value;
 
 /// `UPDATE=1` writes the files anew.
@@ -39,9 +40,12 @@ fn compare(file: &str, crd: &Value) {
     let text = origin + &serde_saphyr::to_string(crd).expect("plain data");
     // Helm reads the chart's file as a template.
     assert!(!text.contains("{{"), "a description has braces that Helm would take for its own");
-    if std::env::var_os("UPDATE").is_some() {
+    let read = || std::fs::read_to_string(&path).unwrap_or_default();
+    // The program includes these files, so each write recompiles it.
+    if std::env::var_os("UPDATE").is_some() && read() != text {
         std::fs::write(&path, &text).expect("writable");
     }
-    let found = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(found == text, "{file} is not what the types say: run with UPDATE=1, and read the difference");
+    assert!(read() == text, "{file} is not what the types say: run with UPDATE=1, and read the difference");
+    let parsed = manifest::documents(&Source { name: file.into(), text });
+    assert!(parsed.first() == Some(crd), "the validation of manifests reads {file} differently");
 }

@@ -47,7 +47,7 @@ macro_rules! specs {
         )+ })+
     ) => {
         /// Returns the schema of `spec` for the newest version of a kind of Gateway API or of ours. Each is built when it is first
-        /// needed, since generating all CRDs would take most of the time of a short command.
+        /// needed, since reading all CRDs would take most of the time of a short command.
         pub(super) fn spec_of(kind: &str) -> Option<&'static Schema> {
             match kind {
                 $($($($kind => {

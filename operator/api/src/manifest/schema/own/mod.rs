@@ -1,4 +1,7 @@
 //! The schemas of Postern's own kinds, converted from their CRDs so that files and clusters accept the same.
+//!
+//! They are read from the files in `crds`, which a test compares with the types. Generating the CRDs here would take most of the time
+//! of a short command.
 
 mod parameter_rules;
 mod rules;
@@ -6,28 +9,30 @@ mod rules;
 use serde_json::Value;
 
 use super::{Field, Pattern, Schema, Shape, Unique};
-use crate::types::{self, policy_crd};
+use crate::manifest::yaml;
 
 macro_rules! specs {
-    ($($module:ident = $kind:literal;)+) => {
+    ($($module:ident = $file:literal;)+) => {
         $(pub(super) mod $module {
+            pub(super) const CRD: &str = include_str!(concat!("../../../../../../crds/", $file));
+
             pub(in crate::manifest::schema) fn spec() -> super::Schema {
-                super::spec($kind).expect("the CRDs can be converted: tested")
+                super::spec(CRD).expect("the CRDs can be converted: tested")
             }
         })+
 
         #[cfg(test)]
-        const KINDS: &[&str] = &[$($kind),+];
+        const CRDS: &[(&str, &str)] = &[$(($file, $module::CRD)),+];
     };
 }
 
 specs! {
-    access_policy = "AccessPolicy";
-    backend_policy = "BackendPolicy";
-    http_filter = "HTTPFilter";
-    parameters = "PosternParameters";
-    rate_limit_policy = "RateLimitPolicy";
-    traffic_policy = "TrafficPolicy";
+    access_policy = "accesspolicies.yaml";
+    backend_policy = "backendpolicies.yaml";
+    http_filter = "httpfilters.yaml";
+    parameters = "posternparameters.yaml";
+    rate_limit_policy = "ratelimitpolicies.yaml";
+    traffic_policy = "trafficpolicies.yaml";
 }
 
 /// The keywords that [`convert`] knows. Any other would make clusters refuse what files accept.
@@ -58,14 +63,14 @@ const KEYWORDS: [&str; 24] = [
     "x-kubernetes-validations",
 ];
 
-fn spec(kind: &str) -> Result<Schema, String> {
-    let of_crd =
-        |crd: Value| convert(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]);
-    if kind != "PosternParameters" {
-        return of_crd(policy_crd(kind).ok_or("the kind has no CRD")?);
+/// Returns the schema of `spec`, given the text of a CRD.
+fn spec(text: &str) -> Result<Schema, String> {
+    let document = yaml::documents(text).next().ok_or("the file is empty")?;
+    let crd = document.map_err(|error| error.message)?.to_value();
+    let mut schema = convert(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"])?;
+    if crd["spec"]["names"]["kind"] == "PosternParameters" {
+        parameter_rules::check_networks(&mut schema);
     }
-    let mut schema = of_crd(types::crd())?;
-    parameter_rules::check_networks(&mut schema);
     Ok(schema)
 }
 
@@ -153,8 +158,8 @@ mod tests {
 
     #[test]
     fn every_keyword_pattern_and_rule_of_the_crds_has_a_counterpart() {
-        for kind in KINDS {
-            assert_eq!(spec(kind).err(), None, "{kind}");
+        for (file, text) in CRDS {
+            assert_eq!(spec(text).err(), None, "{file}");
         }
     }
 
