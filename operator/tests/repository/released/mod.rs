@@ -2,6 +2,7 @@
 //!
 //! Each release has a folder beside this file. Never edit or delete what is in it. The keys in them protect nothing.
 
+mod state;
 mod stored;
 mod surface;
 
@@ -16,6 +17,10 @@ const RECORDS: &str = "operator/tests/repository/released";
 const FIRST_RELEASE: &str = "0.1.0";
 /// The first release with policies and filters of our own. It kept the version number, so its commit tells it apart.
 const WITH_POLICIES: &str = "0.1.0+31e01bb";
+/// The first release with `serve --state`, the cache and HTTP/3.
+const WITH_STATE: &str = "0.2.0";
+/// The flags with which commands read its policies.yaml from standard input.
+const DROP_IN: &str = "--ingress-drop-in --ingress-gateway shop/web -f -";
 
 /// Returns the path of a file of a release, from the folder in which tests run.
 fn record(release: &str, file: &str) -> PathBuf {

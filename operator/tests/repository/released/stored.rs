@@ -1,5 +1,9 @@
 //! Manifests, `postern test` files, saved configurations, cookies and ticket seeds of releases load whole.
+//!
+//! For a release that has no `last-good` yet, `RECORD_CONFIG=FILE` writes it from one Gateway's configuration in JSON, as `/config`
+//! of `serve --admin` shows it.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
 
 use postern_config::{Config, VersionedConfig};
@@ -11,7 +15,7 @@ use postern_support::transcript::transcript;
 use serde_json::Value;
 
 use super::surface::{Names, add_fields};
-use super::{FIRST_RELEASE, WITH_POLICIES, record, run, sample};
+use super::{DROP_IN, FIRST_RELEASE, WITH_POLICIES, WITH_STATE, record, run, sample};
 
 /// Runs a command line, and returns its output after checking that it has found no problem.
 fn succeeds(release: &str, line: &str, input: &str) -> String {
@@ -57,9 +61,29 @@ fn saved_configuration_with_policies_loads_whole() {
     assert!(access_policies.values().all(|policy| policy.fault.is_none()));
 }
 
+/// The file has the configuration of policies.yaml, with placeholders for its secrets.
+#[test]
+fn saved_configuration_with_http3_and_ingresses_loads_whole() {
+    let Config { access_policies, domain_logins, http3, ingress_metrics, .. } =
+        saved_configuration(WITH_STATE);
+    assert_eq!(
+        [access_policies.len(), domain_logins.len(), http3.len(), ingress_metrics.len()],
+        [5, 1, 1, 1]
+    );
+    assert!(access_policies.values().all(|policy| policy.fault.is_none()));
+}
+
 /// Returns the configuration that a release has saved, after checking that nothing of it is lost.
 fn saved_configuration(release: &str) -> Config {
-    let loaded = last_good::load(&record(release, "last-good")).expect("it is intact").expect("it exists");
+    let file = record(release, "last-good");
+    if let Some(source) = std::env::var_os("RECORD_CONFIG").filter(|_| !file.exists()) {
+        let config: Config =
+            serde_json::from_slice(&std::fs::read(source).expect("a file")).expect("a configuration");
+        last_good::Journal::new(file.clone())
+            .save(&VersionedConfig::new(&config), &BTreeMap::new())
+            .expect("saved");
+    }
+    let loaded = last_good::load(&file).expect("it is intact").expect("it exists");
     assert!(loaded.refused.is_empty(), "{:?}", loaded.refused);
     let mut config = Config::default();
     config.apply(loaded.delta);
@@ -85,6 +109,7 @@ fn stored_manifests_have_every_released_field() {
         (FIRST_RELEASE, "every-kind.yaml"),
         (WITH_POLICIES, "policies.yaml"),
         (WITH_POLICIES, "parameters.yaml"),
+        (WITH_STATE, "policies.yaml"),
     ] {
         for object in serde_saphyr::from_multiple::<Value>(&sample(release, file)).expect("YAML") {
             let kind = object["kind"].as_str().expect("a kind").to_lowercase();
@@ -92,7 +117,7 @@ fn stored_manifests_have_every_released_field() {
             add_fields(&mut used, &format!("crd {plural}.postern.dev v1alpha1 "), &object);
         }
     }
-    let surface = sample(WITH_POLICIES, "surface.txt");
+    let surface = sample(WITH_STATE, "surface.txt");
     let fields = surface
         .lines()
         .filter(|name| name.starts_with("crd ") && name.contains(" .spec") && !name.contains('='));
@@ -108,6 +133,22 @@ fn stored_test_file_of_policies_passes() {
     let result =
         succeeds(WITH_POLICIES, "test -f - policies.tests.yaml", &sample(WITH_POLICIES, "policies.yaml"));
     assert!(result.contains("4 of 4 tests passed"), "{result}");
+}
+
+#[test]
+fn stored_policies_with_a_cache_are_accepted_and_their_proofs_hold() {
+    let manifests = sample(WITH_STATE, "policies.yaml");
+    let status = succeeds(WITH_STATE, &format!("status {DROP_IN}"), &manifests);
+    assert!(!status.contains("False") && status.matches("True").count() >= 45, "{status}");
+    let result = succeeds(WITH_STATE, &format!("test {DROP_IN} policies.tests.yaml"), &manifests);
+    assert!(result.contains("3 of 3 tests passed"), "{result}");
+}
+
+/// `serve` wrote the log with shop.yaml of the first release.
+#[test]
+fn stored_access_log_is_replayed() {
+    let result = succeeds(WITH_STATE, "replay access.jsonl -f ../0.1.0/shop.yaml", "");
+    assert!(result.contains("2 same, 0 different"), "{result}");
 }
 
 #[test]

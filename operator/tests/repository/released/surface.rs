@@ -10,7 +10,7 @@ use std::path::Path;
 use clap::CommandFactory;
 use serde_json::Value;
 
-use super::{FIRST_RELEASE, RECORDS, WITH_POLICIES, run, sample};
+use super::{DROP_IN, FIRST_RELEASE, RECORDS, WITH_POLICIES, WITH_STATE, run, sample};
 use crate::files::{ROOT, files, read};
 
 /// Command lines whose JSON has the fields of their command.
@@ -44,6 +44,10 @@ const JSON_EXAMPLES: &[&str] = &[
     "diff ../../../fixtures/guarded.yaml ../../../fixtures/access.yaml",
     "from-envoy-gateway -f ../../../fixtures/envoy-gateway.yaml",
     "from-ingress -f ../../../fixtures/annotated.yaml",
+    "from-ingress --live -f ../../../fixtures/annotated.yaml",
+    "replay ../0.2.0/access.jsonl -f lint.yaml --all",
+    "replay ../0.2.0/access.jsonl -f lint.yaml --against shop.yaml",
+    "diff shop.yaml lint.yaml --traffic ../0.2.0/access.jsonl",
 ];
 
 /// More of them, which get the recorded policies on standard input.
@@ -54,6 +58,15 @@ const JSON_EXAMPLES_OF_POLICIES: &[&str] = &[
     "route -f - GET https://shop.example.com/orders --client 198.51.100.1 --user ada --claim tenant=red",
     "route -f - GET https://shop.example.com/orders --client 192.0.2.1",
     "route -f - GET https://shop.example.com/api/users",
+];
+
+/// Those that get the policies of [`WITH_STATE`].
+const JSON_EXAMPLES_OF_DROP_IN: &[&str] = &[
+    "status",
+    "table",
+    "policy",
+    "route GET https://shop.example.com/pages --http3",
+    "test ../0.2.0/failing.tests.yaml",
 ];
 
 /// One line for each name, such as `flag serve --dev`.
@@ -175,9 +188,14 @@ fn variables_and_endpoints() -> Names {
 
 fn json_fields() -> Names {
     let (mut names, policies) = (Names::new(), sample(WITH_POLICIES, "policies.yaml"));
-    for (lines, input) in [(JSON_EXAMPLES, ""), (JSON_EXAMPLES_OF_POLICIES, &policies)] {
+    let newer = sample(WITH_STATE, "policies.yaml");
+    for (lines, flags, input) in [
+        (JSON_EXAMPLES, "", ""),
+        (JSON_EXAMPLES_OF_POLICIES, "", &policies),
+        (JSON_EXAMPLES_OF_DROP_IN, DROP_IN, &newer),
+    ] {
         for line in lines {
-            let output = run(FIRST_RELEASE, &format!("{line} -o json"), input);
+            let output = run(FIRST_RELEASE, &format!("{line} {flags} -o json"), input);
             let output = serde_json::from_slice(&output.stdout).expect(line);
             add_fields(&mut names, &format!("json {} ", line.split(' ').next().unwrap_or_default()), &output);
         }
