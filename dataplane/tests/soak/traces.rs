@@ -20,9 +20,11 @@ fn hung_or_absent_collector_costs_no_request_and_no_memory() {
         }
         let mut client = gateway.client();
         // The queue has an end, and what is beyond it is counted.
-        for _ in 0..20_000 {
-            client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
-            assert_eq!(client.answer().status, 200);
+        for _ in 0..200 {
+            for _ in 0..100 {
+                client.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+                assert_eq!(client.answer().status, 200);
+            }
             if gateway.counter("postern_spans_lost_total") > 0 {
                 break;
             }

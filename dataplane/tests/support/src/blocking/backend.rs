@@ -63,6 +63,8 @@ impl Backend {
                 let number = log.connections.fetch_add(1, Ordering::SeqCst) + 1;
                 thread::spawn(move || {
                     stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+                    // Otherwise a body waits 40 ms for the delayed acknowledgment of its head.
+                    let _ = stream.set_nodelay(true);
                     handler(Peer { stream, number, log: Arc::clone(&log), buffer: Vec::new() });
                     log.ended.fetch_add(1, Ordering::SeqCst);
                 });

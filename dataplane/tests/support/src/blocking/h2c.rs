@@ -25,6 +25,7 @@ pub struct Reply {
 /// Connects with prior knowledge of HTTP/2.
 pub async fn connect(address: SocketAddr) -> SendRequest<Bytes> {
     let tcp = TcpStream::connect(address).await.expect("the gateway listens");
+    tcp.set_nodelay(true).expect("a socket");
     speak(tcp).await
 }
 
@@ -89,6 +90,7 @@ where
     let address = listener.local_addr().expect("a bound port");
     tokio::spawn(async move {
         while let Ok((tcp, _)) = listener.accept().await {
+            let _ = tcp.set_nodelay(true);
             let (handler, handshake) = (handler.clone(), settings.handshake(tcp));
             tokio::spawn(async move {
                 let Ok(mut connection) = handshake.await else { return };

@@ -21,6 +21,7 @@ pub async fn handshake(
     protocols: &[&str],
 ) -> TlsStream<TcpStream> {
     let tcp = TcpStream::connect(address).await.expect("the gateway listens");
+    tcp.set_nodelay(true).expect("a socket");
     let name = ServerName::try_from(name.to_owned()).expect("a name");
     tokio_rustls::TlsConnector::from(any_certificate::client(protocols))
         .connect(name, tcp)
