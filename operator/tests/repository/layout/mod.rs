@@ -2,7 +2,7 @@
 
 mod imports;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use self::imports::{cyclic, imports};
@@ -131,7 +131,8 @@ fn folders_have_few_loose_source_files() {
 #[test]
 fn module_with_a_folder_is_its_mod_rs() {
     let all = files("", "rs");
-    let has_folder = |file: &PathBuf| all.iter().any(|other| other.starts_with(file.with_extension("")));
+    let folders = BTreeSet::from_iter(all.iter().flat_map(|file| file.ancestors()));
+    let has_folder = |file: &PathBuf| folders.contains(file.with_extension("").as_path());
     let has_path = |file: &PathBuf| read(file).lines().any(|line| line.trim_start().starts_with("#[path"));
     let wrong: Vec<_> = all.iter().filter(|file| has_folder(file) || has_path(file)).collect();
     assert!(wrong.is_empty(), "use NAME/mod.rs, and a support crate in place of #[path]: {wrong:#?}");
