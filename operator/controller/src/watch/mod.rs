@@ -9,6 +9,7 @@ pub mod discover;
 mod frozen;
 mod gate;
 mod guarded;
+mod kinds;
 mod order;
 mod publish;
 mod recent;
@@ -18,15 +19,11 @@ mod state;
 mod trim;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::pin::pin;
 use std::sync::Arc;
 
-use batch::batched;
 use contents::Contents;
 use debounce::Debounce;
-use discover::Discovered;
 use frozen::Frozen;
-use futures::StreamExt;
 use gate::Change;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
@@ -36,13 +33,13 @@ use order::Order;
 use postern_config::ObjectKey;
 use postern_translate::kinds::{Invalid, KINDS};
 use postern_translate::snapshot::{Absence, Settings};
-use reflector::{Event, Parsed, WatchEvent, reflect};
+use reflector::{Event, Parsed, WatchEvent};
 pub use state::ClusterState;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
-use crate::telemetry::{KindLabel, Telemetry};
+use crate::telemetry::Telemetry;
 
 /// A kind that workloads consist of.
 pub struct ManagedKind {
@@ -192,81 +189,6 @@ struct Watch {
 }
 
 impl Store {
-    /// Starts watches of new kinds, and ends those of kinds that are gone. Where a kind is served in another version now, its
-    /// objects are kept until they have been listed in that one.
-    fn follow(&mut self, Discovered { resources: found, channel, crds }: Discovered) {
-        self.state.revision += u64::from((self.state.channel, &self.state.crds) != (channel, &crds));
-        (self.state.channel, self.state.crds) = (channel, crds);
-        let ended: Vec<WatchTarget> = self
-            .watches
-            .iter()
-            .filter(|(target, watch)| found.get(target) != Some(&watch.resource))
-            .map(|(target, _)| *target)
-            .collect();
-        let mut moved = BTreeMap::new();
-        for target in ended {
-            if let Some(watch) = self.watches.remove(&target) {
-                watch.task.abort();
-                moved.insert(target, (watch.is_synced, watch.batch));
-            }
-            self.take_back(target);
-            if !found.contains_key(&target) {
-                self.clear(target);
-                self.refuse(target, BTreeSet::new());
-            }
-        }
-        let installed = (false, self.has_started.then_some(self.epoch));
-        for (target, resource) in &found {
-            if !self.watches.contains_key(target) {
-                let (is_synced, batch) = moved.remove(target).unwrap_or(installed);
-                self.start(*target, resource.clone(), is_synced, batch);
-            }
-        }
-        self.state.resources = found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
-    }
-
-    fn start(&mut self, target: WatchTarget, resource: ApiResource, is_synced: bool, batch: Option<u64>) {
-        let scopes = self.settings.scopes(target.kind);
-        self.epoch += 1;
-        let epoch = self.epoch;
-        let reflect = |scope| {
-            reflect(
-                self.client.clone(),
-                target,
-                &resource,
-                scope,
-                self.has_annotations,
-                &self.order.doubts,
-                &self.telemetry,
-            )
-            .boxed()
-        };
-        let stream = match &scopes {
-            Some(all) => scopes::join(
-                target.kind,
-                all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
-                self.telemetry.clone(),
-            )
-            .boxed(),
-            None => reflect(None),
-        };
-        if is_synced {
-            self.order.doubts.require(target.kind);
-        }
-        let stream = self.contents.pace(target, stream, &self.events);
-        let events = self.events.clone();
-        let task = tokio::spawn(async move {
-            let mut stream = pin!(batched(stream, Event::is_churn));
-            while let Some(event) = stream.next().await {
-                if events.send(WatchEvent { target, epoch, event }).await.is_err() {
-                    return;
-                }
-            }
-        });
-        let watch = Watch { resource, epoch, listed: BTreeMap::new(), is_synced, batch, unread: None, task };
-        self.watches.insert(target, watch);
-    }
-
     /// Applies an event; returns whether the state has changed.
     fn apply(&mut self, event: WatchEvent) -> bool {
         let WatchEvent { target, epoch, event } = event;
@@ -308,57 +230,6 @@ impl Store {
             Event::Unread(absence) => return self.leave_out(target, absence),
         }
         false
-    }
-
-    /// Says that a kind cannot be read, and what follows from it. Returns whether the state has changed.
-    fn leave_out(&mut self, target: WatchTarget, absence: Absence) -> bool {
-        // While required kinds fail as well, the API server has an outage, and nothing follows for this one.
-        let is_outage = absence == Absence::Failing
-            && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
-        let can_do_without =
-            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence, &self.state));
-        self.had_outage |= !can_do_without;
-        let Some(watch) = self.watches.get_mut(&target) else { return false };
-        if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {
-            return false;
-        }
-        watch.unread = Some(absence);
-        let is_left_out = !watch.is_synced && can_do_without;
-        let consequence = match (watch.is_synced, is_left_out) {
-            (true, _) => "the last known objects of this kind are still served",
-            (false, true) => "the operator continues as if no objects of this kind existed",
-            (false, false) => "this replica stays unready because it cannot work safely without them",
-        };
-        let (kind, group, plural) = (target.kind, &watch.resource.group, &watch.resource.plural);
-        if absence == Absence::Forbidden {
-            tracing::warn!(
-                kind,
-                "no RBAC permission to list and watch `{plural}` of API group `{group}`, so {consequence}: grant it in a \
-                 ClusterRole"
-            );
-            self.telemetry.forbidden.get_or_create(&KindLabel { kind }).set(1);
-        } else {
-            tracing::warn!(
-                kind,
-                "the API server fails to list `{plural}` of API group `{group}`, so {consequence}"
-            );
-        }
-        if is_left_out {
-            self.state.revision += 1;
-            let of_absence = match absence {
-                Absence::Forbidden => &mut self.state.forbidden_kinds,
-                _ => &mut self.state.failing_kinds,
-            };
-            of_absence.insert(kind);
-        }
-        is_left_out
-    }
-
-    /// Takes back what [`Self::leave_out`] has said.
-    fn take_back(&mut self, target: WatchTarget) {
-        self.telemetry.forbidden.remove(&KindLabel { kind: target.kind });
-        self.state.forbidden_kinds.remove(target.kind);
-        self.state.failing_kinds.remove(target.kind);
     }
 
     /// Adds an object; returns whether the state has changed.
