@@ -69,13 +69,19 @@ impl Shadows {
         ordered.sort_by_key(|(_, round)| Reverse(**round));
         ordered.rotate_right(due.len().min(1));
         let mut sure_turns = 0..2;
+        // Routes often have many listeners in common, and those without a conflict on one have none on the others.
+        let mut without_losses = BTreeSet::new();
         for (group @ (gateway, listener, hosts), round) in ordered {
             let members = members.remove(&(gateway, listener, hosts.as_ref())).unwrap_or_default();
-            if members.len() < 2 {
+            let competitors = (gateway, Vec::from_iter(members.iter().map(|(name, _, own)| (*name, *own))));
+            if members.len() < 2 || without_losses.contains(&competitors) {
                 self.found.remove(group);
             } else if sure_turns.next().is_some() || has_time() {
                 match analyze(&translation.plans[gateway].config, group, &members) {
-                    none if none.is_empty() => self.found.remove(group),
+                    none if none.is_empty() => {
+                        without_losses.insert(competitors);
+                        self.found.remove(group)
+                    }
                     losses => self.found.insert(group.clone(), losses),
                 };
             } else {

@@ -16,5 +16,6 @@ mod invalid_targets;
 mod laws;
 mod manifest;
 mod own_filters;
+mod shadows;
 mod skew;
 mod unreadable_policies;
