@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use tokio::time::Instant;
+use tokio::time::{Instant, sleep_until};
 
 /// Changes that wait for their batch to be flushed.
 #[derive(Debug, Default)]
@@ -45,6 +45,18 @@ impl Debounce {
     pub fn flush(&mut self, now: Instant) -> Option<Instant> {
         (self.last_flush, self.last) = (Some(now), None);
         self.first.take()
+    }
+}
+
+/// Waits until a [`Debounce::deadline`], or forever if there is none.
+///
+/// A timer that is due still waits for its next tick, which takes up to two milliseconds. That keeps the events of our own writes
+/// together, but a batch that `has_edit` is awaited by a user.
+pub async fn until(deadline: Option<Instant>, has_edit: bool) {
+    match deadline {
+        None => std::future::pending().await,
+        Some(deadline) if has_edit && deadline <= Instant::now() => {}
+        Some(deadline) => sleep_until(deadline).await,
     }
 }
 

@@ -110,8 +110,10 @@ pub async fn run(
         telemetry,
     };
     let mut debounce = Debounce::default();
+    let mut flushed_revision = 0;
     loop {
         let deadline = debounce.deadline();
+        let has_edit = store.has_started && store.state.revision > flushed_revision;
         let start = store.start_time().filter(|_| deadline.is_none());
         tokio::select! {
             () = sleep_until(start.unwrap_or_else(Instant::now)), if start.is_some() => debounce.changed(Instant::now()),
@@ -126,7 +128,7 @@ pub async fn run(
             },
             () = store.contents.progress(&mut store.state) => debounce.changed(Instant::now()),
             () = store.order.progress() => debounce.changed(Instant::now()),
-            () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
+            () = debounce::until(deadline, has_edit) => {
                 // Events that are queued already belong to this batch.
                 for _ in 0..events.len() {
                     events.try_recv().into_iter().for_each(|event| _ = store.apply(event));
@@ -146,6 +148,7 @@ pub async fn run(
                         debounce.changed(Instant::now());
                     }
                 }
+                flushed_revision = store.state.revision;
             }
         }
     }

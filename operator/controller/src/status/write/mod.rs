@@ -17,7 +17,7 @@ use kube::Client;
 use pace::Pace;
 use postern_translate::shadows::Shadowed;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::{Instant, sleep, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
 
 use crate::object::ObjectRef;
@@ -25,6 +25,10 @@ use crate::queue::{FairQueue, RETRY_BACKOFF};
 use crate::status::events::{Events, Notice};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
+
+/// How long the status of a changed route waits for its push. On a small cluster, the write would take the processors that the push
+/// needs.
+const HEAD_START: Duration = Duration::from_millis(5);
 
 /// Writes statuses.
 pub struct StatusWriter {
@@ -102,6 +106,11 @@ impl StatusWriter {
                     continue;
                 }
             }
+            // A pause would stall the writes that are under way.
+            let is_pushing = writes.is_empty() && self.has_other_routes(desired.borrow().as_deref());
+            if is_pushing {
+                sleep(HEAD_START).await;
+            }
             self.shadowed = shadowed.borrow_and_update().clone();
             let newest = desired.borrow_and_update().clone();
             match newest.filter(|_| *leads.borrow_and_update()) {
@@ -109,6 +118,18 @@ impl StatusWriter {
                 None => self.forget(),
             }
         }
+    }
+
+    /// Returns whether a route has another status in this state than in the last one that was compared.
+    fn has_other_routes(&self, newest: Option<&DesiredState>) -> bool {
+        self.last.as_deref().zip(newest).is_some_and(|(last, newest)| {
+            last.translation
+                .statuses
+                .routes
+                .changed_keys(&newest.translation.statuses.routes)
+                .next()
+                .is_some()
+        })
     }
 
     /// Forgets everything: another replica writes now, and our last writes will be outdated when we lead again.
