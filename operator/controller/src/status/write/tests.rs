@@ -77,6 +77,16 @@ async fn write_to_an_object_that_was_deleted_is_forgotten() {
 }
 
 #[tokio::test]
+async fn write_that_the_watch_returned_before_its_response_is_forgotten() {
+    let (mut writer, desired) = (writer(), desired(0));
+    writer.compare(desired.clone());
+    let written = Written { superseded: vec![Some("older".into())], version: None, status: Value::Null };
+    writer.finish(gateway(), 0, Outcome::Written(written), None);
+    writer.compare(desired);
+    assert!(writer.in_flight.is_empty());
+}
+
+#[tokio::test]
 async fn status_that_changes_while_it_waits_keeps_its_turn() {
     let mut writer = writer();
     for count in 1..3 {

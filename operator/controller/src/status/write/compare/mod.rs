@@ -68,8 +68,11 @@ impl StatusWriter {
         self.unpublished.retain(|name, _| comes_again(name));
         self.end_turns();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
-        // The watch never returns a write to an object that was deleted right afterwards.
-        self.in_flight.retain(|(kind, key), _| desired.cluster.objects.get(kind, key).is_some());
+        // The watch may have returned a write before its response came, and never returns one to an object that was deleted at once.
+        self.in_flight.retain(|(kind, key), written| {
+            let watched = desired.cluster.objects.get(kind, key);
+            watched.is_some_and(|object| written.superseded.contains(&object.metadata().resource_version))
+        });
         self.last = Some(desired);
     }
 
