@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::Ipv6DontFrag;
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::net::sockopt::{
     Ipv4PathMtuDiscovery, Ipv6PathMtuDiscovery, set_ip_mtu_discover, set_ipv6_mtu_discover,
 };
@@ -42,6 +43,10 @@ mod options {
 /// Takes a connection from the accept queue, as a socket that does not block.
 #[inline]
 pub(crate) fn accept(listener: &Socket) -> io::Result<(Socket, SockAddr)> {
+    // The runtime accepts until the queue is empty, and `accept4` builds a whole socket before it looks.
+    if poll(&mut [PollFd::new(listener, PollFlags::IN)], Some(&Timespec::default())) == Ok(0) {
+        return Err(io::ErrorKind::WouldBlock.into());
+    }
     listener.accept4(nix::libc::SOCK_NONBLOCK | nix::libc::SOCK_CLOEXEC)
 }
 
