@@ -22,6 +22,8 @@ runs:
         # Under systemd, packages would start their servers.
         printf '#!/bin/sh\nexit 101\n' | sudo tee /usr/sbin/policy-rc.d >/dev/null
         sudo chmod +x /usr/sbin/policy-rc.d
+        # Servers that give up root still have to reach the checkout and the cache.
+        chmod o+x "$HOME"
         # The checks run as root, and some of them clone the checkout.
         sudo git config --system --add safe.directory "$GITHUB_WORKSPACE"
         sudo git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
