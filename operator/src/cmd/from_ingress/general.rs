@@ -9,6 +9,12 @@ use crate::output::conversion;
 /// A subject, with what differs.
 type Difference = (&'static str, &'static str);
 
+/// What differs for routes of a Gateway that exists already. Default retries would replace those of its policies.
+pub(super) const OF_EXISTING_GATEWAY: Difference = (
+    "default retries",
+    "routes inherit `retry` from the Gateway: for nginx's three tries, set it in a TrafficPolicy there",
+);
+
 /// What differs even with the drop-in switch. The comparison with nginx allows a general difference only under one of these.
 pub(super) const OF_DROP_IN: &[Difference] = &[
     (

@@ -141,12 +141,16 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         let message = format!("skipped {count} of class `{class}`: to convert them, add `--class {class}`");
         output::stderr(&output::as_warning(message));
     }
+    let mut differences = general::OF_ROUTES.to_vec();
+    if args.gateway.is_some() && !args.create_gateway && !args.no_defaults {
+        differences.push(general::OF_EXISTING_GATEWAY);
+    }
     if args.output == Format::Json {
-        let general = general::entries(general::OF_ROUTES);
+        let general = general::entries(&differences);
         output::print(args.output, || report::json(&objects, &findings, &summary, &general), String::new)?;
     } else {
         output::stdout(&report::yaml(&objects, &findings)?)?;
-        general::lines(general::OF_ROUTES).for_each(|line| output::stderr(&line));
+        general::lines(&differences).for_each(|line| output::stderr(&line));
         report::lines(&findings).iter().for_each(|line| output::stderr(line));
         output::stderr(&summary.line());
     }

@@ -66,6 +66,17 @@ fn namespaces_share_one_gateway_on_request() {
 }
 
 #[test]
+fn default_retries_are_converted_or_reported() {
+    for (flags, is_converted) in
+        [("--gateway edge/public --create-gateway", true), ("--gateway edge/public", false)]
+    {
+        let printed = convert(flags, &[ingress("app", &[])]);
+        assert_eq!(printed.out.contains("retry:"), is_converted, "{printed:?}");
+        assert_eq!(printed.err.contains("default retries: changed"), !is_converted, "{printed:?}");
+    }
+}
+
+#[test]
 fn ingresses_of_other_classes_are_not_left_out_in_silence() {
     let printed = convert("", &two_classes());
     assert_has(&printed.err, &["warning: skipped 1 Ingress of class `internal`", "--class internal"]);
