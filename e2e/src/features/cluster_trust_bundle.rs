@@ -70,22 +70,22 @@ async fn run_all(
     report.eventually("the backend is trusted by the bundle", TIMEOUT, 200, &status).await?;
     let trusted = client(&authority, Some((certificate.der().clone(), &key)))?;
     let strange = client(&authority, None)?;
-    let is_served = async |client: &TlsConnector| Ok(is_served(client, SocketAddr::new(ip, 443)).await);
+    let over_tls = async |client: &TlsConnector| Ok(status_over_tls(client, SocketAddr::new(ip, 443)).await);
     let what = "and so are clients with a certificate of its authority";
-    report.eventually(what, TIMEOUT, true, async || is_served(&trusted).await).await?;
-    report.equal("others are not", is_served(&strange).await?, false);
+    report.eventually(what, TIMEOUT, Some(200_u16), async || over_tls(&trusted).await).await?;
+    report.equal("others are not", over_tls(&strange).await?, None::<u16>);
 
     bundle.apply(&other.pem()).await?;
     report.eventually("a bundle with another authority takes effect", TIMEOUT, 502, &status).await?;
     let what = "also for clients";
-    report.eventually(what, TIMEOUT, false, async || is_served(&trusted).await).await?;
+    report.eventually(what, TIMEOUT, None::<u16>, async || over_tls(&trusted).await).await?;
     bundle.apply(&authority.pem()).await?;
     report.eventually("the first one is trusted again", TIMEOUT, 200, &status).await?;
 
     bundle.delete().await?;
     report.eventually("a bundle that is deleted trusts nobody", TIMEOUT, 503, &status).await?;
     report.eventually("the policy says so", TIMEOUT, refused, &conditions).await?;
-    report.equal("no client is let in", is_served(&trusted).await?, false);
+    report.equal("no client is let in", over_tls(&trusted).await?, None::<u16>);
     bundle.apply(&authority.pem()).await?;
     report.eventually("one that is created again does", TIMEOUT, 200, &status).await
 }
@@ -143,12 +143,12 @@ fn client(
     Ok(TlsConnector::from(Arc::new(config)))
 }
 
-/// Returns whether a request over TLS is answered by the backend. A client that is refused may notice it only then.
-async fn is_served(client: &TlsConnector, address: SocketAddr) -> bool {
+/// Returns the status of a request over TLS, or `None` if the client is refused, which it may notice only after the handshake.
+async fn status_over_tls(client: &TlsConnector, address: SocketAddr) -> Option<u16> {
     let answer = async {
         let stream = TcpStream::connect(address).await?;
         let stream = client.connect(ServerName::try_from(HOST)?, stream).await?;
         get_over(stream, HOST, "/", &[]).await
     };
-    answer.await.is_ok_and(|response| response.status == 200)
+    answer.await.ok().map(|response| response.status)
 }

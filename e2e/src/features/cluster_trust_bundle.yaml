@@ -1,8 +1,15 @@
+# With one pod, a response proves that the whole Gateway has a change.
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: { name: single }
+spec: { replicas: 1 }
+---
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: { name: web }
 spec:
   gatewayClassName: postern
+  infrastructure: { parametersRef: { group: postern.dev, kind: PosternParameters, name: single } }
   tls:
     frontend:
       default:
