@@ -62,6 +62,10 @@ pub const NAMESPACE: &str = "e2e-latency";
 const CHANGE_TARGET: Duration = Duration::from_millis(50);
 const GATEWAY_TARGET: Duration = Duration::from_secs(3);
 const IDLE_MIB_TARGET: f64 = 15.0;
+/// The most anonymous MiB of a data plane: while it is idle, and with up to [`MANY_ROUTES`].
+const IDLE_ANONYMOUS_MIB: f64 = 4.0;
+const LOADED_ANONYMOUS_MIB: f64 = 32.0;
+const MANY_ROUTES: usize = 5_000;
 /// A check fails only beyond this multiple of its target, which no ordinary load of the machine explains.
 const TOLERANCE: u32 = 10;
 
@@ -88,6 +92,7 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     sleep(Duration::from_secs(options.idle)).await;
     let idle = Usage::of_gateway(cluster, NAMESPACE, "web").await?;
     print_line(format_args!("an idle Gateway: {idle}"));
+    check_anonymous(report, "an idle Gateway", &idle, IDLE_ANONYMOUS_MIB);
     print_line(format_args!("the operator: {}", Usage::of_operator(cluster).await?));
 
     if let Some(count) = options.foreign {
@@ -139,6 +144,14 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
             let cpu = after.cpu_since(&before, writes);
             print_line(format_args!("{count} routes, {name}: {after}, {cpu}"));
         }
+        if present + options.ingresses.unwrap_or_default() <= MANY_ROUTES {
+            check_anonymous(
+                report,
+                &format!("a Gateway with {count} routes"),
+                &after.1,
+                LOADED_ANONYMOUS_MIB,
+            );
+        }
     }
 
     let created = gateway::measure(cluster, NAMESPACE, options.gateways).await?;
@@ -155,6 +168,13 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
 
 async fn usages(cluster: &Cluster) -> Result<(Usage, Usage), Error> {
     Ok((Usage::of_operator(cluster).await?, Usage::of_gateway(cluster, NAMESPACE, "web").await?))
+}
+
+fn check_anonymous(report: &mut Report, what: &str, usage: &Usage, limit: f64) {
+    if let Some(mib) = usage.anonymous_mib() {
+        let what = format!("{what} has at most {limit} MiB of anonymous memory");
+        report.check(what, mib <= limit, format_args!("{mib:.1} MiB"));
+    }
 }
 
 fn check_target(report: &mut Report, what: &str, times: &Percentiles, target: Duration) {

@@ -63,6 +63,12 @@ impl Usage {
         (self.pods > 0).then_some(self.resident as f64 / 1024.0)
     }
 
+    /// Returns the anonymous part of that: the memory that other pods of the same image cannot share.
+    #[expect(clippy::cast_precision_loss, reason = "far below 2^52 KiB")]
+    pub fn anonymous_mib(&self) -> Option<f64> {
+        (self.pods > 0).then_some(self.anonymous as f64 / 1024.0)
+    }
+
     /// Returns the CPU time since an earlier reading. That of pods which have ended meanwhile is missing.
     pub fn cpu_time_since(&self, earlier: &Self) -> Duration {
         let ticks = (self.user + self.system).saturating_sub(earlier.user + earlier.system);
@@ -80,12 +86,10 @@ impl Usage {
 }
 
 impl fmt::Display for Usage {
-    #[expect(clippy::cast_precision_loss, reason = "far below 2^52 KiB")]
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Some(resident) = self.resident_mib() else {
+        let Some((resident, anonymous)) = self.resident_mib().zip(self.anonymous_mib()) else {
             return write!(f, "not measured, it runs on another machine");
         };
-        let anonymous = self.anonymous as f64 / 1024.0;
         write!(f, "{} pod(s), {resident:.1} MiB resident ({anonymous:.1} anonymous)", self.pods)
     }
 }
