@@ -18,7 +18,7 @@ use clap::Args;
 use tokio::net::UdpSocket;
 
 use crate::cluster::{Cluster, Error};
-use crate::manifests::echo;
+use crate::manifests::{cpu_request, echo};
 use crate::report::Report;
 use crate::script::{roll_back, set_values};
 pub use metrics::Alerts;
@@ -80,7 +80,7 @@ async fn run_all(
     cluster.wait_for_terminating_namespaces().await?;
     let jaeger = program::jaeger().await?;
     let manifests = include_str!("fixture.yaml").replace("COLLECTOR", &collector.to_string());
-    cluster.apply(NAMESPACE, &(manifests + &echo("echo", 8080, 1))).await?;
+    cluster.apply(NAMESPACE, &(manifests + &echo("echo", 8080, 1) + &cpu_request(100))).await?;
     for deployment in ["echo", "calls"] {
         cluster.wait_for_rollout(NAMESPACE, deployment).await?;
     }
