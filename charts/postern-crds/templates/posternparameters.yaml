@@ -125,11 +125,10 @@ spec:
                 description: >-
                   Settings of the proxy that runs in the pods. A change replaces the pods in a
                   rollout, except for `logLevel` and, in a Deployment, `http3`. `postern serve`
-                  ignores `adminPort`, `metricsPort`, `logLevel` and `shutdownDelaySeconds`. It
-                  needs `--production` or `--all-parameters` for `workers`, `accessLog`,
-                  `drainSeconds`, `connections`, `connectionsPerClient`, `trustedProxies`,
-                  `proxyProtocol`, and a `clientAddress` that relies on `trustedProxies`. It always
-                  applies the other fields.
+                  ignores `adminPort`, `metricsPort`, `logLevel` and `shutdownDelaySeconds`. It needs
+                  `--production` or `--all-parameters` for `workers`, `accessLog`, `drainSeconds`,
+                  `connections`, `connectionsPerClient`, `trustedProxies`, `proxyProtocol`, and a
+                  `clientAddress` that relies on `trustedProxies`. It always applies the other fields.
                 properties:
                   accessLog:
                     description: "`JSON` writes the access log to standard output, in the format that `telemetry.accessLog` sets. `None` turns this output off. `postern serve` also needs `--access-log` to write it. Default: `JSON`."
