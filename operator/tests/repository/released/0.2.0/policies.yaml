@@ -69,7 +69,7 @@ spec:
     protocol: HTTPS
     tls: {certificateRefs: [{name: pair}]}
   - name: partners
-    port: 443
+    port: 8443
     protocol: HTTPS
     hostname: partners.example.com
     tls:
