@@ -51,7 +51,7 @@ impl Debounce {
 /// Waits until a [`Debounce::deadline`], or forever if there is none.
 ///
 /// A timer that is due still waits for its next tick, which takes up to two milliseconds. That keeps the events of our own writes
-/// together, but a batch that `has_edit` is awaited by a user.
+/// together, but it would delay a batch that `has_edit` of a route.
 pub async fn until(deadline: Option<Instant>, has_edit: bool) {
     match deadline {
         None => std::future::pending().await,

@@ -110,10 +110,9 @@ pub async fn run(
         telemetry,
     };
     let mut debounce = Debounce::default();
-    let mut flushed_revision = 0;
+    let mut has_edit = false;
     loop {
         let deadline = debounce.deadline();
-        let has_edit = store.has_started && store.state.revision > flushed_revision;
         let start = store.start_time().filter(|_| deadline.is_none());
         tokio::select! {
             () = sleep_until(start.unwrap_or_else(Instant::now)), if start.is_some() => debounce.changed(Instant::now()),
@@ -121,11 +120,15 @@ pub async fn run(
                 store.follow(found);
                 debounce.changed(Instant::now());
             }
-            Some(event) = events.recv() => match (event.event.is_churn(), store.apply(event)) {
-                (_, false) => {}
-                (true, true) => debounce.churned(Instant::now()),
-                (false, true) => debounce.changed(Instant::now()),
-            },
+            Some(event) = events.recv() => {
+                let (is_route, before) = (order::is_route(event.target.kind), store.state.revision);
+                match (event.event.is_churn(), store.apply(event)) {
+                    (_, false) => {}
+                    (true, true) => debounce.churned(Instant::now()),
+                    (false, true) => debounce.changed(Instant::now()),
+                }
+                has_edit |= is_route && store.has_started && store.state.revision > before;
+            }
             () = store.contents.progress(&mut store.state) => debounce.changed(Instant::now()),
             () = store.order.progress() => debounce.changed(Instant::now()),
             () = debounce::until(deadline, has_edit) => {
@@ -134,6 +137,7 @@ pub async fn run(
                     events.try_recv().into_iter().for_each(|event| _ = store.apply(event));
                 }
                 let arrived = debounce.flush(Instant::now());
+                has_edit = false;
                 store.has_started |= store.start_time().is_some_and(|start| start <= Instant::now());
                 if store.has_started {
                     store.release_waiting();
@@ -148,7 +152,6 @@ pub async fn run(
                         debounce.changed(Instant::now());
                     }
                 }
-                flushed_revision = store.state.revision;
             }
         }
     }

@@ -13,8 +13,8 @@ use std::sync::Arc;
 use backlog::{Received, Version};
 pub use doubt::{Continuity, Doubts};
 use postern_translate::kinds::{AnyObject, ObjectSet};
-pub use risk::{Risk, protects, refers_to};
-use risk::{is_route, serves};
+use risk::serves;
+pub use risk::{Risk, is_route, protects, refers_to};
 pub use rounds::Overdue;
 use rounds::{Changes, Rounds};
 

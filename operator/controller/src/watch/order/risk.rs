@@ -44,7 +44,7 @@ pub fn protects(kind: &str) -> bool {
 }
 
 /// Returns whether a kind is a route or an Ingress.
-pub(super) fn is_route(kind: &str) -> bool {
+pub fn is_route(kind: &str) -> bool {
     KindInfo::find(kind).is_some_and(|info| matches!(info.role, Role::Route | Role::Ingress))
 }
 
