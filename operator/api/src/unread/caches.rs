@@ -34,20 +34,6 @@ pub(super) fn turn_off(policy: &mut TrafficPolicySpec) {
     policy.enforce.push(TrafficSetting::Cache);
 }
 
-/// Gives precedence to a stand-in with unknown targets, if it turns the cache off. It covers whole routes and Gateways, where it would
-/// lose to an older policy, although its original may have exempted a rule or a listener from that policy.
-pub(super) fn put_first(stand_in: &mut AnyObject) {
-    if let AnyObject::TrafficPolicy(policy) = stand_in
-        && is_off(&policy.spec)
-    {
-        let TrafficPolicy { metadata, spec, .. } = Arc::make_mut(policy);
-        // An object without a creation time counts as the oldest.
-        metadata.creation_timestamp = None;
-        // Its body limit may now displace one that is enforced.
-        spec.enforce.extend(spec.request_body.is_some().then_some(TrafficSetting::RequestBody));
-    }
-}
-
 /// Turns off the caches of all policies. A further policy could not do that, since an older one for the same target would win.
 pub(super) fn turn_all_off(objects: &mut ObjectSet) {
     let caching = objects.traffic_policies.values().filter(|policy| policy.spec.cache.is_some());

@@ -1,5 +1,7 @@
 //! Stand-ins for policies that protect. Each has the same targets, as far as they can be told, and refuses their requests.
 
+use std::sync::Arc;
+
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -8,7 +10,7 @@ use crate::kinds::{AnyObject, KindInfo, WrongShape};
 use crate::types::{
     AccessPolicySpec, BackendPolicySpec, BackendSetting, BackendTlsPolicySpec, BackendTlsValidation,
     CertificateCheck, GuardMode, Kind, LabelRequirement, PolicyTargetReference, RateLimitPolicySpec,
-    TargetSelector, TrafficPolicySpec, UnknownFields, UnverifiedTlsSettings,
+    TargetSelector, TrafficPolicy, TrafficPolicySpec, TrafficSetting, UnknownFields, UnverifiedTlsSettings,
 };
 
 /// The kinds of policies that refuse requests.
@@ -118,12 +120,25 @@ pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
             }
             let mut stand_in = traffic_policy(policy, targets, settings?);
             if Targets::of(policy).is_none() {
-                caches::put_first(&mut stand_in);
+                put_first(&mut stand_in);
             }
             stand_in
         }
         _ => return None,
     })
+}
+
+/// Gives precedence to the stand-in of a TrafficPolicy with unknown targets. It covers whole routes and Gateways, where it would lose
+/// to an older policy, although its original may have won at a rule or a listener.
+fn put_first(stand_in: &mut AnyObject) {
+    let AnyObject::TrafficPolicy(policy) = stand_in else { return };
+    let TrafficPolicy { metadata, spec, .. } = Arc::make_mut(policy);
+    // An object without a creation time counts as the oldest.
+    metadata.creation_timestamp = None;
+    // Its body limit may now displace one that is enforced.
+    if spec.request_body.is_some() && !spec.enforce.contains(&TrafficSetting::RequestBody) {
+        spec.enforce.push(TrafficSetting::RequestBody);
+    }
 }
 
 /// Returns a TrafficPolicy that gives these targets `settings` because of `cause`.
@@ -183,7 +198,8 @@ pub(super) fn reference_to(kind: &str, name: &str) -> PolicyTargetReference {
     }
 }
 
-fn target_kinds(policy_kind: &str) -> &'static [&'static str] {
+/// Returns the kinds that a kind of policy can target.
+pub(super) fn target_kinds(policy_kind: &str) -> &'static [&'static str] {
     match policy_kind {
         AccessPolicySpec::KIND => GUARDED_KINDS,
         RateLimitPolicySpec::KIND | TrafficPolicySpec::KIND => &GUARDED_KINDS[..4],

@@ -10,7 +10,7 @@ use postern_config::ObjectKey;
 
 use super::bodies::{self, refusing_bodies};
 use super::policies::{
-    BACKEND_KINDS, GUARDED_KINDS, Targets, reference_to, refusing_backends, refusing_clients,
+    BACKEND_KINDS, GUARDED_KINDS, Targets, reference_to, refusing_backends, refusing_clients, target_kinds,
 };
 use super::protected::{Protected, may_have_backend_tls};
 use super::{UNREADABLE, Unread, caches};
@@ -23,8 +23,8 @@ enum Wider {
     /// Gateways, ListenerSets or routes, by kind and name.
     Objects(Vec<(String, ObjectKey)>),
     AllGateways,
-    /// The requests with a body, at all Gateways.
-    Bodies,
+    /// The requests with a body, in one namespace or at all Gateways.
+    Bodies(Option<String>),
     /// The caches of all Gateways.
     Caches,
     /// The backends of one namespace, or of all.
@@ -65,7 +65,7 @@ pub(crate) fn close(objects: &mut ObjectSet, documents: &[&Unread]) -> Closed {
             scopes.push((index, Wider::Backends(None)));
         }
         if unread.kind.is_none() && bodies::may_restrict(unread) {
-            scopes.push((index, Wider::Bodies));
+            scopes.push((index, Wider::Bodies(None)));
         }
         if unread.kind.is_none() && caches::may_exempt(unread, &before) {
             scopes.push((index, Wider::Caches));
@@ -100,7 +100,12 @@ fn beyond_policy(policy: &Unread, stand_in: &AnyObject) -> Wider {
         (AnyObject::BackendTlsPolicy(_), Some(own)) if Targets::of(policy).is_none() => {
             Wider::Backends(Some(own.into()))
         }
-        (AnyObject::TrafficPolicy(traffic), None) if bodies::restricts(&traffic.spec) => Wider::Bodies,
+        // Files rarely have creation times, so its stand-in could lose to another policy by its name.
+        (AnyObject::TrafficPolicy(traffic), own)
+            if bodies::restricts(&traffic.spec) && (own.is_none() || Targets::of(policy).is_none()) =>
+        {
+            Wider::Bodies(own.map(Into::into))
+        }
         (AnyObject::TrafficPolicy(_), None) => Wider::Nothing,
         (_, None) => Wider::AllGateways,
         _ => Wider::Nothing,
@@ -154,13 +159,16 @@ impl Closed {
     fn widen(&mut self, objects: &mut ObjectSet, documents: &[&Unread], scopes: Vec<(usize, Wider)>) {
         let (mut all_gateways, mut all_backends) = (None, None);
         let (mut named_objects, mut backends) = (BTreeMap::new(), BTreeMap::new());
-        let (mut all_bodies, mut all_caches) = (None, false);
+        let (mut bodies, mut all_bodies, mut all_caches) = (BTreeMap::new(), None, false);
         for (index, scope) in scopes {
             match scope {
                 Wider::Nothing => {}
                 Wider::Objects(names) => named_objects.extend(names.into_iter().map(|name| (name, index))),
                 Wider::AllGateways => all_gateways = all_gateways.or(Some(index)),
-                Wider::Bodies => all_bodies = all_bodies.or(Some(index)),
+                Wider::Bodies(Some(namespace)) => {
+                    bodies.insert(namespace, (index, Targets::all_of(target_kinds(TrafficPolicySpec::KIND))));
+                }
+                Wider::Bodies(None) => all_bodies = all_bodies.or(Some(index)),
                 Wider::Caches => all_caches = true,
                 Wider::Backends(Some(namespace)) => _ = backends.insert(namespace, index),
                 Wider::Backends(None) => all_backends = all_backends.or(Some(index)),
@@ -187,7 +195,10 @@ impl Closed {
                 .chain(objects.x_backends.keys());
             backends = namespaces(all).into_iter().map(|namespace| (namespace, index)).collect();
         }
-        let bodies = all_bodies.map(|index| (index, namespaces(objects.gateways.keys())));
+        if let Some(index) = all_bodies {
+            let all = namespaces(objects.gateways.keys()).into_iter();
+            bodies = all.map(|namespace| (namespace, (index, Targets::all_of(&["Gateway"])))).collect();
+        }
         let mut add =
             |kind, make: fn(&Unread, Targets) -> AnyObject, namespace, (index, targets): (usize, Targets)| {
                 let key = ObjectKey { namespace, name: UNREADABLE.into() };
@@ -198,15 +209,8 @@ impl Closed {
         for (namespace, scope) in clients {
             add(AccessPolicySpec::KIND, refusing_clients, namespace, scope);
         }
-        if let Some((index, namespaces)) = bodies {
-            for namespace in namespaces {
-                add(
-                    TrafficPolicySpec::KIND,
-                    refusing_bodies,
-                    namespace,
-                    (index, Targets::all_of(&["Gateway"])),
-                );
-            }
+        for (namespace, scope) in bodies {
+            add(TrafficPolicySpec::KIND, refusing_bodies, namespace, scope);
         }
         for (namespace, index) in backends {
             add(

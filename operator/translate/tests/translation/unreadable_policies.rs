@@ -1,6 +1,7 @@
-//! An AccessPolicy with an error in its file is not left out: its targets refuse all requests.
+//! A policy with an error in its file is not left out: its targets refuse the requests that it could have refused.
 
 use postern_api::manifest::{self, Source};
+use postern_config::{TrafficField, inherit};
 use postern_translate::snapshot::{Claim, Snapshot};
 use postern_translate::translate;
 
@@ -81,4 +82,25 @@ fn audits_and_errors_in_other_files_close_nothing() {
     for file in [format!("{HEAD}spec: {{{ADMIN}, mode: Audit, csrf: 1}}"), "# AccessPolicy\nkind: [".into()] {
         assert_eq!(closed(&file), [""; 0], "{file}");
     }
+}
+
+#[test]
+fn body_limit_whose_targets_cannot_be_told_precedes_a_policy_with_an_earlier_name() {
+    let limit = |name: &str, targets: &str, max: u16| {
+        let head = HEAD.replace("AccessPolicy", "TrafficPolicy").replace("staff", name);
+        format!("---\n{head}spec: {{{targets}, requestBody: {{max: {max}}}}}\n")
+    };
+    let both = "targetSelectors: [{kind: Gateway}, {kind: HTTPRoute}]";
+    let text = [ROUTES.into(), limit("ample", both, 900), limit("tight", &ADMIN.replace("Refs", "Rfs"), 50)];
+    let loaded = manifest::load(&[Source { name: "all.yaml".into(), text: text.concat() }]);
+    let mut snapshot = Snapshot { objects: loaded.objects, ..Snapshot::default() };
+    snapshot.settings.claim = Claim::OurAndMissingClasses;
+    let translation = translate(&snapshot);
+    let config = &translation.plans.values().next().expect("the Gateway").config;
+    let route = config.routes.keys().next().expect("a route");
+    let decided = inherit(config.traffic_levels("http", Some((route, 0))), |name| {
+        let policy = config.traffic_policies.get(name)?;
+        Some((policy.request_body?, policy.enforce.contains(&TrafficField::RequestBody)))
+    });
+    assert_eq!(decided.map(|limit| limit.value), Some(1));
 }

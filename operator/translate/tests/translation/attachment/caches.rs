@@ -1,4 +1,4 @@
-//! An exemption from a cache holds when the operator cannot read its targets.
+//! An exemption from a cache and a body limit hold when the operator cannot read their targets.
 
 use postern_config::{RouteKind, RouteName, TrafficField, inherit};
 use postern_translate::kinds::KindInfo;
@@ -23,7 +23,9 @@ fn exemption_with_unreadable_targets_precedes_older_policies_and_lifts_no_body_l
     for (spec, body_limit) in [
         (json!({ "cache": { "maxObject": 0 } }), 100),
         (json!({ "cache": { "maxObject": 0 }, "requestBody": { "max": 50 } }), 1),
+        (json!({ "requestBody": { "max": 50 } }), 1),
     ] {
+        let is_cached = spec["cache"].is_null();
         let mut exemption = created(2022, "HTTPRoute/app", spec);
         exemption["spec"]["targetRefs"][0]["sectionName"] = json!(["personal"]);
         let read = unread::read_stored(KindInfo::find("TrafficPolicy").expect("a kind"), exemption);
@@ -38,7 +40,7 @@ fn exemption_with_unreadable_targets_precedes_older_policies_and_lifts_no_body_l
             });
             found.expect("a policy sets it")
         };
-        assert_eq!(decided(TrafficField::Cache).value.cache.map(|cache| cache.is_on()), Some(false));
+        assert_eq!(decided(TrafficField::Cache).value.cache.map(|cache| cache.is_on()), Some(is_cached));
         let bodies = decided(TrafficField::RequestBody);
         assert_eq!((bodies.value.request_body, bodies.is_enforced), (Some(body_limit), true));
     }
