@@ -1,10 +1,10 @@
-//! Finds the mistakes in an Ingress that its type lets pass: an old version, and unknown fields.
+//! Finds the mistakes in an Ingress that its type lets pass: an old version, unknown fields, and a misspelled `Exact`.
 //!
 //! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login.
 
 use super::schema::metadata::FIELD_NAMES;
 use super::tree::{Finding, Node, push_index, push_key};
-use crate::nearest::closest;
+use crate::nearest::{closest, is_typo_of};
 
 const VERSION: &str = "networking.k8s.io/v1";
 
@@ -64,6 +64,14 @@ fn unknown_fields(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>)
     for entry in node.entries().iter().filter(|entry| !entry.value.is_null()) {
         let mut path = path.to_owned();
         push_key(&mut path, &entry.key);
+        // Every other type counts as a prefix, which would expose the paths below.
+        let path_type = entry.value.as_text().filter(|_| entry.key == "pathType");
+        if let Some(written) = path_type.filter(|written| *written != "Exact" && is_typo_of(written, "Exact"))
+        {
+            let (message, hint) = (format!("unknown path type `{written}`"), "did you mean `Exact`?".into());
+            found.push(Finding { at: entry.value.at, path, message, hint: Some(hint) });
+            continue;
+        }
         if known.contains(&entry.key.as_str()) {
             unknown_fields(&entry.value, &entry.key, &path, found);
             continue;
@@ -74,5 +82,21 @@ fn unknown_fields(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>)
         };
         let message = format!("unknown field `{}`", entry.key);
         found.push(Finding { at: entry.key_at, path, message, hint: Some(hint) });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::manifest::yaml;
+
+    #[test]
+    fn misspelled_path_type_is_an_error_if_it_would_expose_more_paths() {
+        for (path_type, errors) in [("Exact", 0), ("exact", 1), ("Excat", 1), ("Prefix", 0), ("prefix", 0)] {
+            let rule = format!("{{http: {{paths: [{{path: /a, pathType: {path_type}}}]}}}}");
+            let text = format!("{{apiVersion: {VERSION}, kind: Ingress, spec: {{rules: [{rule}]}}}}");
+            let node = yaml::documents(&text).find_map(Result::ok).expect("a document");
+            assert_eq!(check(&node).len(), errors, "{path_type}");
+        }
     }
 }
