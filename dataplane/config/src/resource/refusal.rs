@@ -11,9 +11,9 @@ use serde::de::DeserializeOwned;
 use serde_json::{Error, Map, Value};
 
 use crate::{
-    AccessPolicy, Backend, Certificate, Config, Fault, Guards, Layer4Route, Listener, Port, PrivateKey,
-    Protocol, Resource, ResourceKey, ResponseCache, Route, RouteMatch, RouteRule, RuleAction, TrafficField,
-    TrafficPolicy,
+    AccessPolicy, Backend, Certificate, Config, Fault, Guards, Layer4Route, Limit, Listener, Port,
+    PrivateKey, Protocol, RateLimitPolicy, Resource, ResourceKey, ResponseCache, Route, RouteMatch,
+    RouteRule, RuleAction, TrafficField, TrafficPolicy,
 };
 
 /// Why a resource is refused, and what to serve in its place.
@@ -154,13 +154,17 @@ impl Resource {
             Self::Balancing(key, _) => Self::Balancing(key.clone(), Arc::default()),
             Self::Zones(key, _) => Self::Zones(key.clone(), Arc::default()),
             Self::BackendSettings(key, _) => Self::BackendSettings(key.clone(), Arc::default()),
-            Self::TrafficPolicy(key, policy) => {
-                let rest = policy.cache.map(|_| without_cache(TrafficPolicy::default()));
-                Self::TrafficPolicy(key.clone(), rest.unwrap_or_default().into())
-            }
+            Self::TrafficPolicy(key, policy) => Self::TrafficPolicy(key.clone(), restrictions(policy).into()),
             Self::ListenerPolicies(key, _) => Self::ListenerPolicies(key.clone(), Arc::default()),
             Self::RoutePolicies(key, _) => Self::RoutePolicies(key.clone(), Arc::default()),
-            Self::RateLimitPolicy(key, _) => Self::RateLimitPolicy(key.clone(), Arc::default()),
+            Self::RateLimitPolicy(key, policy) => {
+                let mut policy = RateLimitPolicy::clone(policy);
+                for limit in &mut policy.limits {
+                    (limit.matches, limit.exempt_addresses, limit.key) = Default::default();
+                    limit.quota = Limit::INVALID;
+                }
+                Self::RateLimitPolicy(key.clone(), policy.into())
+            }
             Self::ListenerLimits(key, _) => Self::ListenerLimits(key.clone(), Arc::default()),
             Self::RouteLimits(key, _) => Self::RouteLimits(key.clone(), Arc::default()),
             Self::RouteOrigin(key, _) => Self::RouteOrigin(key.clone(), Arc::default()),
@@ -180,6 +184,17 @@ impl Resource {
             | Self::LogLevel(..)
             | Self::AccessLog(..)
             | Self::Metrics(..) => self.clone(),
+        }
+    }
+}
+
+impl ResourceKey {
+    /// Returns the listener or route whose policies this resource lists, and which must not be served without them.
+    pub(crate) fn policy_target(&self) -> Option<Self> {
+        match self {
+            Self::ListenerPolicies(name) | Self::ListenerLimits(name) => Some(Self::Listener(name.clone())),
+            Self::RoutePolicies(name) | Self::RouteLimits(name) => Some(Self::Route(name.clone())),
+            _ => None,
         }
     }
 }
@@ -212,6 +227,18 @@ impl Config {
             self.traffic_policies.insert(name, Arc::new(without_cache(previous.unwrap_or_default())));
         }
     }
+}
+
+/// Returns only the settings of a policy that protect: those for request bodies, and an exemption from the cache.
+fn restrictions(policy: &TrafficPolicy) -> TrafficPolicy {
+    let bodies = TrafficPolicy {
+        enforce: policy.enforce.clone(),
+        request_body: policy.request_body,
+        request_buffer: policy.request_buffer,
+        buffers_only_without_length: policy.buffers_only_without_length,
+        ..TrafficPolicy::default()
+    };
+    if policy.cache.is_some() { without_cache(bodies) } else { bodies }
 }
 
 fn without_cache(mut policy: TrafficPolicy) -> TrafficPolicy {
@@ -301,9 +328,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn traffic_policy_that_is_too_large_keeps_the_cache_off() {
-        let exemption =
-            Resource::TrafficPolicy("shop/own".into(), without_cache(TrafficPolicy::default()).into());
-        assert_eq!(exemption.failing("too large"), exemption);
+    fn traffic_policy_that_is_too_large_keeps_its_body_limit_and_the_cache_off() {
+        let policy = without_cache(TrafficPolicy { request_body: Some(5), ..TrafficPolicy::default() });
+        let policy = Resource::TrafficPolicy("shop/own".into(), policy.into());
+        assert_eq!(policy.failing("too large"), policy);
+    }
+
+    #[test]
+    fn rate_limit_policy_that_is_too_large_fails_all_requests() {
+        let policy = |exempt_addresses, quota| {
+            let (name, matches, key) = Default::default();
+            let limit = Limit {
+                name,
+                matches,
+                exempt_addresses,
+                key,
+                ipv4_prefix: 32,
+                ipv6_prefix: 64,
+                quota,
+                max_keys: 1,
+            };
+            let policy = RateLimitPolicy { limits: vec![limit], ..RateLimitPolicy::default() };
+            Resource::RateLimitPolicy("shop/own".into(), policy.into())
+        };
+        let large = policy(vec!["10.0.0.0/8".into()], crate::Quota::Concurrent(5));
+        assert_eq!(large.failing("too large"), policy(Vec::new(), Limit::INVALID));
     }
 }

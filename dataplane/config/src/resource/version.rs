@@ -34,7 +34,7 @@ pub struct VersionedConfig {
     pub inventory: Inventory,
     /// Its version.
     pub version: Version,
-    /// Resources that are too large to send, and fail instead.
+    /// Resources that are too large to send, or whose list of policies is, and that fail instead.
     pub too_large: BTreeSet<ResourceKey>,
 }
 
@@ -50,22 +50,25 @@ impl VersionedConfig {
     /// Returns a newer configuration with its version, hashing only the resources that differ from this one.
     pub fn updated(&self, newer: &Config) -> Self {
         let Delta { set, removed } = self.config.diff(newer);
-        let (mut inventory, mut too_large) = (self.inventory.clone(), self.too_large.clone());
+        // What is still too large differs from its replacement, so it is found again.
+        let (mut inventory, mut too_large) = (self.inventory.clone(), BTreeSet::new());
         for key in &removed {
             inventory.remove(key);
-            too_large.remove(key);
         }
-        let mut replacements = Delta::default();
+        let mut failing = Vec::new();
         for resource in set {
-            let (key, mut body) = (resource.key(), resource.body());
-            too_large.remove(&key);
+            let (key, body) = (resource.key(), resource.body());
             if body.len() > MAX_RESOURCE_SIZE {
-                let failing = resource.failing(TOO_LARGE);
-                body = failing.body();
-                replacements.set.push(failing);
-                too_large.insert(key.clone());
+                failing.extend(key.policy_target().and_then(|target| newer.resource(&target)));
+                failing.push(resource);
             }
             inventory.insert(key, Digest::of(body.as_bytes()));
+        }
+        let mut replacements = Delta::default();
+        for replacement in failing.iter().map(|resource| resource.failing(TOO_LARGE)) {
+            inventory.insert(replacement.key(), Digest::of(replacement.body().as_bytes()));
+            too_large.insert(replacement.key());
+            replacements.set.push(replacement);
         }
         // Start from the newer one, which shares the most with the next.
         let mut config = newer.clone();

@@ -3,7 +3,7 @@
 use postern_config::routing::RouteTable;
 use postern_config::{
     Backend, Config, Delta, Listener, PathMatch, Protocol, Refusal, Resource, ResourceKey, Route, RuleAction,
-    TrafficField, inherit,
+    TrafficField, VersionedConfig, inherit,
 };
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -173,5 +173,37 @@ fn refused_list_of_policies_turns_off_the_cache_of_its_listener_or_route() {
             cache.is_some_and(|cache| cache.value)
         });
         assert_eq!(are_cached, expected, "{refused}");
+    }
+}
+
+#[test]
+fn listener_or_route_fails_while_its_list_of_policies_is_too_large() {
+    let add = |config: &mut Config, name: &str, body: Value| {
+        let resource = Resource::parse(&key(name), body.to_string().as_bytes()).expect(name);
+        config.apply(Delta { set: vec![resource], removed: Vec::new() });
+    };
+    let (listener, route) = ("listener/web", "route/HTTPRoute/shop/app");
+    let mut served = Config::default();
+    add(&mut served, listener, json!({ "port": 80, "protocol": { "type": "http" } }));
+    add(&mut served, route, json!({ "created": 1, "attachments": [], "rules": [rule(0, "/")] }));
+    let name = "x".repeat(3 << 20);
+    let limits = json!([{ "policy": name, "target": "all" }]);
+    for (list, body, target) in [
+        ("listener-policies/web", json!([[name]]), listener),
+        ("listener-limits/web", limits.clone(), listener),
+        ("route-policies/HTTPRoute/shop/app", json!({ "route": [name] }), route),
+        ("route-limits/HTTPRoute/shop/app", json!({ "route": limits }), route),
+    ] {
+        let mut large = served.clone();
+        add(&mut large, list, body);
+        let sent = VersionedConfig::new(&served).updated(&large);
+        assert_eq!(sent.too_large, [key(list), key(target)].into());
+        match sent.config.resource(&key(target)) {
+            Some(Resource::Listener(_, listener)) => assert_eq!(listener.protocol, Protocol::Reserved),
+            Some(Resource::Route(_, route)) => assert_eq!(fails(&route), [true]),
+            other => panic!("{other:?}"),
+        }
+        assert_eq!(sent.updated(&large), sent);
+        assert_eq!(sent.updated(&served), VersionedConfig::new(&served));
     }
 }
