@@ -73,13 +73,14 @@ impl Shadows {
         let mut without_losses = BTreeSet::new();
         for (group @ (gateway, listener, hosts), round) in ordered {
             let members = members.remove(&(gateway, listener, hosts.as_ref())).unwrap_or_default();
-            let competitors = (gateway, Vec::from_iter(members.iter().map(|(name, _, own)| (*name, *own))));
-            if members.len() < 2 || without_losses.contains(&competitors) {
+            let competitors =
+                || (gateway, Vec::from_iter(members.iter().map(|(name, _, own)| (*name, *own))));
+            if members.len() < 2 || without_losses.contains(&competitors()) {
                 self.found.remove(group);
             } else if sure_turns.next().is_some() || has_time() {
                 match analyze(&translation.plans[gateway].config, group, &members) {
                     none if none.is_empty() => {
-                        without_losses.insert(competitors);
+                        without_losses.insert(competitors());
                         self.found.remove(group)
                     }
                     losses => self.found.insert(group.clone(), losses),

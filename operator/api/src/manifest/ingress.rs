@@ -50,16 +50,17 @@ pub(super) fn check(node: &Node) -> Vec<Finding> {
         return wrong("kind", format!("no kind {kind} in {version}"), "use kind: Ingress".into());
     }
     let mut found = Vec::new();
-    unknown_fields(node, "", "", &mut found);
+    find_typos(node, "", "", &mut found);
     found
 }
 
-fn unknown_fields(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>) {
+/// Finds unknown fields, and misspellings of the path type `Exact`.
+fn find_typos(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>) {
     let Some(known) = fields(name) else { return };
     for (index, item) in node.as_items().iter().enumerate() {
         let mut path = path.to_owned();
         push_index(&mut path, index);
-        unknown_fields(item, name, &path, found);
+        find_typos(item, name, &path, found);
     }
     for entry in node.entries().iter().filter(|entry| !entry.value.is_null()) {
         let mut path = path.to_owned();
@@ -73,7 +74,7 @@ fn unknown_fields(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>)
             continue;
         }
         if known.contains(&entry.key.as_str()) {
-            unknown_fields(&entry.value, &entry.key, &path, found);
+            find_typos(&entry.value, &entry.key, &path, found);
             continue;
         }
         let hint = match closest(&entry.key, known.iter().copied()) {

@@ -93,7 +93,9 @@ impl Unread {
 
 /// Returns the stand-in for a policy. If a target cannot be told, it covers everything in its namespace that its kind can select.
 pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
-    let targets = Targets::of(policy).unwrap_or_else(|| Targets::all_of(target_kinds(kind)));
+    let known_targets = Targets::of(policy);
+    let hides_its_targets = known_targets.is_none();
+    let targets = known_targets.unwrap_or_else(|| Targets::all_of(target_kinds(kind)));
     Some(match kind {
         AccessPolicySpec::KIND => refusing_clients(policy, targets),
         BackendPolicySpec::KIND if policy.words.has_any(TLS_WORDS) || !policy.value["spec"].is_object() => {
@@ -119,7 +121,7 @@ pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
                 caches::turn_off(settings.get_or_insert_default());
             }
             let mut stand_in = traffic_policy(policy, targets, settings?);
-            if Targets::of(policy).is_none() {
+            if hides_its_targets {
                 put_first(&mut stand_in);
             }
             stand_in

@@ -8,7 +8,7 @@ use super::names::{Names, plain};
 
 pub(super) const BACKEND: Field = Field::Named("backend");
 pub(super) const LOCATION: Field = Field::Named("redirect target");
-/// The reasons in Postern's log that stand for a faulty client or an outage.
+/// The reasons in Postern's log that stand for a faulty client or an outage. They are text, since any release may have written them.
 const ACCIDENTS: &[&str] = &[
     "auth_failed",
     "backend_limit",

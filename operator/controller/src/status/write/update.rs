@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use k8s_openapi::api::core::v1::ObjectReference;
-use kube::api::{DynamicObject, Patch, PatchParams};
+use kube::api::{DynamicObject, ObjectMeta, Patch, PatchParams};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use postern_common::Backoff;
@@ -69,6 +69,13 @@ pub struct Written {
     pub version: Option<String>,
     /// The status as the API server stored it.
     pub status: Value,
+}
+
+impl Written {
+    /// Returns whether the watch, which returned this object, has yet to show the write.
+    pub fn is_newer_than(&self, watched: &ObjectMeta) -> bool {
+        self.superseded.contains(&watched.resource_version)
+    }
 }
 
 /// The result of an update.

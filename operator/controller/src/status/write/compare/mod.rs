@@ -71,7 +71,7 @@ impl StatusWriter {
         // The watch may have returned a write before its response came, and never returns one to an object that was deleted at once.
         self.in_flight.retain(|(kind, key), written| {
             let watched = desired.cluster.objects.get(kind, key);
-            watched.is_some_and(|object| written.superseded.contains(&object.metadata().resource_version))
+            watched.is_some_and(|object| written.is_newer_than(object.metadata()))
         });
         self.last = Some(desired);
     }
@@ -212,7 +212,7 @@ impl StatusWriter {
             return None;
         }
         let written = self.in_flight.get(&name);
-        let written = written.filter(|it| it.superseded.contains(&metadata.resource_version)).cloned();
+        let written = written.filter(|written| written.is_newer_than(metadata)).cloned();
         if written.is_none() {
             // The watch has returned our last write, or something newer.
             self.in_flight.remove(&name);
