@@ -11,14 +11,14 @@ use hyper_util::rt::TokioIo;
 use rustls::pki_types::ServerName;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, sleep_until, timeout};
 use tokio_rustls::TlsConnector;
 
 use crate::cluster::Error;
 
 /// The response header with the revision of the route.
 pub const REVISION: &str = "x-revision";
-/// The shortest pause between a response and the next request.
+/// The shortest time between the starts of two requests.
 const POLL_INTERVAL: Duration = Duration::from_millis(1);
 /// The pause after a failed connection. Connecting more often would take CPU time from the pods that are starting.
 const RECONNECT_INTERVAL: Duration = Duration::from_millis(10);
@@ -91,6 +91,7 @@ impl PollingClient {
         let host = host(route);
         let start = Instant::now();
         loop {
+            let sent = Instant::now();
             self.requests += 1;
             match timeout(RESPONSE_TIMEOUT, self.request(&host, path)).await {
                 Ok(Ok((status, revision))) => {
@@ -121,7 +122,7 @@ impl PollingClient {
                 .into());
             }
             // Less often in a long wait: polling takes CPU time from what is waited for.
-            sleep(POLL_INTERVAL.max(start.elapsed() / 200)).await;
+            sleep_until(sent + POLL_INTERVAL.max(start.elapsed() / 200)).await;
         }
     }
 
