@@ -47,3 +47,5 @@ spec:
             - { name: UDP_ECHO_SERVER, value: "true" }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
+          # For the same reason as the HTTP backend: without a request, it would starve while pods start.
+          resources: { requests: { cpu: 100m } }
