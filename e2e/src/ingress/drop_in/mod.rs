@@ -57,7 +57,8 @@ async fn run_all(cluster: &Cluster, report: &mut Report) -> Result<(), Error> {
     report.equal("the suite runs all commands of the page", guide.left(), [""; 0]);
     report.equal("the move takes five commands", blocks.concat().lines().count(), 5);
     let (client, address) = create_installation(cluster).await?;
-    let versions = format!("get service/{OLD} ingressclass/nginx -o jsonpath={{..resourceVersion}}");
+    let versions =
+        format!("get service/{OLD} ingressclass/nginx -o jsonpath={{.items[*].metadata.resourceVersion}}");
     let unedited = kubectl(&versions).await?;
 
     let traffic = Traffic::default();
