@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 
 use clap::{Args, FromArgMatches};
 use postern_config::routing::compare::{self, Connections};
-use postern_config::{Config, RouteName, TrafficField, inherit};
+use postern_config::{BackendKind, Config, RouteName, RouteRule, TrafficField, inherit};
 use postern_explain::describe::shields::{Shield, ShieldTables, Shields};
 use postern_explain::diff;
 use postern_translate::Translator;
+use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::Loaded;
 
 use crate::input::options::Options;
@@ -55,7 +56,7 @@ impl Served {
     fn losses_in(&self, changed: &Self) -> Vec<String> {
         let plans = self.0.translation.plans.iter();
         let both = plans.filter_map(|(gateway, old)| Some((old, changed.0.translation.plans.get(gateway)?)));
-        both.flat_map(|(old, new)| losses(&old.config, &new.config)).collect()
+        both.flat_map(|(old, new)| losses(&old.config, &new.config, &changed.0.snapshot.objects)).collect()
     }
 }
 
@@ -83,12 +84,20 @@ pub(super) fn verdict(
     }
 }
 
-fn losses(old: &Config, new: &Config) -> Vec<String> {
+/// Returns whether all backends of a rule are Services that do not exist. A rule of an Ingress keeps them, and responds with 503.
+fn leads_nowhere(rule: &RouteRule, objects: &ObjectSet) -> bool {
+    rule.backends().all(|key| key.kind == BackendKind::Service && !objects.services.contains_key(&key.object))
+}
+
+fn losses(old: &Config, new: &Config, new_objects: &ObjectSet) -> Vec<String> {
     let ([before, after], mut all) = ([old, new].map(ShieldTables::new), Vec::new());
     let comparison = compare::compare(&before.rules, &after.rules);
     assert!(comparison.undecided.is_empty());
     let requests = comparison.differences.iter().filter_map(|changed| {
         let (old, new) = changed.old.taken_by().zip(changed.new.taken_by())?;
+        if leads_nowhere(new.rule().rule(), new_objects) {
+            return None;
+        }
         Some((
             postern_explain::describe::candidate(old),
             [old.rule().action(), new.rule().action()],
