@@ -2327,6 +2327,7 @@ spec:
                     type: boolean
                   tls:
                     description: "Turns on TLS. If the backend's own settings verify its certificate, they still do. Default: the backend's own settings."
+                    nullable: true
                     properties:
                       hostname:
                         description: "The server name. Default: the DNS name of the backend."

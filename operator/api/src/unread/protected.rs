@@ -104,6 +104,7 @@ impl<'a> Protected<'a> {
             || !words.has_exactly("spec") && words.has_exactly("labels") && self.needs_namespace(None)
             // The first part of such an object is valid by itself, and is served without these settings.
             || *is_fragment && words.has_any(&["frontend", "subjectAltNames", "options", "claims", "parametersRef", "clientAddress", "unverifiedTLS"])
+            || *is_fragment && words.has_exactly("HTTPFilter") && words.has_any(TLS_WORDS)
     }
 
     /// Returns whether a route no longer shows what it does with requests, among routes that have guards of their own.

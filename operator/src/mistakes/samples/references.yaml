@@ -4,7 +4,7 @@ kind: HTTPFilter
 metadata: {name: secure, namespace: shop}
 spec:
   type: Backend
-  backend: {tls: {verify: true, hostname: app.test, secretRef: {name: values, namespace: shop}}}
+  backend: {sessionPersistence: true, tls: {verify: true, hostname: app.test, secretRef: {name: values, namespace: shop}}}
 ---
 apiVersion: v1
 kind: Service

@@ -29,7 +29,7 @@ pub(crate) fn fields(kind: &str) -> &'static [&'static str] {
             "external",
         ],
         "BackendPolicy" => &["tls"],
-        "HTTPFilter" => &["claims.jwt.audiences", "claims.jwt.types"],
+        "HTTPFilter" => &["backend.tls", "claims.jwt.audiences", "claims.jwt.types"],
         "TrafficPolicy" => &["cache", "cache.maxObject", "requestBody"],
         _ => &[],
     }
