@@ -105,3 +105,25 @@ a queued request tries another pod after the limits are removed:
   - open: {}
   - pod: [a, 1, addRefusing]
   - service: [a, {limits: null}]
+
+a refresh that hangs keeps no old backend:
+  - service: [a, {loadBalancing: {algorithm: roundRobin}}]
+  - route:
+      - one
+      - access:
+          authentication:
+            - claimHeaders: [{claim: email, header: x-email}]
+              method:
+                oidc:
+                  callbackPath: /noisy/one/callback
+                  clientId: shop
+                  logoutPath: /noisy/one/logout
+                  provider: {backend: "noisy/provider:80", issuer: "https://id.test/provider", protocol: http1}
+                  scopes: [openid]
+                  session: {ttl: 3600000}
+  - logIn
+  - expire
+  - pod: [provider, 0, freeze]
+  - open: {}
+  - cancel: 0
+  - pod: [a, 1, add]

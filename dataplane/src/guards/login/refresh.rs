@@ -19,6 +19,7 @@ use tokio::time::{Instant, timeout_at};
 use super::Login;
 use super::session::Session;
 use super::tokens::Failure;
+use super::user_info::policies_of;
 use super::visit::now;
 use crate::codec::fault::Fault;
 
@@ -73,7 +74,7 @@ impl Login {
     pub(super) async fn refreshed(
         self: &Arc<Self>,
         mut session: Arc<Session>,
-        config: &Arc<Config>,
+        config: &Config,
     ) -> Result<Option<Arc<Session>>, Fault> {
         if session.refresh_token.is_some() && self.refreshes.note_seen(&session) {
             self.report_seen(&session);
@@ -82,7 +83,7 @@ impl Login {
         // A result that was kept, here or elsewhere, may be due itself. Each turn leads to later tokens.
         while self.refreshes.is_due(&session, now()) {
             let flight = self.refreshes.join(&session, || {
-                let (this, session, config) = (Arc::clone(self), Arc::clone(&session), Arc::clone(config));
+                let (this, session, config) = (Arc::clone(self), Arc::clone(&session), policies_of(config));
                 async move {
                     this.refresh_once(&session, &config)
                         .await

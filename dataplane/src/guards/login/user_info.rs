@@ -108,6 +108,17 @@ impl Session {
     }
 }
 
+/// Returns the part of a configuration that [`Login::complete`] reads. A refresh outlasts its request, and must not keep replaced
+/// routes and backends in memory while a provider hangs.
+pub(super) fn policies_of(config: &Config) -> Config {
+    Config {
+        access_policies: config.access_policies.clone(),
+        domain_logins: config.domain_logins.clone(),
+        rate_limit_policies: config.rate_limit_policies.clone(),
+        ..Config::default()
+    }
+}
+
 impl Login {
     /// Adds the claims that policies use and the ID token lacks. Fails only if the session would lose some from `before`, or
     /// would get an address that may be unverified: the new refresh token must outlast an outage, and some access tokens are never
