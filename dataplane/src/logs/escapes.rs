@@ -28,8 +28,32 @@ pub(super) fn without_prefix<'t>(text: &'t [u8], delimiter: &[u8]) -> Option<&'t
     start.iter().zip(delimiter).all(|(byte, wanted)| byte == wanted).then_some(rest)
 }
 
-/// Returns a value as text.
-pub(super) fn text(value: &[u8], has_escapes: bool) -> Text<'_> {
+/// Turns the values of one line into text. Few lines have escapes or invalid bytes, and one check of a line is faster than one of
+/// each value.
+#[derive(Clone, Copy)]
+pub(super) struct Decoder<'a> {
+    /// The line, if it has neither.
+    plain: Option<&'a str>,
+    has_escapes: bool,
+}
+
+impl<'a> Decoder<'a> {
+    pub(super) fn new(line: &'a [u8], has_escapes: bool) -> Self {
+        Self { plain: str::from_utf8(line).ok().filter(|_| memchr(b'\\', line).is_none()), has_escapes }
+    }
+
+    /// Returns a part of the line as text.
+    #[inline]
+    pub(super) fn text(self, value: &'a [u8]) -> Text<'a> {
+        let checked = self.plain.and_then(|line| {
+            let start = line.as_bytes().element_offset(value.first()?)?;
+            line.get(start..start + value.len())
+        });
+        checked.map_or_else(|| decode(value, self.has_escapes), Text::Borrowed)
+    }
+}
+
+fn decode(value: &[u8], has_escapes: bool) -> Text<'_> {
     if has_escapes && memchr(b'\\', value).is_some() {
         return encode_invalid(&unescape(value)).into();
     }

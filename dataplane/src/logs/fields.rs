@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::values::{self, last_try, part, seconds};
+use super::values::{self, last_try, part, seconds, split_at_first};
 use super::{Line, Logged, Proxy, Record, Text, Unreadable};
 
 /// The meaning of a value. Most are named after a field of [`Record`].
@@ -152,9 +152,9 @@ impl<'a> Draft<'a> {
     }
 
     fn set_request_line(&mut self, line: &Text<'a>) {
-        let Some((method, rest)) = line.split_once(' ') else { return };
+        let Some((method, rest)) = split_at_first(line, b' ') else { return };
         let rest = rest.trim_start_matches(' ');
-        let Some((target, version)) = rest.split_once(' ') else { return };
+        let Some((target, version)) = split_at_first(rest, b' ') else { return };
         let Some(version) = values::version(version.trim_matches(' ')) else { return };
         let start = line.len() - rest.len();
         (self.record.method, self.record.version) = (Some(part(line, 0..method.len())), Some(version));
@@ -163,7 +163,7 @@ impl<'a> Draft<'a> {
 
     fn set_target(&mut self, target: &Text<'a>) {
         let (record, mut start) = (&mut self.record, 0);
-        let end = target.find('?').unwrap_or(target.len());
+        let end = memchr::memchr(b'?', target.as_bytes()).unwrap_or(target.len());
         let url = &target[..end];
         if let Some(rest) = url.strip_prefix("http://").or_else(|| url.strip_prefix("https://")) {
             let authority = end - rest.len();
@@ -223,6 +223,6 @@ impl<'a> Draft<'a> {
 fn endpoint<'a>(list: &Text<'a>) -> Option<Text<'a>> {
     let whole = list.trim_end_matches('/');
     let last = last_try(whole);
-    let address = last.split_once(':').and_then(|(_, rest)| rest.strip_prefix("//")).unwrap_or(last);
+    let address = split_at_first(last, b':').and_then(|(_, rest)| rest.strip_prefix("//")).unwrap_or(last);
     present(part(list, whole.len() - address.len()..whole.len()))
 }

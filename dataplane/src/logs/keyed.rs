@@ -1,6 +1,6 @@
 //! The formats whose values have keys: those of Postern, Envoy Gateway and Traefik.
 
-use super::escapes::text;
+use super::escapes::Decoder;
 use super::fields::{Draft, Field, present};
 use super::pairs::Pair;
 use super::{Line, Logged, Proxy, Record, Text};
@@ -9,7 +9,7 @@ use super::{Line, Logged, Proxy, Record, Text};
 const MAX_HEADER: usize = 256;
 
 /// Reads a line, unless its keys are those of no known program.
-pub(super) fn read<'a>(pairs: &[Pair<'a>]) -> Option<Line<'a>> {
+pub(super) fn read<'a>(line: &'a [u8], pairs: &[Pair<'a>]) -> Option<Line<'a>> {
     let proxy = pairs.iter().find_map(|(key, _)| match *key {
         b"url.path" => Some(Proxy::Postern),
         b"response_code" => Some(Proxy::Envoy),
@@ -17,7 +17,7 @@ pub(super) fn read<'a>(pairs: &[Pair<'a>]) -> Option<Line<'a>> {
         _ => None,
     });
     let Some(proxy) = proxy else { return is_other(pairs).then_some(Line::Other) };
-    let mut draft = Draft::new(proxy);
+    let (decoder, mut draft) = (Decoder::new(line, true), Draft::new(proxy));
     for &(key, value) in pairs {
         let field = match proxy {
             Proxy::Envoy => of_envoy(key),
@@ -25,8 +25,8 @@ pub(super) fn read<'a>(pairs: &[Pair<'a>]) -> Option<Line<'a>> {
             _ => of_postern(key),
         };
         match field {
-            Some(field) => draft.set(field, text(value, true))?,
-            None => draft.record.headers.extend(header(proxy, key, value)),
+            Some(field) => draft.set(field, decoder.text(value))?,
+            None => draft.record.headers.extend(header(proxy, decoder, key, value)),
         }
     }
     let record = &mut draft.record;
@@ -69,17 +69,22 @@ fn mark_omitted(record: &mut Record<'_>) {
 }
 
 /// Returns a header as the client sent it. Envoy's `x-forwarded-for` and `x-request-id` are its own.
-fn header<'a>(proxy: Proxy, key: &'a [u8], value: &'a [u8]) -> Option<(Text<'a>, Option<Text<'a>>)> {
+fn header<'a>(
+    proxy: Proxy,
+    decoder: Decoder<'a>,
+    key: &'a [u8],
+    value: &'a [u8],
+) -> Option<(Text<'a>, Option<Text<'a>>)> {
     match (proxy, key) {
         (Proxy::Envoy, b"user-agent" | b"user_agent") => {
-            Some(("user-agent".into(), present(text(value, true))))
+            Some(("user-agent".into(), present(decoder.text(value))))
         }
         (Proxy::Traefik, _) if value != b"REDACTED" => {
-            let name = text(key.strip_prefix(b"request_")?, true).to_ascii_lowercase();
-            Some((name.into(), Some(text(value, true))))
+            let name = decoder.text(key.strip_prefix(b"request_")?).to_ascii_lowercase();
+            Some((name.into(), Some(decoder.text(value))))
         }
         (Proxy::Postern, _) if value.len() < MAX_HEADER => {
-            Some((text(key.strip_prefix(b"http.request.header.")?, true), Some(text(value, true))))
+            Some((decoder.text(key.strip_prefix(b"http.request.header.")?), Some(decoder.text(value))))
         }
         _ => None,
     }

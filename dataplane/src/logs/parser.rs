@@ -44,13 +44,13 @@ impl Parser {
     fn detect<'a>(&'a self, line: &'a [u8]) -> Option<Line<'a>> {
         let line = split_timestamp(line).map_or(line, |(_, rest)| rest).trim_ascii();
         if line.starts_with(b"{") {
-            return keyed::read(&pairs::of_json(line)?);
+            return keyed::read(line, &pairs::of_json(line)?);
         }
         // Messages quote requests, and so could pass for one.
         if is_message(line) {
             return Some(Line::Other);
         }
-        let read = pairs::of_logfmt(line).and_then(|pairs| keyed::read(&pairs));
+        let read = pairs::of_logfmt(line).and_then(|pairs| keyed::read(line, &pairs));
         read.or_else(|| is_connection(line).then_some(Line::Other))
             .or_else(|| self.known.iter().find_map(|template| template.read(line)))
     }

@@ -1,12 +1,10 @@
 //! Reads lines by a template in the syntax of nginx's `log_format`. A value ends where the text after its variable begins.
 
-use std::ops::Range;
-
 use postern_config::monitoring::{MAX_TEMPLATE, Part, Variable, parts};
 
-use super::escapes::{find, text, without_prefix};
+use super::escapes::{Decoder, find, without_prefix};
 use super::fields::{Draft, Field, present};
-use super::{Line, Proxy, Text};
+use super::{Line, Proxy};
 
 /// Why lines cannot be read by a format.
 #[derive(Debug, Eq, PartialEq, thiserror::Error)]
@@ -111,39 +109,34 @@ impl Template {
 
     /// Reads a line, unless it has another format.
     pub(super) fn read<'a>(&'a self, line: &'a [u8]) -> Option<Line<'a>> {
-        let places = self.split(line)?;
-        // Few lines have escapes or invalid bytes, and one check of a line is faster than one of each value.
-        let plain = str::from_utf8(line).ok().filter(|_| memchr::memchr(b'\\', line).is_none());
-        let value_at = |place: Range<usize>| match plain.and_then(|plain| plain.get(place.clone())) {
-            Some(value) => Text::Borrowed(value),
-            None => text(&line[place], self.has_escapes()),
-        };
+        let values = self.split(line)?;
+        let decoder = Decoder::new(line, self.has_escapes());
         let mut draft = Draft::new(self.proxy);
-        for (slot, place) in self.slots.iter().zip(places) {
+        for (slot, value) in self.slots.iter().zip(values) {
             if let Some(name) = &slot.header {
-                let value = present(value_at(place.clone()));
+                let value = present(decoder.text(value));
                 // Traefik writes the same dash for a header that it drops from the log, as it does by default.
                 if self.proxy != Proxy::Traefik || value.as_deref().is_some_and(|value| value != "REDACTED") {
                     draft.record.headers.push((name.as_str().into(), value));
                 }
             }
             if let Some(field) = slot.field {
-                draft.set(field, value_at(place))?;
+                draft.set(field, decoder.text(value))?;
             }
         }
         Some(draft.finish())
     }
 
-    /// Returns where the value of each slot is.
-    fn split(&self, line: &[u8]) -> Option<Vec<Range<usize>>> {
+    /// Returns the value of each slot.
+    fn split<'a>(&self, line: &'a [u8]) -> Option<Vec<&'a [u8]>> {
         let mut rest = without_prefix(line, self.start.as_bytes())?;
-        let mut places = Vec::with_capacity(self.slots.len());
+        let mut values = Vec::with_capacity(self.slots.len());
         for (index, slot) in self.slots.iter().enumerate() {
-            let (start, length) = (line.len() - rest.len(), self.length(index, rest)?);
-            places.push(start..start + length);
-            rest = without_prefix(&rest[length..], slot.after.as_bytes())?;
+            let (value, after) = rest.split_at(self.length(index, rest)?);
+            values.push(value);
+            rest = without_prefix(after, slot.after.as_bytes())?;
         }
-        rest.trim_ascii().is_empty().then_some(places)
+        rest.trim_ascii().is_empty().then_some(values)
     }
 
     /// Returns the length of a slot's value at the start of `rest`.

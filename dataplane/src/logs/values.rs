@@ -37,10 +37,17 @@ fn rfc_3339(text: &str) -> Option<Duration> {
 
 /// Reads a decimal number of seconds exactly.
 pub(super) fn seconds(text: &str) -> Option<Duration> {
-    let (whole, fraction) = text.split_once('.').unwrap_or((text, "0"));
+    let (whole, fraction) = split_at_first(text, b'.').unwrap_or((text, "0"));
     let fraction = fraction.get(..9).unwrap_or(fraction);
     let scale = 10_u32.pow(9_usize.checked_sub(fraction.len())? as u32);
     Some(Duration::new(whole.parse::<u32>().ok()?.into(), fraction.parse::<u32>().ok()? * scale))
+}
+
+/// Splits a text at an ASCII character. For short values, this is faster than `str::split_once`.
+#[inline]
+pub(super) fn split_at_first(text: &str, delimiter: u8) -> Option<(&str, &str)> {
+    let place = text.bytes().position(|byte| byte == delimiter)?;
+    Some((text.get(..place)?, text.get(place + 1..)?))
 }
 
 /// Splits a line after its first word, if that has the shape of a time in RFC 3339.
