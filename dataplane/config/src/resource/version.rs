@@ -61,8 +61,9 @@ impl VersionedConfig {
             if body.len() > MAX_RESOURCE_SIZE {
                 failing.extend(key.policy_target().and_then(|target| newer.resource(&target)));
                 failing.push(resource);
+            } else {
+                inventory.insert(key, Digest::of(body.as_bytes()));
             }
-            inventory.insert(key, Digest::of(body.as_bytes()));
         }
         let mut replacements = Delta::default();
         for replacement in failing.iter().map(|resource| resource.failing(TOO_LARGE)) {
