@@ -121,6 +121,8 @@ def general(aspect, before, after, theirs, path):
         case "set-cookie" if theirs.status == 503 and theirs.lacks_pods and not theirs.calls:
             # It is the cookie of that service.
             return before is None and "order of checks"
+        case "set-cookie" if theirs.status == 413 and not theirs.calls and (before, after) == (None, LOGIN_COOKIE):
+            return "order of checks"
         case "location" if "%2F" in path and before and after:
             # A rewrite in nginx decodes it.
             return normal("/" + before[0].replace("%2F", "/")) == normal("/" + after[0].replace("%2F", "/")) and "encoded slashes"
