@@ -11,7 +11,7 @@ use kube::api::{Api, DeleteParams};
 
 use self::traffic::{Case, Traffic};
 use super::TIMEOUT;
-use super::fixture::{Fixture, IN_EFFECT, WORKLOAD, marking, target};
+use super::fixture::{Fixture, WORKLOAD, marking, target};
 use super::provider::Provider;
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE, observe, poll};
 use crate::manifests::{cpu_request, echo};
@@ -137,7 +137,9 @@ async fn change_release(
     release::wait_for_image(cluster, namespace, WORKLOAD, to).await?;
     fixture.apply("TrafficPolicy", "mark", &marking(&target("Gateway", "web"), step)).await?;
     let what = format!("{step}: the data planes of the other release apply an edit");
-    fixture.expect(report, &what, ("TrafficPolicy", "mark"), &IN_EFFECT).await?;
+    // The Ingresses have response headers of their own.
+    let applied = ["Accepted=True/Accepted", "Programmed=True/PartiallyProgrammed"];
+    fixture.expect(report, &what, ("TrafficPolicy", "mark"), &applied).await?;
     wait_for_requests(traffic).await?;
     let pods = cluster.pods_of(namespace, WORKLOAD).await?;
     report.equal(format!("{step}: none was replaced until then"), images(&pods), [from; REPLICAS]);
