@@ -192,6 +192,10 @@ impl<'a> Draft<'a> {
         if let Some(end) = end {
             record.time = Some(end.saturating_sub(record.duration.unwrap_or_default()));
         }
+        // A fragment can hold a token, and its sign alone decides the response.
+        if let Some(sign) = memchr::memchr(b'#', record.path.as_bytes()) {
+            record.path = part(&record.path, 0..sign + 1);
+        }
         if let Some(path) = decoded_path.filter(|_| record.path.is_empty()) {
             record.path = values::encode_path(path);
         }

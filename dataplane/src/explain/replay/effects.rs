@@ -196,7 +196,7 @@ impl Effects for Replayed<'_> {
             }
             is_limited = true;
             match (lacking.or_else(|| self.evidence.lacks_for_count(limit)), self.attempt.moment) {
-                (None, Moment::At { time, slack }) => return Some((time, slack)),
+                (None, Moment::At(arrival)) => return Some(arrival),
                 (None, Moment::Unknown(name)) => self.may_refuse(Some(Field::Named(name))),
                 (lacking, _) => self.may_refuse(lacking),
             }

@@ -5,7 +5,7 @@ mod effects;
 mod evidence;
 
 use std::sync::{Arc, OnceLock};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use futures::FutureExt as _;
 use http::header::LOCATION;
@@ -22,6 +22,7 @@ use crate::codec::forwarding::Forwarding;
 use crate::codec::local_reply::LocalReply;
 use crate::filters::PassedFilters;
 use crate::filters::traffic::FailedRequest;
+pub use crate::guards::limits::LoggedArrival;
 use crate::pipeline::{ConnectionIdentity, Destination, Passage, Pipeline, Step, Stop, response};
 use crate::state::Behavior;
 
@@ -48,12 +49,7 @@ pub enum Moment {
     /// Limits cannot count it, for lack of the field with this name.
     Unknown(&'static str),
     /// Limits count it.
-    At {
-        /// The logged time, moved to after the creation of the [`Explainer`].
-        time: Instant,
-        /// How much later it may have come.
-        slack: Duration,
-    },
+    At(LoggedArrival),
 }
 
 impl Explainer {

@@ -12,4 +12,5 @@ pub(crate) use self::clients::Clients;
 pub(crate) use self::key::CountedRequest;
 pub(crate) use self::policy::Phase;
 pub(crate) use self::table::LimitTable;
+pub use self::usage::LoggedArrival;
 pub(crate) use self::usage::Usage;

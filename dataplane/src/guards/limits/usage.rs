@@ -29,8 +29,16 @@ pub(crate) struct Usage<'t> {
     pub(crate) permits: Vec<Permit>,
 }
 
-/// The time of a logged request, and how much later it may have come.
-type Logged = (Instant, Duration);
+/// When and where a logged request has arrived.
+#[derive(Clone, Copy)]
+pub struct LoggedArrival {
+    /// The logged time, moved to after the creation of the counters.
+    pub time: Instant,
+    /// How much later it may have come.
+    pub slack: Duration,
+    /// A hash that stands for the replica.
+    pub replica: u64,
+}
 
 /// A limit that has admitted the request.
 struct Taken<'t> {
@@ -96,16 +104,18 @@ impl<'t> Usage<'t> {
         phase: Phase,
         request: &CountedRequest<'_>,
         refusal: &mut Refusal,
-        when: &mut dyn FnMut(&Limit, bool) -> Option<Logged>,
+        when: &mut dyn FnMut(&Limit, bool) -> Option<LoggedArrival>,
     ) -> Result<bool, Fault> {
         let mut is_exact = true;
         for attached in self.covering.iter() {
             let (policy, request) = (&*attached.policy, &request.seen_by(attached));
             for limit in policy.limits(phase).filter(|_| !policy.audits) {
-                let Some((time, slack)) = when(&limit.settings, request.is_counted_by(limit)) else {
+                let Some(LoggedArrival { time, slack, replica }) =
+                    when(&limit.settings, request.is_counted_by(limit))
+                else {
                     continue;
                 };
-                let key = request.key(attached, limit);
+                let key = request.key(attached, limit) ^ if policy.is_per_replica { replica } else { 0 };
                 let mut verdict = limit.counter.take(key, time);
                 if !verdict.is_admitted && verdict.retry_after <= slack {
                     is_exact = false;

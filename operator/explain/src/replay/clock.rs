@@ -1,8 +1,10 @@
 //! Turns the times of a log into those of rate limits.
 
+use std::hash::BuildHasher as _;
 use std::time::{Duration, Instant};
 
-use postern_dataplane::explain::replay::Moment;
+use foldhash::quality::FixedState;
+use postern_dataplane::explain::replay::{LoggedArrival, Moment};
 use postern_dataplane::logs::Record;
 
 /// Proxies log a request at its end. One that began longer than this before an earlier line comes too late to be counted.
@@ -21,7 +23,8 @@ impl Clock {
         Self { start: Instant::now(), first: None, latest: Duration::ZERO }
     }
 
-    pub(super) fn read(&mut self, record: &Record<'_>) -> Moment {
+    /// Each `file` counts as the log of one replica.
+    pub(super) fn read(&mut self, record: &Record<'_>, file: &str) -> Moment {
         let Some(began) = record.time else { return Moment::Unknown("time") };
         let first = *self.first.get_or_insert(began);
         self.latest = self.latest.max(began);
@@ -29,9 +32,10 @@ impl Clock {
         if delay > MAX_DELAY || since.as_secs() > u64::from(u32::MAX) {
             return Moment::Unknown("order of arrival");
         }
-        Moment::At {
+        Moment::At(LoggedArrival {
             time: self.start + since,
             slack: delay + Duration::from_secs(record.whole_seconds.into()),
-        }
+            replica: FixedState::default().hash_one(file),
+        })
     }
 }

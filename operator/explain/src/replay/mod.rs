@@ -16,6 +16,7 @@ mod rewrites;
 mod rewriting;
 mod rules;
 mod ways;
+mod written;
 
 use std::collections::BTreeMap;
 
@@ -78,7 +79,7 @@ impl<'i> Replay<'i> {
     fn add_request(&mut self, record: &Record<'_>, place: Place<'_>) -> Verdict {
         self.report.formats.insert(record.proxy.as_str());
         let (lines, mut verdict) = (&mut self.report.lines, Verdict::Undecided);
-        self.versions.examine(record, self.clock.read(record), &mut |finding| {
+        self.versions.examine(record, self.clock.read(record, place.file), &mut |finding| {
             let count;
             (verdict, count) = match finding.likeness {
                 Likeness::Same => (Verdict::Same, &mut lines.same),

@@ -10,6 +10,7 @@ use super::judge::{explains, judge};
 use super::names::Names;
 use super::past::{Likeness, Past};
 use super::rewrites::{Originals, Rewrites};
+use super::written::WrittenHeaders;
 use crate::input::{GatewayError, Input};
 
 const HOST: Field = Field::Named("host");
@@ -32,6 +33,7 @@ pub(super) struct Versions<'i> {
     old: Option<Vec<Gateway<'i>>>,
     names: Names,
     rewrites: Rewrites<'i>,
+    written: WrittenHeaders,
     given: Given,
     /// Whether each way gets its old run, also where that cannot change the verdict.
     pub(super) needs_old_runs: bool,
@@ -64,6 +66,7 @@ impl<'i> Versions<'i> {
             old: old.map(gateways::compile).transpose()?,
             names: Names::new(old.unwrap_or(new), new),
             rewrites: Rewrites::new(old, new),
+            written: WrittenHeaders::new(old.unwrap_or(new)),
             given,
             needs_old_runs: false,
         })
@@ -72,7 +75,11 @@ impl<'i> Versions<'i> {
     /// Calls `found` with the verdict on a line.
     pub(super) fn examine(&self, record: &Record<'_>, moment: Moment, found: &mut dyn FnMut(&Finding<'_>)) {
         let Some(Originals { records, are_all, rule }) = self.rewrites.undo(record) else {
-            return self.examine_as_sent(record, moment, found);
+            return self.examine_as_sent(
+                self.written.remove_from(record).as_ref().unwrap_or(record),
+                moment,
+                found,
+            );
         };
         let Some((first, others)) = records.split_first() else {
             let past = &Past::new(record, &self.names);

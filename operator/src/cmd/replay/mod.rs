@@ -102,10 +102,11 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         return Err(Failure::Unreadable(Message::new("no line could be decided").hint(hint)));
     }
     advice.into_iter().for_each(output::hint);
-    if against.is_some_and(|old| old.is_incomplete) {
+    if against.as_ref().is_some_and(|old| old.is_incomplete) {
         return Ok(Verdict::Incomplete);
     }
-    Ok(Verdict::of(&input, input.has_errors || report.lines.different > 0))
+    let has_errors = input.has_errors || against.is_some_and(|old| old.has_errors);
+    Ok(Verdict::of(&input, has_errors || report.lines.different > 0))
 }
 
 /// Loads the Gateways that get the requests. Fails if there is none.

@@ -251,3 +251,42 @@ fn faulty_client_or_outage_is_no_difference() {
     folder.write("log", [(500, "rule_not_served"), (200, "forbidden")].map(failed).concat());
     expect(&folder, "replay log -f new.yaml", 1, &["2 different, 0 undecided"]);
 }
+
+#[test]
+fn limit_of_each_replica_counts_each_file_by_itself() {
+    let new = shop(&[guarded("rate", "RateLimitPolicy", &format!("scope: Replica, {LIMIT}"))]);
+    let once = line("/rate");
+    let folder = Folder::with("replay-replicas", &[("new.yaml", &new), ("a", &once), ("b", &once)]);
+    expect(&folder, "replay a b -f new.yaml FORMAT", 0, &["2 same, 0 different, 0 undecided"]);
+    folder.write("b", once.repeat(2));
+    expect(&folder, "replay a b -f new.yaml FORMAT", 1, &["2 same, 1 different", "b:2"]);
+}
+
+#[test]
+fn header_that_a_filter_writes_counts_as_unlogged() {
+    let log = "http.request.method=GET url.scheme=http server.address=shop.test url.path=/a http.response.status_code=200 \
+        backend=shop/api:80 endpoint=10.1.0.7:8080 http.request.header.x-tier=gold";
+    let sets = "filters: [{type: RequestHeaderModifier, requestHeaderModifier: {set: [{name: X-Tier, value: gold}]}}]";
+    let old = shop(&[route("a", "", &format!("{sets}, {TO_API}"))]);
+    let new = shop(&[route("a", "headers: [{name: x-tier, value: gold}]", TO_API)]);
+    let folder = Folder::with("replay-written", &[("old.yaml", &old), ("new.yaml", &new), ("log", log)]);
+    expect(&folder, "replay log -f new.yaml --against new.yaml", 0, &["1 same"]);
+    expect(&folder, "replay log -f new.yaml --against old.yaml", 3, &["lacks the header x-tier"]);
+}
+
+#[test]
+fn invalid_object_among_the_old_manifests_fails_the_command() {
+    let new = shop(&[route("a", "", TO_API)]);
+    let old = [new.clone(), route("b", "", "backendRef: []")].concat();
+    let folder =
+        Folder::with("replay-old-typo", &[("old.yaml", &old), ("new.yaml", &new), ("log", &line("/a"))]);
+    expect(&folder, "replay log -f new.yaml --against old.yaml FORMAT", 1, &["backendRef", "1 same"]);
+}
+
+#[test]
+fn fragment_is_refused_and_not_printed() {
+    let (new, log) = (shop(&[route("a", "", TO_API)]), line("/a#token=SECRET"));
+    let folder = Folder::with("replay-fragment", &[("new.yaml", &new), ("log", &log)]);
+    let seen = expect(&folder, "replay log -f new.yaml FORMAT", 1, &["400"]);
+    assert!(!seen.contains("SECRET"), "{seen}");
+}
