@@ -126,7 +126,7 @@ spec:
   - {group: "", kind: Service, name: app, sectionName: http}
   - {group: multicluster.x-k8s.io, kind: ServiceImport, name: app}
   targetSelectors: [{kind: XBackend, matchLabels: {team: red}}]
-  enforce: [loadBalancing, health, limits, connection, tls, protocol, fallback]
+  enforce: [loadBalancing, health, limits, connection, tls, protocol]
   fallback: {group: "", kind: Service, name: standby, namespace: spare, port: 80}
   protocol: HTTP2
   loadBalancing:
@@ -160,6 +160,14 @@ spec:
   loadBalancing: {algorithm: RoundRobin, slowStart: 30s}
   health: {active: {grpc: {service: shop.Orders}}}
   tls: {verify: None}
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: {name: standby, namespace: shop}
+spec:
+  targetSelectors: [{kind: Service}]
+  enforce: [fallback]
+  fallback: {name: standby, port: 80}
 ---
 apiVersion: postern.dev/v1alpha1
 kind: HTTPFilter
