@@ -33,13 +33,9 @@ pub(super) fn after(filter: &Filter, list: &[Filter]) -> Option<Box<dyn HttpFilt
 
 fn writes(filter: &Filter, header: &HeaderName) -> bool {
     let is_header = |name: &String| name.eq_ignore_ascii_case(header.as_str());
-    match filter {
-        Filter::RequestHeaderModifier(changes) => {
-            changes.set.iter().chain(&changes.add).map(|line| &line.name).any(is_header)
-        }
-        Filter::SetHeaders(headers) => headers.request.iter().map(|entry| &entry.name).any(is_header),
-        _ => false,
-    }
+    // Only these write their headers for every request.
+    matches!(filter, Filter::RequestHeaderModifier(_) | Filter::SetHeaders(_))
+        && filter.written_request_headers().into_iter().flatten().any(is_header)
 }
 
 fn removes(filter: &Filter, header: &HeaderName) -> bool {

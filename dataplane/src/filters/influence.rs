@@ -3,8 +3,8 @@
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use http::HeaderName;
+use postern_config::Filter;
 use postern_config::access::HeaderList;
-use postern_config::{AuthService, Filter};
 
 /// The request headers whose values a list of filters derives from the request, or gets from a service.
 #[derive(Debug)]
@@ -24,29 +24,10 @@ impl Computed {
     /// Returns `None` if the filters write only constants.
     pub(super) fn by(filters: &[Filter]) -> Option<Box<Self>> {
         let (mut names, mut is_any) = (Vec::new(), false);
-        for filter in filters {
-            match filter {
-                Filter::SetHeaders(headers) => names.extend(headers.request.iter().map(|entry| &entry.name)),
-                Filter::Claims(claims) => {
-                    names.extend(claims.claim_headers.iter().map(|claim| &claim.header))
-                }
-                Filter::ExternalAuth(auth) => match &auth.service {
-                    AuthService::Http(service) => names.extend(&service.response_headers),
-                    AuthService::Grpc(_) => is_any = true,
-                },
-                // Listed, so that a new filter has to be considered.
-                Filter::RequestHeaderModifier(_)
-                | Filter::ResponseHeaderModifier(_)
-                | Filter::RequestRedirect(_)
-                | Filter::UrlRewrite(_)
-                | Filter::Cors(_)
-                | Filter::RequestMirror(_)
-                | Filter::RegexRewrite(_)
-                | Filter::RegexRedirect(_)
-                | Filter::DirectResponse(_)
-                | Filter::ResponseRewrite(_)
-                | Filter::Credential(_)
-                | Filter::Fail(_) => {}
+        for filter in filters.iter().filter(|filter| !matches!(filter, Filter::RequestHeaderModifier(_))) {
+            match filter.written_request_headers() {
+                Some(written) => names.extend(written),
+                None => is_any = true,
             }
         }
         let names = HeaderList::new(names.into_iter().map(|name| name.to_ascii_lowercase()));

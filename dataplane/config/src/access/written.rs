@@ -37,6 +37,31 @@ impl Config {
 }
 
 impl Filter {
+    /// Returns the names and prefixes of the request headers that the filter may write, apart from a credential and the host.
+    /// Returns `None` if it may write any.
+    pub fn written_request_headers(&self) -> Option<Vec<&String>> {
+        Some(match self {
+            Self::RequestHeaderModifier(changes) => {
+                changes.set.iter().chain(&changes.add).map(|header| &header.name).collect()
+            }
+            Self::SetHeaders(headers) => headers.request.iter().map(|header| &header.name).collect(),
+            Self::Claims(claims) => claims.claim_headers.iter().map(|claim| &claim.header).collect(),
+            Self::ExternalAuth(auth) => auth.written_request_headers()?,
+            // Listed, so that a new filter has to be considered.
+            Self::ResponseHeaderModifier(_)
+            | Self::RequestRedirect(_)
+            | Self::UrlRewrite(_)
+            | Self::Cors(_)
+            | Self::RequestMirror(_)
+            | Self::RegexRewrite(_)
+            | Self::RegexRedirect(_)
+            | Self::DirectResponse(_)
+            | Self::ResponseRewrite(_)
+            | Self::Credential(_)
+            | Self::Fail(_) => Vec::new(),
+        })
+    }
+
     /// Returns whether it writes a verified identity into a header. Credentials are none: a rule may match those of the client.
     pub fn vouches_for(&self, header: &str) -> bool {
         matches!(self, Self::Claims(_) | Self::ExternalAuth(_))

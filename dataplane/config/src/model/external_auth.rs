@@ -29,6 +29,16 @@ pub struct ExternalAuth {
     pub of_backend_ref: bool,
 }
 
+impl ExternalAuth {
+    /// Returns the names and prefixes of the request headers that the service may write, or `None` if it may write any.
+    pub fn written_request_headers(&self) -> Option<Vec<&String>> {
+        match &self.service {
+            AuthService::Http(service) => Some(service.response_headers.iter().collect()),
+            AuthService::Grpc(_) => None,
+        }
+    }
+}
+
 /// The protocol of an authorization service.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "camelCase", deny_unknown_fields)]

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use postern_config::ExternalCheck;
 use postern_config::access::header_list::covers;
-use postern_config::{AuthService, ExternalCheck, Filter};
 use postern_dataplane::logs::{Proxy, Record};
 
 use super::rewriting::all_filters;
@@ -24,38 +24,21 @@ impl WrittenHeaders {
         for config in input.translation.plans.values().map(|plan| &plan.config) {
             let of_listeners = config.listeners.values().flat_map(|listener| &listener.filters);
             let of_rules = config.routes.values().flat_map(|route| route.rules.iter()).flat_map(all_filters);
-            of_listeners.chain(of_rules).for_each(|filter| written.add_filter(filter));
+            of_listeners.chain(of_rules).for_each(|filter| written.add(filter.written_request_headers()));
             for policy in config.access_policies.values() {
-                written.add(&policy.written_headers);
+                written.add(Some(&policy.written_headers));
                 if let Some(ExternalCheck::Service(auth)) = &policy.external {
-                    written.add_service(&auth.service);
+                    written.add(auth.written_request_headers());
                 }
             }
         }
         written
     }
 
-    fn add_filter(&mut self, filter: &Filter) {
-        match filter {
-            Filter::RequestHeaderModifier(changes) => {
-                self.add(changes.set.iter().chain(&changes.add).map(|header| &header.name));
-            }
-            Filter::SetHeaders(headers) => self.add(headers.request.iter().map(|header| &header.name)),
-            Filter::Claims(claims) => self.add(claims.claim_headers.iter().map(|claim| &claim.header)),
-            Filter::ExternalAuth(auth) => self.add_service(&auth.service),
-            _ => {}
-        }
-    }
-
-    fn add_service(&mut self, service: &AuthService) {
-        match service {
-            AuthService::Http(service) => self.add(&service.response_headers),
-            AuthService::Grpc(_) => self.has_all = true,
-        }
-    }
-
-    fn add<'n>(&mut self, names: impl IntoIterator<Item = &'n String>) {
-        self.entries.extend(names.into_iter().map(|name| name.to_ascii_lowercase()));
+    /// `None` stands for all headers.
+    fn add<'n>(&mut self, names: Option<impl IntoIterator<Item = &'n String>>) {
+        self.has_all |= names.is_none();
+        self.entries.extend(names.into_iter().flatten().map(|name| name.to_ascii_lowercase()));
     }
 
     /// Returns a line of Postern without these headers, or `None` if it has none of them.
