@@ -1,4 +1,4 @@
-//! Finds the rules that match a header which their own policy writes.
+//! Which request headers policies and filters write, and the rules that match a header which their own policy writes.
 
 use super::header_list::covers;
 use crate::{AccessPolicy, AuthService, Config, ExternalAuth, Filter, Guard, Guards, Listener, Unmet};
