@@ -77,14 +77,17 @@ def check(stage: Stage) -> str:
     ingress["metadata"]["annotations"] = {"nginx.ingress.kubernetes.io/proxy-body-size": "50m"}
     stage.write("ingress.yaml", json.dumps(ingress))
     stage.write("service.yaml", "\n---\n".join(map(json.dumps, service("django", backend))))
-    stage.write("converted.yaml", stage.run(stage.postern, "from-ingress", "-f", "ingress.yaml").decode())
+    # Without a default certificate, the host would lose HTTPS, and the command would exit with 1.
+    converted = stage.run(stage.postern, "from-ingress", "-f", "ingress.yaml", "--default-certificate", "test/default")
+    stage.write("converted.yaml", converted.decode())
     ways = {
-        "served": ["-f", "ingress.yaml", "--ingress", "--ingress-annotations", f"--bind=443=127.0.0.1:{stage.port()}"],
+        "served": ["-f", "ingress.yaml", "--ingress", "--ingress-annotations"],
         "converted": ["-f", "converted.yaml"],
     }
     for way, flags in ways.items():
         port = stage.port()
-        stage.start(way, stage.postern, "serve", "-f", "service.yaml", *flags, f"--bind=80=127.0.0.1:{port}", port=port)
+        binds = [f"--bind=80=127.0.0.1:{port}", f"--bind=443=127.0.0.1:{stage.port()}"]
+        stage.start(way, stage.postern, "serve", "-f", "service.yaml", *flags, *binds, port=port)
         for size in SIZES:
             body = random.Random(size).randbytes(size)
             for version in ("--http1.1", "--http2-prior-knowledge"):
