@@ -63,8 +63,6 @@ def main(program: str, lines: int, routes: int) -> int:
         (seconds, mib), (more_seconds, more_mib) = (measure(command, line, count, routes) for count in (lines, 10 * lines))
         print(f"{name}: {lines:,} lines {seconds:.1f} s, {mib:.0f} MiB; {10 * lines:,} lines {more_seconds:.1f} s, {more_mib:.0f} MiB")
         has_failed |= seconds > SECONDS or more_seconds > 12 * seconds or max(mib, more_mib) > MIB or more_mib > 1.15 * mib
-    # The limits say nothing about other sizes, such as those that train the compiler's profile.
-    has_failed &= (lines, routes) == (1_000_000, 5_000)
     if has_failed:
         print(f"FAILED: the limits are {SECONDS} s and {MIB} MiB, and ten times as long in the same memory")
     return has_failed
