@@ -3,7 +3,7 @@ import { useCallback, useMemo, useRef, useState } from "preact/hooks";
 import { Header } from "./header.js";
 import { html } from "./lib/html.js";
 import { NO_FILTER, useView } from "./lib/location.js";
-import { useQuery, useServer, useTicks } from "./lib/queries.js";
+import { useAnalysis, useQuery, useServer, useTicks } from "./lib/queries.js";
 import { objectOf } from "./lib/selection.js";
 import { Panel } from "./panel/panel.js";
 import { Empty, Loading, Message, Unexamined } from "./parts/basics.js";
@@ -89,11 +89,11 @@ function Workspace({ state, topology, revision, view, update }) {
   // The slow analyses wait until the topology of a revision is there, so that they do not delay it.
   const shownRevision = useMemo(() => revision, [topology]);
   /** @type {Result<Lint>} */
-  const lint = useQuery("lint", shownRevision);
+  const lint = useAnalysis("lint", shownRevision);
   /** @type {Result<Diff>} */
-  const diff = useQuery("diff", isComparing ? shownRevision : "");
+  const diff = useAnalysis("diff", isComparing ? shownRevision : "");
   /** @type {Result<Replay>} */
-  const replay = useQuery("replay", state.hasReplay ? shownRevision : "");
+  const replay = useAnalysis("replay", state.hasReplay ? shownRevision : "");
   const report = replay.data?.report;
   const { method, url, headers, client, proxy, user, claims, version, gateway } = view;
   const question = { method, url, headers, client, proxy, user, claims, version, gateway };
@@ -113,6 +113,17 @@ function Workspace({ state, topology, revision, view, update }) {
   const [traffic, onShow] = useTraffic(state.hasTraffic, node);
   const select = useCallback((/** @type {string} */ id) => update({ select: id, tab: "details" }), []);
   const deselect = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && update({ select: "" });
+  const drawn = {
+    graph,
+    shown,
+    path,
+    selected: view.select,
+    charts: traffic.data?.charts,
+    onSelect: select,
+    onShow: state.hasTraffic ? onShow : undefined,
+  };
+  // Preact skips an element that it has seen, so a keystroke does not draw the topology before its question is sent.
+  const canvas = useMemo(() => html`<${Canvas} key="canvas" ...${drawn} />`, Object.values(drawn));
 
   const gateways = topology.gateways.map((it) => it.name);
   const isEmpty = shown.gateways.length + shown.unattached.length === 0;
@@ -126,20 +137,7 @@ function Workspace({ state, topology, revision, view, update }) {
       <section class="topology" aria-label="Topology" onKeyDown=${deselect}>
         <${Toolbar} graph=${graph} shown=${shown} view=${view} update=${update} isComparing=${isComparing || state.hasReplay} />
         ${banners.map((notice) => html`<div class="banner" role="status"><${Message} notice=${notice} /></div>`)}
-        ${
-          isEmpty
-            ? html`<${Nothing} why=${topology.empty} isFiltered=${isFiltered(view)} update=${update} />`
-            : html`<${Canvas}
-              key="canvas"
-              graph=${graph}
-              shown=${shown}
-              path=${path}
-              selected=${view.select}
-              charts=${traffic.data?.charts}
-              onSelect=${select}
-              onShow=${state.hasTraffic ? onShow : undefined}
-            />`
-        }
+        ${isEmpty ? html`<${Nothing} why=${topology.empty} isFiltered=${isFiltered(view)} update=${update} />` : canvas}
       </section>
       <${Panel}
         context=${{ graph, view, update, select, revision }}

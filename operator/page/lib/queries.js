@@ -64,9 +64,10 @@ export function useServer() {
  * @param {string} name
  * @param {string} revision Nothing is asked while it is empty.
  * @param {object} [question]
+ * @param {typeof ask} [send]
  * @returns {Result<T>}
  */
-export function useQuery(name, revision, question) {
+export function useQuery(name, revision, question, send = ask) {
   const body = question && JSON.stringify(question);
   const [result, setResult] = useState(/** @type {{ data?: T, error?: string, body?: string }} */ ({}));
   const wanted = useRef({ revision, body, isBusy: false }).current;
@@ -79,7 +80,7 @@ export function useQuery(name, revision, question) {
       for (let sent; wanted.revision && (sent?.revision !== wanted.revision || sent.body !== wanted.body);) {
         const { body } = (sent = { ...wanted });
         try {
-          const data = /** @type {T} */ (await ask(name, body));
+          const data = /** @type {T} */ (await send(name, body));
           if (wanted.revision) setResult({ data, body });
         } catch (error) {
           setResult({ error: error instanceof Refusal ? error.message : "postern does not respond", body });
@@ -90,6 +91,20 @@ export function useQuery(name, revision, question) {
   }, [revision, body]);
   if (!revision) return { isPending: false };
   return { data: result.data, error: result.error, isPending: result.body !== body || !("data" in result || result.error) };
+}
+
+/**
+ * Asks for a slow analysis after the next frame is drawn, because the server and the browser share their processors.
+ * @template T
+ * @param {string} name
+ * @param {string} revision Nothing is asked while it is empty.
+ * @returns {Result<T>}
+ */
+export function useAnalysis(name, revision) {
+  return useQuery(name, revision, undefined, async () => {
+    await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
+    return ask(name);
+  });
 }
 
 /**

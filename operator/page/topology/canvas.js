@@ -62,7 +62,8 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
     () => layOut(graph, isMeasured ? shown : { gateways: [], unattached: [] }, columns.isStacked),
     [graph, shown, isMeasured, columns.isStacked],
   );
-  const followScroll = () => setOffset(Math.floor((scroller.current?.scrollTop ?? 0) / STEP) * STEP);
+  const drawAt = (/** @type {number} */ top) => setOffset(Math.floor(top / STEP) * STEP);
+  const followScroll = () => drawAt(scroller.current?.scrollTop ?? 0);
 
   useLayoutEffect(() => {
     const element = scroller.current;
@@ -74,17 +75,24 @@ export function Canvas({ graph, shown, path, selected, charts, onSelect, onShow 
     return () => observer.disconnect();
   }, []);
 
-  /** Scrolls to the first box of a node, unless one of them is in view. */
-  const reveal = (/** @type {string | undefined} */ id) => {
+  /** Returns the scroll position that shows the first box of a node, unless one of them is in view. */
+  const positionOf = (/** @type {string | undefined} */ id) => {
     const [element, all] = [scroller.current, layout.boxes.filter((box) => id && box.node?.id === id)];
-    if (!element || all.length === 0) return;
+    if (!element || all.length === 0) return undefined;
     const { scrollTop: top, clientHeight: height } = element;
-    if (all.some((box) => (box.bottom ?? box.y) >= top && box.y + box.height <= top + height)) return;
-    element.scrollTop = all[0].y - height / 3;
+    if (all.some((box) => (box.bottom ?? box.y) >= top && box.y + box.height <= top + height)) return undefined;
+    return Math.max(0, all[0].y - height / 3);
+  };
+  const reveal = (/** @type {string | undefined} */ id) => {
+    const top = positionOf(id);
+    if (top !== undefined) scroller.current?.scrollTo({ top });
     followScroll();
   };
+  const destination = path?.winner ?? path?.listener;
+  // Otherwise the browser would first lay out the rows that are about to be scrolled away.
+  useMemo(() => drawAt(positionOf(destination) ?? offset), [destination]);
   useLayoutEffect(() => reveal(selected), [selected, isMeasured]);
-  useLayoutEffect(() => reveal(path?.winner ?? path?.listener), [path?.winner, path?.listener, isMeasured]);
+  useLayoutEffect(() => reveal(destination), [destination, isMeasured]);
   useLayoutEffect(followScroll, [layout]);
   useLayoutEffect(() => {
     if (movesFocus.current)

@@ -23,9 +23,11 @@ export function findPath(graph, explained) {
   const { gateway = "", listener, candidates, isServed, backends } = explained;
   const node = graph.nodes.get(listenerId(gateway, listener?.name ?? ""));
   const matches = new Map(candidates.filter((it) => it.outcome !== "mismatch").map((it) => [`${it.name} ${it.hostname}`, it]));
+  const hostnames = new Set([...matches.values()].map((candidate) => candidate.hostname));
   /** @type {Path} */
   const path = { listener: node?.id, matching: new Map(), passes: isServed || backends.length > 0, isServed };
   for (const { id, rule } of node?.kind === "listener" && matches.size > 0 ? node.rules : []) {
+    if (!hostnames.has(rule.hostname)) continue;
     const candidate = matches.get(`${rule.candidate} ${rule.hostname}`);
     if (candidate) path.matching.set(id, candidate);
     if (candidate?.outcome === "matched") path.winner = id;
