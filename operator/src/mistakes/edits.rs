@@ -68,10 +68,17 @@ fn of_line(lines: &[&str], random: &mut Random) -> Vec<(&'static str, usize, Str
     let shifted = |count: usize, shift: fn(&str) -> String| {
         String::from_iter(lines[..count].iter().copied().map(shift))
     };
+    let rest = lines.iter().take_while(|below| **below != "---\n").count();
     let mut all = vec![
         ("deleted", 1, String::new()),
         ("doubled", 0, lines[..block].concat()),
         ("split", 0, "---\n".into()),
+        ("split by dots", 0, "...\n".into()),
+        (
+            "split instead of at the end",
+            lines.len().min(rest + 1),
+            format!("---\n{}", lines[..rest].concat()),
+        ),
         ("cut off", lines.len(), line[..random.below(line.len())].into()),
     ];
     for count in if block > 1 { vec![1, block] } else { vec![1] } {

@@ -2,7 +2,7 @@
 //!
 //! If Postern rejects any part of the result, every request keeps all of its protection or is refused, and no backend loses its
 //! TLS. If the result is valid and protects less, `diff` reports a change. `MISTAKES_SEED` chooses the misspellings, and the share
-//! of the mistakes that the quick test tries.
+//! of the mistakes that the quick test tries. `MISTAKES_KIND=split` tries only those in files whose description begins like that.
 
 mod edits;
 mod judge;
@@ -48,23 +48,27 @@ fn try_mistakes(share: usize) {
     let _ = rustls::crypto::ring::default_provider().install_default();
     let seed = std::env::var("MISTAKES_SEED").map_or(1, |text| text.parse().expect("a number"));
     let only = std::env::var("MISTAKES_SAMPLE").ok();
+    let kind = std::env::var("MISTAKES_KIND").unwrap_or_default();
     let mut report = Report::default();
     for sample in
         samples::all().iter().filter(|sample| only.as_ref().is_none_or(|only| only.contains(&sample.name)))
     {
         let (mut random, mut site) = (Random(seed), Site::new(sample, share));
         for edit in edits::of_text(&sample.text, &mut random) {
-            if edit.line == 0 || random.below(share) == 0 {
+            if edit.what.starts_with(&kind) && (edit.line == 0 || random.below(share) == 0) {
                 site.try_in_files(&edit, &mut report);
             }
         }
-        site.try_in_cluster(|| random.below(share) == 0, &mut report);
+        site.try_in_cluster(|| kind.is_empty() && random.below(share) == 0, &mut report);
     }
     let Report { counts, failures } = report;
     println!("{counts:?}");
     assert!(failures.is_empty(), "{} failures with seed {seed}:\n{}", failures.len(), failures.join("\n"));
     for when in ["start", "reload", "cluster"] {
-        assert!(only.is_some() || counts[&(when, "rejected")] > 500 / share, "too few mistakes at {when}");
+        assert!(
+            only.is_some() || !kind.is_empty() || counts[&(when, "rejected")] > 500 / share,
+            "too few mistakes at {when}"
+        );
     }
 }
 

@@ -266,7 +266,14 @@ impl<'a> Loading<'a> {
             let (rejected, is_parsed) = (self.rejected.len(), document.is_ok());
             let (errors, line) = (self.loaded.errors.len(), document.as_ref().map_or(1, |node| node.at.line));
             match document {
-                Ok(node) => self.document(name, node, placement, is_lenient),
+                Ok(node) => {
+                    let may_continue = neighbors.may_continue(&node);
+                    self.document(name, node, placement, is_lenient);
+                    // A `---` that stands too high puts the end of one object in front of the next, which has another kind.
+                    if may_continue && (neighbors.follows_error() || self.rejected.len() > rejected) {
+                        self.rejected.insert(rejected, Rejected::at(Origin { source: name.clone(), line }));
+                    }
+                }
                 Err(error) if *must_parse => {
                     self.rejected.push(Rejected::at(Origin { source: name.clone(), line: error.at.line }));
                     self.loaded.errors.push(text_error(name, error.at, error.message))

@@ -7,6 +7,9 @@ use super::{Origin, identity, object};
 use crate::kinds::{Invalid, Role};
 use crate::unread::{Mistake, Unread, Words};
 
+/// The fields that follow the kind of an object.
+const PARTS: [&str; 3] = ["metadata", "spec", "data"];
+
 /// A document with an error.
 pub(super) struct Rejected {
     /// The place of its first error.
@@ -63,11 +66,25 @@ pub(super) struct Neighbors<'t> {
     unknown: Option<usize>,
     /// The index of the latest document, if it was rejected.
     latest: Option<usize>,
+    /// Which of the [`PARTS`] the latest document lacks.
+    lacks: [bool; PARTS.len()],
 }
 
 impl<'t> Neighbors<'t> {
     pub(super) fn new(text: &'t str) -> Self {
-        Self { text, lines: Vec::new(), known: None, unknown: None, latest: None }
+        Self { text, lines: Vec::new(), known: None, unknown: None, latest: None, lacks: Default::default() }
+    }
+
+    /// Takes the next document before it is loaded. Returns whether it begins with a part that the previous one lacks.
+    pub(super) fn may_continue(&mut self, node: &Node) -> bool {
+        let lacked = std::mem::replace(&mut self.lacks, PARTS.map(|part| !node.has(part)));
+        let first = node.entries().first().and_then(|entry| PARTS.iter().position(|part| entry.key == *part));
+        first.is_some_and(|index| lacked[index])
+    }
+
+    /// Returns whether the latest document was rejected.
+    pub(super) fn follows_error(&self) -> bool {
+        self.latest.is_some()
     }
 
     /// Takes the next document, which is at `index` if it was rejected. `line` is its first line, unless it has a syntax error.
@@ -97,16 +114,31 @@ impl<'t> Neighbors<'t> {
         let end =
             next.map_or(usize::MAX, |line| line.saturating_sub(1).max(place.line)).min(self.lines.len());
         let Some(with_known) = self.lines.get_mut(start..end) else { return };
-        let marker = self.known.and(with_known.iter().position(|line| line.starts_with("---")));
+        let marker = self.known.and(with_known.iter().position(|line| after_marker(line).is_some()));
         let own = &with_known[marker.unwrap_or(0)..];
         unread.words = Words::of_lines(own);
         // A stray `---` makes a second document of the rest of an object.
-        if marker.is_some() && !unread.words.has_any(&["apiVersion", "metadata"]) {
+        if marker.is_some() && !(begins_like_object(own) && unread.words.has_any(&["apiVersion", "metadata"]))
+        {
             (unread.words, unread.is_fragment) = (Words::of_lines(with_known), true);
         }
         // Each line counts once, because one line of JSON can have any number of documents.
         with_known.fill("");
     }
+}
+
+/// Returns the rest of a line that ends a YAML document.
+fn after_marker(line: &str) -> Option<&str> {
+    line.strip_prefix("---").or_else(|| line.strip_prefix("..."))
+}
+
+/// Only the first key can tell, since the next object may follow the rest of another without a `---`.
+fn begins_like_object(lines: &[&str]) -> bool {
+    let mut contents = lines.iter().map(|line| after_marker(line).map_or(*line, str::trim_start));
+    let first = contents.find(|line| !matches!(line.trim_start().chars().next(), None | Some('#' | '%')));
+    let key = first.and_then(|line| line.split(':').next()).unwrap_or_default();
+    // References have a kind too, but an indented one.
+    key.starts_with('{') || key == "kind" || Words::of_lines(&[key]).has_any(&["apiVersion"])
 }
 
 fn mistake(object: &Node, Finding { path, message, .. }: &Finding) -> Mistake {
