@@ -8,6 +8,7 @@ pub mod policy;
 pub mod sample;
 pub mod shields;
 pub(crate) mod strictness;
+pub(crate) mod successors;
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;

@@ -156,12 +156,8 @@ pub fn losses(old: &Config, new: &Config) -> Vec<String> {
     }
     // Of `None`, `Some(false)` and `Some(true)`, the greater is the safer.
     let verifies = |backend: &Backend| backend.tls.as_ref().map(|tls| tls.verify != Some(LeafCheck::None));
-    for (key, before) in
-        old.backends.changes(&new.backends).filter_map(|change| Some((change.key, change.old?)))
-    {
-        if let Some(now) =
-            new.backends.get(key).filter(|now| now.fault.is_none() && verifies(now) < verifies(before))
-        {
+    for (key, [before, now]) in super::successors::backends(old, new) {
+        if now.fault.is_none() && verifies(now) < verifies(before) {
             let how = if now.tls.is_none() { "in cleartext" } else { "without a check of its certificate" };
             lines.push(format!("backend {key} now gets requests {how}"));
         }

@@ -5,6 +5,7 @@ use postern_translate::Plan;
 use serde::Serialize;
 
 use super::fields::{self, Fields};
+use crate::describe::successors;
 
 /// A change of something that both versions of a Gateway rely on.
 #[derive(Serialize)]
@@ -25,8 +26,7 @@ pub struct TrustChange {
 /// Returns the changes. The backends include those that only policies use, such as authorization services.
 pub fn compare(plans: [&Plan; 2]) -> Vec<TrustChange> {
     let [old, new] = plans.map(|plan| &*plan.config);
-    let backends = old.backends.changed_keys(&new.backends).filter_map(|key| {
-        let backends = [&**old.backends.get(key)?, &**new.backends.get(key)?];
+    let backends = successors::backends(old, new).into_iter().filter_map(|(key, backends)| {
         let summary = match backends.map(transport) {
             [old, new] if old == new => format!("{old}, with other settings"),
             [old, new] => format!("{old} -> {new}"),

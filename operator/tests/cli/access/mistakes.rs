@@ -101,6 +101,12 @@ fn mistake_at_the_start_closes_its_possible_scope_and_no_more() {
         (POLICY, "[192.0.2.0/24]", "null, deny: [192.0.2.7]", [500, 200, 200]),
         (POLICY, "namespace", "namspace", [500, 500, 500]),
         (POLICY, "---", "---\napiVersion: apps/v1\nkind: Deployment", [500, 500, 500]),
+        (
+            POLICY,
+            "{allow: [192.0.2.0/24]}",
+            "{deny: [192.0.2.7]}\n---\n  authentication: metadata",
+            [500, 500, 500],
+        ),
         (POLICY, "30s", "'30'", [403, 200, 200]),
         (POLICY, "sectionName: main", "sectionName: mian", [403, 200, 200]),
         (POLICY, "sectionName: main", "kind: gateway", [403, 200, 200]),
@@ -119,6 +125,27 @@ fn mistake_at_the_start_closes_its_possible_scope_and_no_more() {
         let (_folder, _server, web) =
             serve("mistaken-start", &[ROUTE, policy].concat().replace(right, wrong));
         assert_eq!(statuses(web), expected, "`{right}` as `{wrong}`");
+    }
+}
+
+#[test]
+fn losing_the_tls_of_a_backend_filter_is_reported() {
+    let reference = ", filters: [{type: ExtensionRef, extensionRef: {group: postern.dev, kind: HTTPFilter, name: secure}}]";
+    let tls = ", tls: {verify: false}";
+    let secured = format!(
+        "{}apiVersion: postern.dev/v1alpha1\nkind: HTTPFilter\nmetadata: {{name: secure}}\n\
+         spec: {{type: Backend, backend: {{protocol: HTTP1{tls}}}}}\n",
+        ROUTE.replace("port: 80", &format!("port: 80{reference}"))
+    );
+    for (old, new, is_lost) in [(reference, "", true), (tls, "", true), ("secure", "renamed", false)] {
+        let (folder, mut server, _) = serve("filter-without-tls", &secured);
+        let edited = secured.replace(old, new);
+        let seen = super::seen(&format!("diff {} -", folder.0.display()), &[SITE, "---", &edited].concat());
+        assert_eq!(seen.contains("backend default/app:80: unverified TLS -> cleartext"), is_lost, "{seen}");
+        if is_lost {
+            folder.write("admin.yaml", &edited);
+            server.says("backend default/app:80 now gets requests in cleartext");
+        }
     }
 }
 
