@@ -80,8 +80,15 @@ async fn under_load(
         traffic.step.set("upgrade");
         change_release(&fixture, report, &traffic, [older.image, this.image], upgrade).await?;
         let session = Case::new_session(fixture.address).await?;
+        let stopped = Case::of_newer_policies();
+        cluster.apply(namespace, include_str!("newer.yaml")).await?;
+        wait_for_each_pod(&fixture, async |pod| send_all(pod, &stopped).await).await?;
         traffic.step.set("rollback");
-        change_release(&fixture, report, &traffic, [this.image, older.image], release::undo()).await?;
+        let rollback = change_release(&fixture, report, &traffic, [this.image, older.image], release::undo());
+        tokio::select! {
+            changed = rollback => changed?,
+            () = traffic.repeat_each(fixture.address, &stopped) => {}
+        }
         report.succeeded(
             "a session of the newer release outlasts the rollback",
             session.send(fixture.address).await,
@@ -102,20 +109,31 @@ async fn under_load(
 async fn protect(fixture: &Fixture<'_>) -> Result<Provider, Error> {
     let Fixture { cluster, namespace, .. } = *fixture;
     let provider = Provider::start(fixture.own_ip().await?).await?;
-    let manifests = format!("{}{}{}", include_str!("fixture.yaml"), echo("loaded", 80, 1), cpu_request(200));
+    let backends = ["loaded", "cleartext"].map(|name| echo(name, 80, 1) + &cpu_request(200)).concat();
+    let manifests = format!("{}{backends}", include_str!("fixture.yaml"));
     cluster.apply(namespace, &manifests).await?;
     cluster.create_one(provider.endpoint_slice(namespace)).await?;
     cluster.wait_for_rollout(namespace, "loaded").await?;
-    for pod in cluster.pods_of(namespace, WORKLOAD).await? {
-        let ip = pod.status.and_then(|status| status.pod_ip).ok_or("a data plane has no address")?;
-        let address = SocketAddr::new(ip.parse()?, 80);
-        observe(TIMEOUT, Result::is_ok, async || Ok(send_all(address, &provider).await)).await??;
-    }
+    wait_for_each_pod(fixture, async |pod| send_all(pod, &Case::all(pod, &provider.signer).await?).await)
+        .await?;
     Ok(provider)
 }
 
-async fn send_all(pod: SocketAddr, provider: &Provider) -> Result<(), Error> {
-    for case in Case::all(pod, &provider.signer).await? {
+/// Repeats a check with the address of each data plane until it succeeds.
+async fn wait_for_each_pod(
+    fixture: &Fixture<'_>,
+    check: impl AsyncFn(SocketAddr) -> Result<(), Error>,
+) -> Result<(), Error> {
+    for pod in fixture.cluster.pods_of(fixture.namespace, WORKLOAD).await? {
+        let ip = pod.status.and_then(|status| status.pod_ip).ok_or("a data plane has no address")?;
+        let address = SocketAddr::new(ip.parse()?, 80);
+        observe(TIMEOUT, Result::is_ok, async || Ok(check(address).await)).await??;
+    }
+    Ok(())
+}
+
+async fn send_all(pod: SocketAddr, cases: &[Case]) -> Result<(), Error> {
+    for case in cases {
         case.send(pod).await?;
     }
     Ok(())

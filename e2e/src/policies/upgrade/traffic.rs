@@ -22,14 +22,14 @@ const LOGIN_HOST: &str = "session.test";
 /// A request, and the status of its response.
 pub struct Case {
     host: &'static str,
-    credential: Option<(&'static str, String)>,
+    header: Option<(&'static str, String)>,
     status: u16,
 }
 
 impl Case {
     /// Returns a request that each guard admits, and those that it refuses. The session begins now.
     pub async fn all(gateway: SocketAddr, signer: &Signer) -> Result<Vec<Self>, Error> {
-        let case = |host, credential, status| Self { host, credential, status };
+        let case = |host, header, status| Self { host, header, status };
         let bearer = |token: String| Some(("Authorization", format!("Bearer {token}")));
         let basic = |pair: &str| Some(("Authorization", format!("Basic {}", BASE64_STANDARD.encode(pair))));
         Ok(vec![
@@ -46,19 +46,28 @@ impl Case {
         ])
     }
 
+    /// Returns the requests that the policies of `newer.yaml` stop.
+    pub fn of_newer_policies() -> [Self; 2] {
+        [
+            Self { host: "limited.test", header: Some(("Content-Length", "2048".to_owned())), status: 413 },
+            // The backend has no TLS, so only a request in cleartext would succeed.
+            Self { host: "encrypted.test", header: None, status: 502 },
+        ]
+    }
+
     /// Logs in, and returns a request with the cookies of that login, which it never renews.
     pub async fn new_session(gateway: SocketAddr) -> Result<Self, Error> {
         let response = log_in(gateway, LOGIN_HOST).await?;
         if response.status != 302 {
             return Err(format!("a login ends with the status {}", response.status).into());
         }
-        Ok(Self { host: LOGIN_HOST, credential: Some(("Cookie", cookies(&response))), status: 200 })
+        Ok(Self { host: LOGIN_HOST, header: Some(("Cookie", cookies(&response))), status: 200 })
     }
 
     /// Sends the request once. Fails for another status, and if it is served without the rate limit of the Gateway.
     pub async fn send(&self, gateway: SocketAddr) -> Result<(), Error> {
-        let Self { host, credential, status } = self;
-        let headers = Vec::from_iter(credential.iter().map(|(name, value)| (*name, value.as_str())));
+        let Self { host, header, status } = self;
+        let headers = Vec::from_iter(header.iter().map(|(name, value)| (*name, value.as_str())));
         let response = get(gateway, host, "/", &headers).await.map_err(|error| format!("{host}: {error}"))?;
         if response.status != *status {
             return Err(format!("{host} responds with {} instead of {status}", response.status).into());
@@ -83,10 +92,14 @@ pub struct Traffic {
 impl Traffic {
     /// Repeats each case, and new logins, until `is_ending` is set.
     pub async fn run(&self, gateway: SocketAddr, cases: &[Case]) {
-        let clients = join_all(cases.iter().map(|case| self.repeat(async move || case.send(gateway).await)));
         // During a rollout, the three requests of a login reach pods of both releases.
         let logins = self.repeat(async || Case::new_session(gateway).await?.send(gateway).await);
-        tokio::join!(clients, logins);
+        tokio::join!(self.repeat_each(gateway, cases), logins);
+    }
+
+    /// Does the same without logins.
+    pub async fn repeat_each(&self, gateway: SocketAddr, cases: &[Case]) {
+        join_all(cases.iter().map(|case| self.repeat(async move || case.send(gateway).await))).await;
     }
 
     async fn repeat(&self, send: impl AsyncFn() -> Result<(), Error>) {

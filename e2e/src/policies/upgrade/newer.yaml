@@ -1,0 +1,47 @@
+# Created between the upgrade and the rollback. The older release cannot read the first policy of each target, and has to keep
+# applying the second.
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: limited }
+spec:
+  parentRefs: [{ name: web }]
+  hostnames: [limited.test]
+  rules: [{ backendRefs: [{ name: loaded, port: 80 }] }]
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: { name: first }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, name: limited }]
+  enforce: [cache]
+  cache: {}
+---
+apiVersion: postern.dev/v1alpha1
+kind: TrafficPolicy
+metadata: { name: second }
+spec:
+  targetRefs: [{ group: gateway.networking.k8s.io, kind: HTTPRoute, name: limited }]
+  requestBody: { max: 1Ki }
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: HTTPRoute
+metadata: { name: encrypted }
+spec:
+  parentRefs: [{ name: web }]
+  hostnames: [encrypted.test]
+  rules: [{ backendRefs: [{ name: cleartext, port: 80 }] }]
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: { name: first }
+spec:
+  targetRefs: [{ group: "", kind: Service, name: cleartext }]
+  enforce: [fallback]
+  fallback: { name: cleartext, port: 80 }
+---
+apiVersion: postern.dev/v1alpha1
+kind: BackendPolicy
+metadata: { name: second }
+spec:
+  targetRefs: [{ group: "", kind: Service, name: cleartext }]
+  tls: { verify: None }
