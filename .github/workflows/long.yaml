@@ -17,6 +17,7 @@ jobs:
     timeout-minutes: 120
     outputs:
       names: ${{ steps.list.outputs.names }}
+      stale: ${{ steps.profile.outputs.stale }}
     steps:
       - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
         with:
@@ -31,6 +32,8 @@ jobs:
           steps: tools build programs node
           cache: long
           save: "true"
+      - id: profile
+        run: charts/release/train --check || echo stale=true >>"$GITHUB_OUTPUT"
 
   step:
     needs: prepare
@@ -55,7 +58,11 @@ jobs:
           debian cat $keyring | sudo tee $keyring >/dev/null
           mirror=$(debian sed -n '/^URIs: /{s///p;q}' /etc/apt/sources.list.d/debian.sources)
           echo "DEBIAN_MIRROR=$mirror" >>"$GITHUB_ENV"
+      # The limits of three steps assume a current compiler profile, and a stale one must not hold up a security update.
       - uses: ./.github/actions/checks
+        continue-on-error: >-
+          ${{ github.ref_type == 'tag' && needs.prepare.outputs.stale == 'true'
+          && contains(fromJSON('["edits", "latency", "replay-times"]'), matrix.name) }}
         with:
           steps: tools node ${{ matrix.name }}
           cache: long
