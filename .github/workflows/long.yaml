@@ -58,11 +58,10 @@ jobs:
           debian cat $keyring | sudo tee $keyring >/dev/null
           mirror=$(debian sed -n '/^URIs: /{s///p;q}' /etc/apt/sources.list.d/debian.sources)
           echo "DEBIAN_MIRROR=$mirror" >>"$GITHUB_ENV"
-      # The limits of three steps assume a current compiler profile, and a stale one must not hold up a security update.
       - uses: ./.github/actions/checks
-        continue-on-error: >-
-          ${{ github.ref_type == 'tag' && needs.prepare.outputs.stale == 'true'
-          && contains(fromJSON('["edits", "latency", "replay-times"]'), matrix.name) }}
+        env:
+          # A stale compiler profile must not hold up a security update.
+          STALE_PROFILE: ${{ github.ref_type == 'tag' && needs.prepare.outputs.stale == 'true' }}
         with:
           steps: tools node ${{ matrix.name }}
           cache: long

@@ -36,6 +36,9 @@ pub struct Options {
     /// Fail if the median edit is served later than this multiple of the time that a plain watch takes to see it
     #[arg(long)]
     max_ratio: Option<f64>,
+    /// Fail if an idle Gateway has more MiB resident. Most of them are pages of the program
+    #[arg(long, default_value_t = 15.0)]
+    max_resident: f64,
     /// Gateways to create, one after the other
     #[arg(long, default_value_t = 20)]
     gateways: usize,
@@ -61,7 +64,6 @@ pub const NAMESPACE: &str = "e2e-latency";
 /// The targets on an otherwise idle machine.
 const CHANGE_TARGET: Duration = Duration::from_millis(50);
 const GATEWAY_TARGET: Duration = Duration::from_secs(3);
-const IDLE_MIB_TARGET: f64 = 15.0;
 /// The most anonymous MiB of a data plane: while it is idle, and with up to [`MANY_ROUTES`].
 const IDLE_ANONYMOUS_MIB: f64 = 4.0;
 const LOADED_ANONYMOUS_MIB: f64 = 32.0;
@@ -160,8 +162,8 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     check_target(report, "a new Gateway is programmed", &created.programmed, GATEWAY_TARGET);
     check_target(report, "a new Gateway answers", &created.answered, GATEWAY_TARGET);
     if let Some(mib) = idle.resident_mib() {
-        let what = format!("an idle Gateway has at most {IDLE_MIB_TARGET} MiB resident");
-        report.check(what, mib <= IDLE_MIB_TARGET, format_args!("{mib:.1} MiB"));
+        let what = format!("an idle Gateway has at most {} MiB resident", options.max_resident);
+        report.check(what, mib <= options.max_resident, format_args!("{mib:.1} MiB"));
     }
     Ok(())
 }

@@ -1,6 +1,7 @@
 """Measures the CPU time and the memory of `postern replay`, for some lines and for ten times as many."""
 
 import json
+import math
 import os
 import subprocess
 import sys
@@ -10,8 +11,8 @@ from random import Random
 
 from manifests import gateway, route, service, write
 
-# The limits for a million lines and 5,000 routes.
-SECONDS, MIB = 10, 200
+# The limit for 5,000 routes.
+MIB = 200
 BATCH = 1000
 AGENT = "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0 Safari/537.36"
 
@@ -52,7 +53,7 @@ def measure(command: list[str], line: Callable[[int, str, str], str], lines: int
     return usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024
 
 
-def main(program: str, lines: int, routes: int) -> int:
+def main(program: str, lines: int, routes: int, max_seconds: float) -> int:
     objects = [gateway()]
     for index in range(routes):
         objects += [service(f"s{index}"), route(f"r{index}", f"h{index // 10}.test", f"/p{index}", f"s{index}")]
@@ -62,11 +63,12 @@ def main(program: str, lines: int, routes: int) -> int:
         command = [program, "replay", "-", "-f", "routes.yaml", "-o", "json", *options]
         (seconds, mib), (more_seconds, more_mib) = (measure(command, line, count, routes) for count in (lines, 10 * lines))
         print(f"{name}: {lines:,} lines {seconds:.1f} s, {mib:.0f} MiB; {10 * lines:,} lines {more_seconds:.1f} s, {more_mib:.0f} MiB")
-        has_failed |= seconds > SECONDS or more_seconds > 12 * seconds or max(mib, more_mib) > MIB or more_mib > 1.15 * mib
+        has_failed |= math.isfinite(max_seconds) and (seconds > max_seconds or more_seconds > 12 * seconds)
+        has_failed |= max(mib, more_mib) > MIB or more_mib > 1.15 * mib
     if has_failed:
-        print(f"FAILED: the limits are {SECONDS} s and {MIB} MiB, and ten times as long in the same memory")
+        print(f"FAILED: the limits are {max_seconds:g} s and {MIB} MiB, and ten times as long in the same memory")
     return has_failed
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3])))
+    sys.exit(main(sys.argv[1], int(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])))
