@@ -15,7 +15,6 @@ CAPACITY = WORKERS / WORK
 # In seconds: when clients give up, and the times of load before and while responses are counted.
 DEADLINE, WARM_UP, COUNTED = 2, 5, 10
 CHANGES = ENDPOINTS = 1000
-LATER_REQUESTS = 5000
 
 
 async def busy_backend() -> int:
@@ -74,12 +73,8 @@ async def rollout(program: str) -> bool:
                 streams.append(await asyncio.open_connection("127.0.0.1", proxy.port))
                 if await rig.exchange(streams[-1], headers=rig.UPGRADE) != 101:
                     sys.exit("a WebSocket was refused")
-            # mimalloc returns free pages after a delay, but only while the program allocates.
+            # Free pages count too, since mimalloc returns them only while the program allocates.
             await asyncio.sleep(5)
-            print(f"after {changes} changes, without further requests: {proxy.memory():.1f} MiB")
-            for _ in range(LATER_REQUESTS):
-                if await rig.status(proxy.port, "/no-route") != 404:
-                    sys.exit("a request has failed")
             if any(reader.at_eof() for reader, _ in streams):
                 sys.exit("a WebSocket was closed")
             return proxy.memory()
