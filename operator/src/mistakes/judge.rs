@@ -8,9 +8,9 @@ use postern_config::routing::compare::{self, Connections};
 use postern_config::{BackendKind, Config, RouteName, RouteRule, TrafficField, inherit};
 use postern_explain::describe::shields::{Shield, ShieldTables, Shields};
 use postern_explain::diff;
-use postern_translate::Translator;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::Loaded;
+use postern_translate::{Plan, Translator};
 
 use crate::input::options::Options;
 use crate::input::{self, Input};
@@ -56,7 +56,7 @@ impl Served {
     fn losses_in(&self, changed: &Self) -> Vec<String> {
         let plans = self.0.translation.plans.iter();
         let both = plans.filter_map(|(gateway, old)| Some((old, changed.0.translation.plans.get(gateway)?)));
-        both.flat_map(|(old, new)| losses(&old.config, &new.config, &changed.0.snapshot.objects)).collect()
+        both.flat_map(|(old, new)| losses(old, new, &changed.0.snapshot.objects)).collect()
     }
 }
 
@@ -89,7 +89,8 @@ fn leads_nowhere(rule: &RouteRule, objects: &ObjectSet) -> bool {
     rule.backends().all(|key| key.kind == BackendKind::Service && !objects.services.contains_key(&key.object))
 }
 
-fn losses(old: &Config, new: &Config, new_objects: &ObjectSet) -> Vec<String> {
+fn losses(old_plan: &Plan, new_plan: &Plan, new_objects: &ObjectSet) -> Vec<String> {
+    let (old, new) = (&*old_plan.config, &*new_plan.config);
     let ([before, after], mut all) = ([old, new].map(ShieldTables::new), Vec::new());
     let comparison = compare::compare(&before.rules, &after.rules);
     assert!(comparison.undecided.is_empty());
@@ -132,6 +133,13 @@ fn losses(old: &Config, new: &Config, new_objects: &ObjectSet) -> Vec<String> {
         {
             all.push(format!("backend {plain} is reached without the TLS of its filter"));
         }
+    }
+    // A policy that is gone has been counted above.
+    if old_plan.client_trust != new_plan.client_trust
+        && !new.access_policies.is_empty()
+        && new.backends.keys().any(|key| is_reached(new, &after, key))
+    {
+        all.push("the client's address has another source".into());
     }
     let limits = size_limits(old, &before);
     for (rule, now) in size_limits(new, &after) {

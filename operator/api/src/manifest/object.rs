@@ -43,6 +43,11 @@ pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -
             "is not a field of a ConfigMap",
             "put the entries below `data`",
         ),
+        "PosternParameters" => (
+            empty::address_sources(&node.to_value()),
+            "is empty, so guards could see another address than the client's",
+            empty::HINT,
+        ),
         kind if !never_empty::fields(kind).is_empty() => {
             (empty::checks(kind, &node.to_value()), empty::MESSAGE, empty::HINT)
         }

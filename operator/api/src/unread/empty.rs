@@ -18,6 +18,19 @@ pub(crate) fn checks(kind: &str, object: &Value) -> Vec<String> {
     found
 }
 
+/// Returns the paths of the empty fields of PosternParameters that would make guards see another address than the client's.
+///
+/// This is only for files. The CRD lets the API server drop these fields, since null is how Helm and merge patches remove one.
+pub(crate) fn address_sources(parameters: &Value) -> Vec<String> {
+    let (data_plane, mut found) = (&parameters["spec"]["dataPlane"], Vec::new());
+    find(data_plane, "spec.dataPlane", "clientAddress", &mut found);
+    // Without proxies, `Hops` believes every peer, and the other sources believe none.
+    if data_plane["clientAddress"]["from"] == "Hops" {
+        find(data_plane, "spec.dataPlane", "trustedProxies", &mut found);
+    }
+    found
+}
+
 /// Looks for a null at the field `rest` of `value`, which is at `path`.
 fn find(value: &Value, path: &str, rest: &str, found: &mut Vec<String>) {
     match (value, rest.split_once('.')) {
