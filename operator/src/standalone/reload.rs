@@ -266,9 +266,7 @@ impl Reloader {
     /// Prints the protection that requests and backends had before this reload, and have no longer.
     fn print_losses(&mut self, plans: SharedMap<ObjectKey, Plan>) {
         for (gateway, old) in &std::mem::replace(&mut self.plans, plans) {
-            for loss in
-                self.plans.get(gateway).into_iter().flat_map(|new| shields::losses(&old.config, &new.config))
-            {
+            for loss in self.plans.get(gateway).into_iter().flat_map(|new| shields::losses(old, new)) {
                 Notice::warning(format!("Gateway {gateway} lost protection: {loss}")).print();
             }
         }

@@ -10,6 +10,7 @@ use postern_config::{
     AccessPolicy, Attachment, Backend, ClientValidation, Config, Filter, LeafCheck, Limit, Listener,
     PolicyName, Port, RouteName,
 };
+use postern_translate::Plan;
 
 use super::access::{Place, Protection, requires_token};
 use super::policy::limits::covering;
@@ -137,8 +138,9 @@ impl fmt::Display for Shield {
     }
 }
 
-/// Returns a sentence for each protection that requests or backends lose from one configuration of a Gateway to the next.
-pub fn losses(old: &Config, new: &Config) -> Vec<String> {
+/// Returns a sentence for each protection that requests or backends lose from one plan of a served Gateway to the next.
+pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
+    let (old, new) = (&*old_plan.config, &*new_plan.config);
     let mut lines = match super::affected::narrowed(old, new) {
         Some([old, new]) => of_requests(&old, &new),
         None => of_requests(old, new),
@@ -162,13 +164,30 @@ pub fn losses(old: &Config, new: &Config) -> Vec<String> {
             lines.push(format!("backend {key} now gets requests {how}"));
         }
     }
+    lines.extend(of_address_sources(old_plan, new_plan));
     lines
+}
+
+fn of_address_sources(old: &Plan, new: &Plan) -> Option<String> {
+    let fields = old.client_trust.changed_address_sources(&new.client_trust);
+    // `serve` applies these fields only on request, and then by variables.
+    let applies = !fields.is_empty() && old.variables != new.variables;
+    (applies && has_shields(&old.config) && has_shields(&new.config)).then(|| {
+        format!(
+            "its guards may see other client addresses, because of the change to `{}`",
+            fields.join("`, `")
+        )
+    })
+}
+
+fn has_shields(config: &Config) -> bool {
+    !config.rate_limit_policies.is_empty()
+        || Place::all(config).iter().any(|(_, _, place)| !Shields::new(place, true).all.is_empty())
 }
 
 fn of_requests(old: &Config, new: &Config) -> Vec<String> {
     // Comparing tables takes long, and many configurations have nothing to lose.
-    let is_open = |(_, _, place): &(_, _, Place<'_>)| Shields::new(place, true).all.is_empty();
-    if old == new || old.rate_limit_policies.is_empty() && Place::all(old).iter().all(is_open) {
+    if old == new || !has_shields(old) {
         return Vec::new();
     }
     let [before, after] = [old, new].map(ShieldTables::new);

@@ -206,6 +206,38 @@ fn file_that_is_empty_missing_or_half_written_opens_nothing() {
 }
 
 #[test]
+fn empty_source_of_addresses_opens_nothing_and_its_removal_is_reported() {
+    let reference =
+        "infrastructure: {parametersRef: {group: postern.dev, kind: PosternParameters, name: own}}";
+    let site = [SITE, "---", ROUTE, POLICY]
+        .concat()
+        .replace("allow:", "deny:")
+        .replace("listeners:", &format!("{reference}, listeners:"));
+    let parameters = |fields: &str| {
+        format!(
+            "apiVersion: postern.dev/v1alpha1\nkind: PosternParameters\nmetadata: {{name: own}}\nspec: {{dataPlane: {{{fields}}}}}\n"
+        )
+    };
+    let good = parameters("trustedProxies: [127.0.0.0/8], clientAddress: {from: TrustedProxies}");
+    let folder = Folder::with("address-source", &[("site.yaml", &site), ("own.yaml", &good)]);
+    let mut server = Server::start_in(&folder.0, ARGUMENTS.into_iter().chain(["--all-parameters"]));
+    let web = server.listener("default/web main");
+    let status =
+        |clients: &str| get(web, "shop.test", "/admin", &[&format!("x-forwarded-for: {clients}")]).status;
+    for (field, fields) in [
+        ("clientAddress", "trustedProxies: [127.0.0.0/8], clientAddress: "),
+        ("trustedProxies", "trustedProxies: , clientAddress: {from: Hops, hops: 2}"),
+    ] {
+        folder.write("own.yaml", parameters(fields));
+        server.says(&format!("spec.dataPlane.{field}"));
+        assert_eq!(["203.0.113.1, 192.0.2.7", "203.0.113.1"].map(status), [403, 200], "{field}");
+    }
+    folder.write("own.yaml", parameters("trustedProxies: [127.0.0.0/8]"));
+    server.says("sees the addresses of its trusted proxies instead of the client's address");
+    server.says("lost protection: its guards may see other client addresses, because of the change to `clientAddress`");
+}
+
+#[test]
 fn reloads_of_annotated_ingresses_keep_guards_and_report_their_loss() {
     let ingress = |name: &str, path: &str, annotations: &str| {
         format!(

@@ -81,8 +81,8 @@ pub(crate) struct OurGateway {
     pub(crate) warning: Option<String>,
     /// The part of `warning` that is unsafe.
     risk: Option<ObjectRisk>,
-    /// Why it does not see the addresses of clients; `None` if it does, as far as is known.
-    pub(crate) hidden_clients: Option<HiddenClients>,
+    /// Why it does not see the addresses of clients; empty if it does, as far as is known.
+    pub(crate) hidden_clients: Vec<HiddenClients>,
     /// The addresses of its existing Service, which replace those of its own.
     pub(crate) existing_addresses: Option<Vec<GatewayStatusAddress>>,
     /// The certificate that it presents to backends.
@@ -222,6 +222,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     warnings.extend(workload::private_address_warning(inputs.settings, spec, &parameters.spec));
     let risk = hidden_clients.as_ref().and_then(|hidden| hidden.of_connection_limit(key, &config));
     warnings.extend(risk.as_ref().map(ToString::to_string));
+    let behind_proxies = HiddenClients::behind_proxies(&parameters.spec)
+        .filter(|_| parameters::without_cluster::is_deployed(inputs));
     Some(OurGateway {
         risk: risk.map(|risk| ObjectRisk {
             kind: GatewaySpec::KIND,
@@ -233,7 +235,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         refusal,
         unresolved,
         warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
-        hidden_clients,
+        hidden_clients: hidden_clients.into_iter().chain(behind_proxies).collect(),
         existing_addresses,
         client_certificate,
         backends,

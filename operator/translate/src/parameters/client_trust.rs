@@ -30,4 +30,14 @@ impl ClientTrust {
                 .and_then(|service| service.load_balancer_source_ranges.clone()),
         }
     }
+
+    /// Returns the fields of `dataPlane` that say where a client's address comes from, and have another value in `other`.
+    pub fn changed_address_sources(&self, other: &Self) -> Vec<&'static str> {
+        let changes = [
+            ("trustedProxies", self.trusted_proxies != other.trusted_proxies),
+            ("clientAddress", self.client_address != other.client_address),
+            ("proxyProtocol", self.proxy_protocol != other.proxy_protocol),
+        ];
+        changes.into_iter().filter_map(|(field, has_changed)| has_changed.then_some(field)).collect()
+    }
 }

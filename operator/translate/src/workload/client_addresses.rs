@@ -1,4 +1,4 @@
-//! Decides whether the data planes of a Gateway see the addresses of their clients, or those of nodes or a load balancer.
+//! Decides whether the data planes of a Gateway see the addresses of their clients, or those of nodes, a load balancer or proxies.
 
 use k8s_openapi::api::core::v1::Service;
 use postern_api::types::{ClientAddressSource, DataPlaneParameters, PosternParametersSpec};
@@ -9,16 +9,26 @@ use crate::risks::Risk;
 
 const AWS: &str = "service.beta.kubernetes.io/aws-load-balancer";
 
-/// The Service of a Gateway replaces the source address of connections from outside the cluster.
+/// Something in front of a Gateway replaces the source address of its clients' connections.
 #[derive(Debug)]
 pub(crate) struct HiddenClients {
     /// Whether this rests on defaults, because the input does not say what the Gateway's class sets.
     pub(crate) is_assumed: bool,
-    /// Whether a load balancer of AWS connects to the pods directly. Otherwise nodes forward the connections.
-    has_pod_targets: bool,
-    /// Whether the Service is one that the operator does not manage.
-    is_existing: bool,
+    peer: Peer,
     data_plane: DataPlaneParameters,
+}
+
+/// What connects to the data planes in place of the clients.
+#[derive(Debug, PartialEq)]
+enum Peer {
+    /// Nodes, for the Gateway's own Service.
+    Nodes,
+    /// Nodes, for a Service that the operator does not manage.
+    NodesOfExistingService,
+    /// A load balancer of AWS that has the pods as targets.
+    LoadBalancer,
+    /// The HTTP proxies of `trustedProxies`.
+    TrustedProxies,
 }
 
 impl HiddenClients {
@@ -45,16 +55,32 @@ impl HiddenClients {
             (["LoadBalancer", "NodePort"].contains(&kind) || has_external_ips)
                 && spec.external_traffic_policy.as_deref() != Some("Local")
         };
+        let peer = match (has_pod_targets, existing) {
+            (true, _) => Peer::LoadBalancer,
+            (false, Some(_)) => Peer::NodesOfExistingService,
+            (false, None) => Peer::Nodes,
+        };
         hides.then(|| Self {
             is_assumed,
-            is_existing: existing.is_some(),
-            has_pod_targets,
+            peer,
             data_plane: parameters.data_plane.clone().unwrap_or_default(),
         })
     }
 
+    /// Returns `None` unless the parameters trust proxies, and do not say where the client's address comes from.
+    pub(crate) fn behind_proxies(parameters: &PosternParametersSpec) -> Option<Self> {
+        let data_plane = parameters.data_plane.as_ref()?;
+        let hides = !data_plane.trusted_proxies.as_ref()?.is_empty()
+            && data_plane.client_address.is_none()
+            && data_plane.proxy_protocol.is_none();
+        hides.then(|| Self { is_assumed: false, peer: Peer::TrustedProxies, data_plane: data_plane.clone() })
+    }
+
     /// Returns whether neither the PROXY protocol nor a header restores the address on a listener.
     pub(crate) fn affects(&self, listener: &Listener) -> bool {
+        if self.peer == Peer::TrustedProxies {
+            return !listener.protocol.is_layer4();
+        }
         let source = self.data_plane.client_address.as_ref().map(|address| &address.from);
         let reads_header = source.is_some_and(|source| *source != ClientAddressSource::Connection);
         self.affects_connections(listener.port) && (listener.protocol.is_layer4() || !reads_header)
@@ -63,7 +89,7 @@ impl HiddenClients {
     fn affects_connections(&self, port: Port) -> bool {
         if port.transport == Transport::Udp {
             // AWS always preserves the source of datagrams.
-            return !self.has_pod_targets;
+            return self.peer != Peer::LoadBalancer;
         }
         self.data_plane.proxy_protocol.as_ref().is_none_or(|protocol| !protocol.covers(port.number))
     }
@@ -89,18 +115,22 @@ impl HiddenClients {
 
     /// Returns whose addresses the data planes see instead, and how to change that.
     fn source_and_fix(&self) -> (&'static str, &'static str) {
-        match self.has_pod_targets {
-            true => (
+        match self.peer {
+            Peer::TrustedProxies => (
+                "its trusted proxies",
+                "set `dataPlane.clientAddress: {from: TrustedProxies}`, or `{from: Connection}` if the policy is about the proxies",
+            ),
+            Peer::LoadBalancer => (
                 "its load balancer",
                 "add `preserve_client_ip.enabled=true` to the Service annotation \
                  `service.beta.kubernetes.io/aws-load-balancer-target-group-attributes`, or use the PROXY protocol",
             ),
-            false if self.is_existing => (
+            Peer::NodesOfExistingService => (
                 "nodes",
                 "set `externalTrafficPolicy: Local` in the existing Service, or behind a proxy `dataPlane.proxyProtocol` or, \
                  for HTTP requests, `dataPlane.clientAddress`",
             ),
-            false => (
+            Peer::Nodes => (
                 "nodes",
                 "set `service.externalTrafficPolicy: Local` in the PosternParameters of the Gateway or its class, or behind a \
                  proxy `dataPlane.proxyProtocol` or, for HTTP requests, `dataPlane.clientAddress`",

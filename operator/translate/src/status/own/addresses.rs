@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use postern_api::types::AccessPolicySpec;
-use postern_config::{KeyPart, Listener, ObjectKey, RateLimitPolicy, RequestAttribute};
+use postern_config::{Config, KeyPart, Listener, ObjectKey, RateLimitPolicy, RequestAttribute};
 
 use super::findings::gateway_of;
 use crate::gateway::Gateways;
@@ -13,6 +13,7 @@ use crate::risks::Risk;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, host_listeners};
 use crate::stage::Context;
+use crate::workload::client_addresses::HiddenClients;
 
 /// A field that decides by the client's address.
 pub(super) struct AddressUse {
@@ -69,8 +70,29 @@ impl AddressUse {
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
         // A guess is worth a warning only where it would open the policy to everyone.
         let hidden =
-            ours.hidden_clients.as_ref().filter(|hidden| !hidden.is_assumed || self.favors_private)?;
-        let config = &ours.plan.config;
+            ours.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private).find(
+                |hidden| {
+                    self.is_affected(context, (gateway, &ours.plan.config), (target, section), hidden)
+                        == Some(true)
+                },
+            )?;
+        let effect = if self.favors_private {
+            "may take every client for one of a private network"
+        } else {
+            "cannot tell clients apart"
+        };
+        let field = self.field;
+        Some(hidden.risk(gateway, format!("spec.{field}"), &format!("`{field}` {effect}")))
+    }
+
+    /// Returns whether `hidden` affects a listener of the target; `None` if the Gateway does not serve the target.
+    fn is_affected(
+        &self,
+        context: &Context<'_>,
+        (gateway, config): (&ObjectKey, &Config),
+        (target, section): (&Target, Option<&str>),
+        hidden: &HiddenClients,
+    ) -> Option<bool> {
         let is_blind = |listener: &Listener| {
             (self.covers_layer4 || !listener.protocol.is_layer4()) && hidden.affects(listener)
         };
@@ -88,13 +110,7 @@ impl AddressUse {
                 None => served_listeners(config, &prefix).any(|(_, listener)| is_blind(listener)),
             }
         };
-        let effect = if self.favors_private {
-            "may take every client for one of a private network"
-        } else {
-            "cannot tell clients apart"
-        };
-        let field = self.field;
-        is_affected.then(|| hidden.risk(gateway, format!("spec.{field}"), &format!("`{field}` {effect}")))
+        Some(is_affected)
     }
 }
 

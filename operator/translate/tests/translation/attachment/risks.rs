@@ -172,6 +172,7 @@ fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
     let pod_targets = json!({ "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type": "ip" });
     let proxied =
         |field: &str, value| json!({ "dataPlane": { "trustedProxies": ["10.0.0.0/8"], field: value } });
+    let internal = |spec| with(spec, "", "service", json!({ "type": "ClusterIP" }));
     let mut translator = Translator::default();
     for policy in policies {
         let mut snapshot = world(&[web.clone(), policy]);
@@ -188,6 +189,9 @@ fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
             (proxied("proxyProtocol", json!({})), ""),
             (proxied("proxyProtocol", json!({ "ports": [443] })), "addresses of nodes"),
             (proxied("clientAddress", json!({ "from": "TrustedProxies" })), ""),
+            (internal(proxied("requestId", json!({}))), "addresses of its trusted proxies"),
+            (internal(proxied("clientAddress", json!({ "from": "Connection" }))), ""),
+            (internal(proxied("proxyProtocol", json!({}))), ""),
             (proxied("connectionsPerClient", json!(10)), "`dataPlane.connectionsPerClient`"),
         ] {
             add(&mut snapshot, resource("postern.dev/v1alpha1", "PosternParameters", "own", spec));
