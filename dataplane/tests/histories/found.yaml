@@ -127,3 +127,10 @@ a refresh that hangs keeps no old backend:
   - open: {}
   - cancel: 0
   - pod: [a, 1, add]
+
+a stream that fills the cache keeps no old backend:
+  - service: [a, {limits: {isPerEndpoint: true, pending: 4, requests: 4}}]
+  - route: [one, {traffic: {cache: {maxObject: 4096}}}]
+  - open: {route: one, shared: fresh}
+  - pod: [a, 0, remove]
+  - release: [0, stream]

@@ -108,7 +108,7 @@ fn spawn(
     let (to_client, interims) = mpsc::channel(MAX_INTERIMS);
     let (detached, wanted) = Detached::new(request.live.downstream.request().clone(), to_client.clone());
     let (is_shared, context) = (lead.is_some(), Arc::clone(request.live.context));
-    let outbound = Outbound::new(request, latest, detached);
+    let outbound = Outbound::new(request, detached);
     let (lookup, client) = (request.lookup, Some(client));
     let mut fetch = Fetch { outbound, lookup, ticket: Arc::clone(&ticket), lead, stale, client };
     let unwanted = async move {
@@ -123,7 +123,7 @@ fn spawn(
     tokio::spawn(async move {
         tokio::select! {
             biased;
-            () = fetch.run(until) => fetch.outbound.report(),
+            () = fetch.run(latest, until) => fetch.outbound.report(),
             () = unwanted => {}
         }
     });
@@ -131,7 +131,7 @@ fn spawn(
 }
 
 impl Fetch {
-    async fn run(&mut self, mut until: Option<Instant>) {
+    async fn run(&mut self, latest: Local<Latest>, mut until: Option<Instant>) {
         let was_stale = self.stale.is_some();
         loop {
             let request = self.outbound.downstream.request_mut();
@@ -144,7 +144,7 @@ impl Fetch {
                 validators.write_into(request);
             }
             let sent = Instant::now();
-            let received = match self.outbound.send(until).await {
+            let received = match self.outbound.send(&latest, until).await {
                 Ok(received) => received,
                 Err(stop) => return self.fail(stop),
             };
@@ -158,7 +158,7 @@ impl Fetch {
             let answered = validators.filter(|_| status == StatusCode::NOT_MODIFIED);
             if let Some(stale) = self.stale.take().filter(|_| !status.is_server_error()) {
                 if answered.as_ref().is_some_and(|asked| asked.are_confirmed_by(&received.upstream.head())) {
-                    return self.confirm(&stale, *received, sent);
+                    return self.confirm(&stale, *received, &latest, sent);
                 }
                 self.ticket.discard(&stale);
             }
@@ -167,8 +167,12 @@ impl Fetch {
                 self.outbound.finish(*received, &Ok(()));
                 continue;
             }
-            let reason = match self.admit(&received, sent) {
-                Ok((draft, body)) => return self.fill(received, draft, body, was_stale).await,
+            let reason = match self.admit(&received, &latest, sent) {
+                Ok((draft, body)) => {
+                    // The body may be a stream, which must not keep a withdrawn backend in memory.
+                    drop(latest);
+                    return self.fill(received, draft, body, was_stale).await;
+                }
                 Err(reason) => reason,
             };
             self.answer(Ok(Answer::Passed(received, CacheOutcome::Miss { was_stale, reason: Some(reason) })));
@@ -185,8 +189,13 @@ impl Fetch {
     }
 
     /// Decides whether a response is stored. [`Reason::Partial`] means that the whole response would be.
-    fn admit(&self, received: &Received, sent: Instant) -> Result<(Draft, GrowingBody), Reason> {
-        self.check_source(received)?;
+    fn admit(
+        &self,
+        received: &Received,
+        latest: &Latest,
+        sent: Instant,
+    ) -> Result<(Draft, GrowingBody), Reason> {
+        self.check_source(received, latest)?;
         let head = received.upstream.head();
         if self.outbound.passage.filters.replacement(head.status, ErrorSource::Backend).is_some() {
             return Err(Reason::Status);
@@ -217,21 +226,17 @@ impl Fetch {
     }
 
     /// Fails if a response depends on something that has changed since the key was made.
-    fn check_source(&self, received: &Received) -> Result<(), Reason> {
+    fn check_source(&self, received: &Received, latest: &Latest) -> Result<(), Reason> {
         if received.attempt.has_login {
             return Err(Reason::ConnectionLogin);
         }
-        if self.outbound.latest.get().origin() == self.lookup.origin {
-            Ok(())
-        } else {
-            Err(Reason::Invalidated)
-        }
+        if latest.get().origin() == self.lookup.origin { Ok(()) } else { Err(Reason::Invalidated) }
     }
 
     /// Follows a 304. If its headers forbid storing, only this client gets them.
-    fn confirm(&mut self, stale: &Arc<Entry>, received: Received, sent: Instant) {
+    fn confirm(&mut self, stale: &Arc<Entry>, received: Received, latest: &Latest, sent: Instant) {
         let draft = stale.updated(&received.upstream.head(), &self.lookup.terms, sent);
-        let verdict = self.check_source(&received).and(draft.verdict);
+        let verdict = self.check_source(&received, latest).and(draft.verdict);
         let entry = draft.complete(stale.body.clone()).map(Arc::new);
         self.outbound.finish(received, &Ok(()));
         let stored = verdict.and_then(|_| self.store(entry.as_ref()));

@@ -32,7 +32,6 @@ pub(super) struct Outbound {
     /// Has only the rewrites, the settings of TrafficPolicies, the places in limits, and who has sent the request.
     pub(super) passage: Passage<'static>,
     destination: OwnedDestination,
-    pub(super) latest: Local<Latest>,
     pub(super) lineage: Local<Lineage>,
     pub(super) deadlines: Deadlines,
     record: RequestRecord,
@@ -57,7 +56,7 @@ pub(super) struct Attempts {
 }
 
 impl Outbound {
-    pub(super) fn new(request: &mut Cached<'_, '_, '_>, latest: Local<Latest>, detached: Detached) -> Self {
+    pub(super) fn new(request: &mut Cached<'_, '_, '_>, detached: Detached) -> Self {
         let context = Arc::clone(request.live.context);
         let mut passage = of_same_client(request.passage, &context);
         passage.filters.traffic = request.passage.filters.traffic.clone();
@@ -74,7 +73,6 @@ impl Outbound {
             context,
             passage,
             destination: OwnedDestination::new(request.destination, request.matched),
-            latest,
             lineage: request.lineage.clone(),
             deadlines: Deadlines::new(),
             record,
@@ -85,7 +83,11 @@ impl Outbound {
     }
 
     /// Sends the request, and waits for the response head. Without `until`, it has the whole timeout of its rule.
-    pub(super) async fn send(&mut self, until: Option<Instant>) -> Result<Box<Received>, Stop> {
+    pub(super) async fn send(
+        &mut self,
+        latest: &Local<Latest>,
+        until: Option<Instant>,
+    ) -> Result<Box<Received>, Stop> {
         if self.unreported.is_none() {
             self.unreported = Some(Instant::now());
             if let Some(observation) = self.observation.clone() {
@@ -94,7 +96,7 @@ impl Outbound {
         }
         self.not_stored = Some(Reason::Incomplete);
         (self.record.status, self.record.connect, self.record.progress.first_byte) = (0, None, None);
-        let ended = self.call(until).await;
+        let ended = self.call(latest, until).await;
         let (status, reason) = match &ended {
             Ok(received) => (Some(received.upstream.head().status), None),
             Err(Stop::Reply(reply)) => (Some(reply.status), None),
@@ -104,8 +106,8 @@ impl Outbound {
         ended
     }
 
-    async fn call(&mut self, until: Option<Instant>) -> Result<Box<Received>, Stop> {
-        let Self { downstream, context, passage, destination, latest, lineage, deadlines, record, .. } = self;
+    async fn call(&mut self, latest: &Local<Latest>, until: Option<Instant>) -> Result<Box<Received>, Stop> {
+        let Self { downstream, context, passage, destination, lineage, deadlines, record, .. } = self;
         let (now, destination) = (Instant::now(), destination.get()?);
         let (timeouts, idle) = passage.filters.timeouts(&destination.rule.timeouts);
         let idle = IdleTimeout::of_request(context.limits(), timeouts).replaced_by(idle);
