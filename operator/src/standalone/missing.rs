@@ -44,6 +44,35 @@ pub fn unused_secrets(snapshot: &Snapshot, mut given: Vec<ObjectKey>) -> Option<
     })
 }
 
+/// Returns one warning for those PosternParameters that say where client addresses come from, and apply to no Gateway.
+pub fn unused_address_sources(snapshot: &Snapshot) -> Option<Notice> {
+    let objects = &snapshot.objects;
+    let of_classes = objects.gateways.values().filter_map(|gateway| {
+        let class = objects.gateway_classes.get(&ObjectKey::new("", &gateway.spec.gateway_class_name))?;
+        let reference = class.spec.parameters_ref.as_ref()?;
+        Some(ObjectKey::new(reference.namespace.as_ref()?, &reference.name))
+    });
+    let of_gateways = objects.gateways.iter().filter_map(|(key, gateway)| {
+        let reference = gateway.spec.infrastructure.as_ref()?.parameters_ref.as_ref()?;
+        Some(ObjectKey::new(&key.namespace, &reference.name))
+    });
+    let used = BTreeSet::from_iter(of_classes.chain(of_gateways));
+    let unused = objects
+        .parameters
+        .iter()
+        .filter(|(key, parameters)| parameters.has_address_source() && !used.contains(*key));
+    let names = Vec::from_iter(unused.map(|(key, _)| key.to_string()));
+    (!names.is_empty()).then(|| {
+        warning(
+            &format!(
+                "no Gateway uses PosternParameters {}, so guards may see proxies instead of clients",
+                first_few(&names)
+            ),
+            "check `parametersRef` of the Gateway or its class, and the name of the class",
+        )
+    })
+}
+
 /// Returns one warning for all Services and ServiceImports that routes use and that have no EndpointSlice.
 fn without_endpoints(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) -> Option<Notice> {
     let lacking = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));

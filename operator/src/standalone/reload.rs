@@ -153,6 +153,7 @@ impl Reloader {
         snapshot.last_good = self.last_good.follow(&snapshot.objects);
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         lines.extend(missing::unused_secrets(&snapshot, given));
+        lines.extend(missing::unused_address_sources(&snapshot));
         snapshot.objects.share_with(&self.objects);
         let plans = self.translate(&snapshot).plans;
         if self.dev.is_none() {

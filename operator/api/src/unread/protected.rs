@@ -1,7 +1,6 @@
 //! Decides whether a document that is not understood could have protected requests.
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
@@ -78,7 +77,7 @@ impl<'a> Protected<'a> {
             // Files can leave a class out. Its Gateways would run without its parameters, which say who the client is.
             Role::Class => {
                 self.has_guards()
-                    && (words.has_any(&["parametersRef"]) || self.may_have_lost_parameters(name))
+                    && (words.has_any(&["parametersRef"]) || self.may_have_lost_parameters(words, name))
             }
             _ => kind.kind == "Namespace" && self.needs_namespace(name),
         }
@@ -105,7 +104,7 @@ impl<'a> Protected<'a> {
             || words.has_exactly("ingress kubernetes") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
             || words.has_exactly("ConfigMap ingress nginx controller") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
             || words.has_exactly("controllerName parametersRef") && self.has_guards()
-            || words.has_exactly("GatewayClass") && self.has_guards() && self.may_have_lost_parameters(None)
+            || words.has_exactly("GatewayClass") && self.has_guards() && self.may_have_lost_parameters(words, None)
             || !words.has_exactly("spec") && words.has_exactly("labels") && self.needs_namespace(None)
             // The first part of such an object is valid by itself, and is served without these settings.
             || *is_fragment && words.has_any(&["frontend", "subjectAltNames", "options", "claims", "parametersRef", "clientAddress", "unverifiedTLS"])
@@ -123,19 +122,12 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a class has Gateways, while nothing refers to some PosternParameters. `None` stands for any name.
-    fn may_have_lost_parameters(&self, class: Option<&str>) -> bool {
-        let ObjectSet { gateway_classes, gateways, parameters, .. } = self.objects;
-        let of_classes = gateway_classes.values().filter_map(|valid| {
-            let reference = valid.spec.parameters_ref.as_ref()?;
-            Some(ObjectKey::new(reference.namespace.as_ref()?, &reference.name))
-        });
-        let of_gateways = gateways.iter().filter_map(|(key, gateway)| {
-            let reference = gateway.spec.infrastructure.as_ref()?.parameters_ref.as_ref()?;
-            Some(ObjectKey::new(&key.namespace, &reference.name))
-        });
-        let referred = BTreeSet::from_iter(of_classes.chain(of_gateways));
-        parameters.keys().any(|key| !referred.contains(key))
+    /// Returns whether a class may be Postern's, has Gateways, and could have referred to a source of client addresses. `None` stands
+    /// for any name.
+    fn may_have_lost_parameters(&self, words: &Words, class: Option<&str>) -> bool {
+        let ObjectSet { gateways, parameters, .. } = self.objects;
+        (words.has_any(&["postern"]) || !words.has_any(&["controllerName"]))
+            && parameters.values().any(|candidate| candidate.has_address_source())
             && gateways
                 .values()
                 .any(|gateway| class.is_none_or(|name| gateway.spec.gateway_class_name == name))

@@ -238,6 +238,39 @@ fn empty_source_of_addresses_opens_nothing_and_its_removal_is_reported() {
 }
 
 #[test]
+fn invalid_class_closes_gateways_only_if_it_may_have_had_their_source_of_addresses() {
+    for (controller, field, expected) in [
+        ("postern", "trustedProxies: [10.0.0.0/8]", [500, 500, 500]),
+        ("postern", "workers: 1", [403, 200, 200]),
+        ("other", "trustedProxies: [10.0.0.0/8]", [403, 200, 200]),
+    ] {
+        let objects = format!(
+            "{ROUTE}{POLICY}---
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {{name: second}}
+spec: {{controllerName: {controller}.dev/gateway-controller, params: {{name: own}}}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {{name: without-routes}}
+spec: {{gatewayClassName: second, listeners: [{{name: main, port: 80, protocol: HTTP}}]}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {{name: own}}
+spec: {{dataPlane: {{{field}}}}}
+"
+        );
+        let (_folder, mut server, web) = serve("invalid-class", &objects);
+        assert_eq!(statuses(web), expected, "{controller}, {field}");
+        if field.starts_with("trustedProxies") {
+            server.says("no Gateway uses PosternParameters default/own");
+        }
+    }
+}
+
+#[test]
 fn reloads_of_annotated_ingresses_keep_guards_and_report_their_loss() {
     let ingress = |name: &str, path: &str, annotations: &str| {
         format!(

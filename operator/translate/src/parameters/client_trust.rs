@@ -1,7 +1,10 @@
 //! The parameters that decide which peers reach a Gateway, and what they may say about their clients.
 
+use std::collections::BTreeSet;
+
 use postern_api::types::{
-    ClientAddressParameters, ForwardClientCertificate, PosternParametersSpec, ProxyProtocolParameters,
+    ClientAddressParameters, ClientAddressSource, ForwardClientCertificate, PosternParametersSpec,
+    ProxyProtocolParameters,
 };
 use serde::Serialize;
 
@@ -31,13 +34,42 @@ impl ClientTrust {
         }
     }
 
-    /// Returns the fields of `dataPlane` that say where a client's address comes from, and have another value in `other`.
-    pub fn changed_address_sources(&self, other: &Self) -> Vec<&'static str> {
+    /// Returns the fields of `dataPlane` whose change in `newer` can make guards see another address than the client's.
+    pub fn changed_address_sources(&self, newer: &Self) -> Vec<&'static str> {
+        let [old_proxies, new_proxies] =
+            [self, newer].map(|trust| BTreeSet::from_iter(trust.trusted_proxies.iter().flatten()));
+        let finds_clients = self.client_address.is_none()
+            && newer
+                .client_address
+                .as_ref()
+                .is_some_and(|address| address.from == ClientAddressSource::TrustedProxies);
         let changes = [
-            ("trustedProxies", self.trusted_proxies != other.trusted_proxies),
-            ("clientAddress", self.client_address != other.client_address),
-            ("proxyProtocol", self.proxy_protocol != other.proxy_protocol),
+            ("trustedProxies", old_proxies != new_proxies),
+            ("clientAddress", self.client_address != newer.client_address && !finds_clients),
+            ("proxyProtocol", self.proxy_protocol != newer.proxy_protocol),
         ];
         changes.into_iter().filter_map(|(field, has_changed)| has_changed.then_some(field)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn trust(proxies: &[&str], address: &Value) -> ClientTrust {
+        let spec = json!({ "dataPlane": { "trustedProxies": proxies, "clientAddress": address } });
+        ClientTrust::of(&serde_json::from_value(spec).expect("parameters"))
+    }
+
+    #[test]
+    fn reordered_proxies_and_the_recommended_source_lose_nothing() {
+        let blind = trust(&["10.0.0.0/8", "192.0.2.0/24"], &Value::Null);
+        let fixed = trust(&["192.0.2.0/24", "10.0.0.0/8"], &json!({ "from": "TrustedProxies" }));
+        assert_eq!(blind.changed_address_sources(&fixed), [""; 0]);
+        assert_eq!(fixed.changed_address_sources(&blind), ["clientAddress"]);
+        let any_peer = trust(&[], &json!({ "from": "Hops", "hops": 1 }));
+        assert_eq!(blind.changed_address_sources(&any_peer), ["trustedProxies", "clientAddress"]);
     }
 }

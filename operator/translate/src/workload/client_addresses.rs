@@ -29,6 +29,8 @@ enum Peer {
     LoadBalancer,
     /// The HTTP proxies of `trustedProxies`.
     TrustedProxies,
+    /// HTTP proxies whose headers count only for Ingresses.
+    ProxiesOfIngresses,
 }
 
 impl HiddenClients {
@@ -67,19 +69,31 @@ impl HiddenClients {
         })
     }
 
-    /// Returns `None` unless the parameters trust proxies, and do not say where the client's address comes from.
+    /// Returns `None` unless the parameters trust proxies, and routes do not take the client's address from their headers.
     pub(crate) fn behind_proxies(parameters: &PosternParametersSpec) -> Option<Self> {
         let data_plane = parameters.data_plane.as_ref()?;
-        let hides = !data_plane.trusted_proxies.as_ref()?.is_empty()
-            && data_plane.client_address.is_none()
-            && data_plane.proxy_protocol.is_none();
-        hides.then(|| Self { is_assumed: false, peer: Peer::TrustedProxies, data_plane: data_plane.clone() })
+        data_plane.trusted_proxies.as_ref()?.first()?;
+        let only_for_ingresses =
+            data_plane.ingress_headers.as_ref().and_then(|headers| headers.trust_only_for_ingresses);
+        let peer = match data_plane.client_address.as_ref().map(|address| address.from) {
+            None => Peer::TrustedProxies,
+            Some(source) if source != ClientAddressSource::Connection && only_for_ingresses == Some(true) => {
+                Peer::ProxiesOfIngresses
+            }
+            Some(_) => return None,
+        };
+        Some(Self { is_assumed: false, peer, data_plane: data_plane.clone() })
+    }
+
+    /// Returns whether the routes that are made of Ingresses still see their clients.
+    pub(crate) fn spares_ingresses(&self) -> bool {
+        self.peer == Peer::ProxiesOfIngresses
     }
 
     /// Returns whether neither the PROXY protocol nor a header restores the address on a listener.
     pub(crate) fn affects(&self, listener: &Listener) -> bool {
-        if self.peer == Peer::TrustedProxies {
-            return !listener.protocol.is_layer4();
+        if matches!(self.peer, Peer::TrustedProxies | Peer::ProxiesOfIngresses) {
+            return !listener.protocol.is_layer4() && self.affects_connections(listener.port);
         }
         let source = self.data_plane.client_address.as_ref().map(|address| &address.from);
         let reads_header = source.is_some_and(|source| *source != ClientAddressSource::Connection);
@@ -119,6 +133,10 @@ impl HiddenClients {
             Peer::TrustedProxies => (
                 "its trusted proxies",
                 "set `dataPlane.clientAddress: {from: TrustedProxies}`, or `{from: Connection}` if the policy is about the proxies",
+            ),
+            Peer::ProxiesOfIngresses => (
+                "its proxies, on hosts that routes can serve,",
+                "list the networks of the proxies in `proxy-real-ip-cidr` of the ConfigMap, or in `dataPlane.trustedProxies`",
             ),
             Peer::LoadBalancer => (
                 "its load balancer",

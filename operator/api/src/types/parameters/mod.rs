@@ -55,6 +55,15 @@ pub struct Parameters {
     pub spec: Value,
 }
 
+impl Parameters {
+    /// Returns whether they set a field that says where the address of a client comes from.
+    pub fn has_address_source(&self) -> bool {
+        ["clientAddress", "proxyProtocol", "trustedProxies"]
+            .iter()
+            .any(|field| !self.spec["dataPlane"][field].is_null())
+    }
+}
+
 /// Settings for the data planes of Gateways. Every field is optional. A field that is not set takes its value from the parameters
 /// of the GatewayClass, or else has its default. Lists, `backendRef`, `samplingRate` and `clientAddress` are replaced as a whole.
 /// Everything else is merged field by field. `postern serve` applies only `dataPlane`, `backends`, `telemetry`, `listenerSets`

@@ -69,13 +69,11 @@ impl AddressUse {
         context.inputs.depend_on_serving(&Target::gateway(gateway));
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
         // A guess is worth a warning only where it would open the policy to everyone.
-        let hidden =
-            ours.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private).find(
-                |hidden| {
-                    self.is_affected(context, (gateway, &ours.plan.config), (target, section), hidden)
-                        == Some(true)
-                },
-            )?;
+        let mut causes =
+            ours.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
+        let served = (gateway, &*ours.plan.config);
+        let hidden = causes
+            .find(|hidden| self.is_affected(context, served, (target, section), hidden) == Some(true))?;
         let effect = if self.favors_private {
             "may take every client for one of a private network"
         } else {
@@ -97,6 +95,9 @@ impl AddressUse {
             (self.covers_layer4 || !listener.protocol.is_layer4()) && hidden.affects(listener)
         };
         let is_affected = if let Some(name) = target.route_name() {
+            if hidden.spares_ingresses() && crate::ingress_of(&name.key).is_some() {
+                return Some(false);
+            }
             let attachments = match context.results::<RouteResults>().peek(&name)?.at(gateway)? {
                 ServedRoute::Http(route) => &route.attachments,
                 ServedRoute::Layer4(route) => &route.attachments,

@@ -192,6 +192,19 @@ fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
             (internal(proxied("requestId", json!({}))), "addresses of its trusted proxies"),
             (internal(proxied("clientAddress", json!({ "from": "Connection" }))), ""),
             (internal(proxied("proxyProtocol", json!({}))), ""),
+            (
+                internal(proxied("proxyProtocol", json!({ "ports": [443] }))),
+                "addresses of its trusted proxies",
+            ),
+            (
+                internal(with(
+                    proxied("clientAddress", json!({ "from": "TrustedProxies" })),
+                    "/dataPlane",
+                    "ingressHeaders",
+                    json!({ "trustOnlyForIngresses": true }),
+                )),
+                "on hosts that routes can serve",
+            ),
             (proxied("connectionsPerClient", json!(10)), "`dataPlane.connectionsPerClient`"),
         ] {
             add(&mut snapshot, resource("postern.dev/v1alpha1", "PosternParameters", "own", spec));
