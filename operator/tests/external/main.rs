@@ -9,4 +9,5 @@ mod readme;
 mod render;
 mod revisions;
 mod server;
+mod system_tools;
 mod witnesses;

@@ -1,10 +1,9 @@
 //! Spellings that users know from other tools work, or get a tip.
 
 use std::net::TcpListener;
-use std::process::Command;
 
 use postern_support::folder::Folder;
-use postern_support::run::{postern, program};
+use postern_support::run::postern;
 use postern_support::transcript::{finish, run, transcript};
 
 use super::{is_same, says};
@@ -155,18 +154,6 @@ fn operator_takes_its_log_level_from_postern_log_and_then_from_rust_log() {
         let seen = transcript("", &finish(command, ""));
         assert!(seen.contains(reported) && seen.matches("=loud").count() == 1, "{seen}");
     }
-}
-
-#[test]
-fn examples_of_completions_work_in_an_empty_home() {
-    let help = String::from_utf8(run("completions --help", "").stdout).expect("UTF-8");
-    let (_, examples) = help.split_once("Examples:\n").expect("the help has examples");
-    let home = Folder::with_shop("completions");
-    let mut shell = Command::new("/bin/sh");
-    shell.args(["-ec", &examples.replace("  postern ", "\"$0\" ")]).arg(program()).env("HOME", &home.0);
-    let output = finish(shell, "");
-    assert!(output.status.success(), "{output:?}");
-    assert!(home.0.join(".config/fish/completions/postern.fish").is_file());
 }
 
 #[test]
