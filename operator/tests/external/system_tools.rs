@@ -5,6 +5,7 @@ use std::process::Command;
 
 use postern_support::client::get;
 use postern_support::folder::Folder;
+use postern_support::pages::recipe_of;
 use postern_support::run::program;
 use postern_support::server::Server;
 use postern_support::transcript::{finish, run};
@@ -23,11 +24,8 @@ fn examples_of_completions_work_in_an_empty_home() {
 
 #[test]
 fn gzip_decodes_a_response_of_the_recipe_for_compression() {
-    let page = fs::read_to_string("../docs/guides/policies.md").expect("the page exists");
-    let (_, section) = page.split_once("# Compress responses with gzip\n").expect("the page has the recipe");
-    let recipe =
-        section.split("```").find_map(|block| block.strip_prefix("yaml\n")).expect("the recipe has YAML");
-    let folder = Folder::with("recipe-gzip", &[("recipe.yaml", recipe)]);
+    let recipe = recipe_of("../docs/guides/policies.md", "Compress responses with gzip");
+    let folder = Folder::with("recipe-gzip", &[("recipe.yaml", recipe.as_str())]);
     fs::copy("../docs/quickstart.yaml", folder.0.join("quickstart.yaml")).expect("the example exists");
     let mut server = Server::start_in(&folder.0, ["-f", ".", "--dev", "--bind", "80=127.0.0.1:0"]);
     let long = format!("/menu/{}", "coffee-".repeat(300));

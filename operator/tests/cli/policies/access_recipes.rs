@@ -4,9 +4,10 @@ use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::thread;
 
+use postern_support::pages::recipe_of;
 use postern_support::run::TIMEOUT;
 
-use super::recipes::{Cafe, recipe_of};
+use super::recipes::Cafe;
 
 fn recipe(heading: &str) -> String {
     recipe_of("../docs/guides/access.md", heading)

@@ -10,6 +10,7 @@ use postern_dataplane_support::origin::Origin;
 use postern_dataplane_support::tls_origin::TlsOrigin;
 use postern_support::client::{Response, get};
 use postern_support::folder::Folder;
+use postern_support::pages::recipe_of;
 use postern_support::run::{TIMEOUT, postern};
 use postern_support::server::Server;
 use postern_support::transcript::{finish, run};
@@ -25,14 +26,6 @@ const MI: usize = 1 << 20;
 /// Returns the YAML below a heading of the guide.
 fn recipe(heading: &str) -> String {
     recipe_of(PAGE, heading)
-}
-
-/// Returns the YAML below a heading of a page.
-pub(super) fn recipe_of(page: &str, heading: &str) -> String {
-    let page = fs::read_to_string(page).expect("the page exists");
-    let (_, section) = page.split_once(&format!("# {heading}\n")).expect("the page has the recipe");
-    let (_, yaml) = section.split_once("```yaml\n").expect("the recipe has YAML");
-    yaml.split_once("```").expect("the block ends").0.to_owned()
 }
 
 /// `postern serve` with the quickstart and a recipe.
