@@ -53,7 +53,7 @@ pub fn unused_address_sources(snapshot: &Snapshot) -> Option<Notice> {
         Some(ObjectKey::new(reference.namespace.as_ref()?, &reference.name))
     });
     let of_gateways = objects.gateways.iter().filter_map(|(key, gateway)| {
-        let reference = gateway.spec.infrastructure.as_ref()?.parameters_ref.as_ref()?;
+        let reference = gateway.spec.parameters_ref()?;
         Some(ObjectKey::new(&key.namespace, &reference.name))
     });
     let used = BTreeSet::from_iter(of_classes.chain(of_gateways));

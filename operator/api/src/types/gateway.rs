@@ -37,6 +37,13 @@ pub struct GatewaySpec {
     pub unknown: UnknownFields,
 }
 
+impl GatewaySpec {
+    /// Returns the reference to the Gateway's own parameters, which are in its namespace.
+    pub fn parameters_ref(&self) -> Option<&ParametersReference> {
+        self.infrastructure.as_ref()?.parameters_ref.as_ref()
+    }
+}
+
 /// A requested address.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

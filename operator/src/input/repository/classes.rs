@@ -66,8 +66,7 @@ pub fn adopt(objects: &mut ObjectSet, classes: &[String]) -> Vec<String> {
 /// Returns a warning for each class that is not in the input, and whose Gateways are refused for another controller's parameters.
 fn adoptable(objects: &ObjectSet) -> BTreeSet<String> {
     let warning = |spec: &GatewaySpec| {
-        let (class, parameters) =
-            (&spec.gateway_class_name, spec.infrastructure.as_ref()?.parameters_ref.as_ref()?);
+        let (class, parameters) = (&spec.gateway_class_name, spec.parameters_ref()?);
         let is_unknown =
             !class.contains("postern") && !objects.gateway_classes.contains_key(&ObjectKey::new("", class));
         (is_unknown && parameters.group != OWN_GROUP).then(|| {

@@ -16,9 +16,7 @@ mod unsupported;
 
 use std::sync::Arc;
 
-use postern_api::types::{
-    BackendParameters, Gateway, GatewaySpec, GatewayStatusAddress, Kind, ParametersReference, ProtocolType,
-};
+use postern_api::types::{BackendParameters, Gateway, GatewaySpec, GatewayStatusAddress, Kind, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
 
 use self::deployed::Deployed;
@@ -160,7 +158,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         Ok(parameters) => (parameters, None),
         Err(refusal) => (GatewayParameters::fallback(class.clone()), Some(refusal)),
     };
-    let own = reference(spec).filter(|_| invalid.is_some());
+    let own = spec.parameters_ref().filter(|_| invalid.is_some());
     let backends = own.and_then(|own| {
         parameters::backends::despite_errors(inputs, &key.namespace, own, class.clone().ok()?)
     });
@@ -175,7 +173,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let refusal = invalid.or(unsupported);
     let mut notes = unsupported::ignored_fields(key, spec);
     notes.extend(
-        reference(spec)
+        spec.parameters_ref()
             .filter(|_| refusal.is_none())
             .into_iter()
             .flat_map(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
@@ -282,7 +280,8 @@ fn parameters(
             "`infrastructure.{field}` sets `{reserved}`, which is reserved for controllers: remove it"
         )));
     }
-    let own = reference(gateway)
+    let own = gateway
+        .parameters_ref()
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
     let below = replaced.map(|replaced| replaced.parameters(inputs)).transpose()?;
@@ -297,10 +296,6 @@ fn parameters(
         )));
     }
     Ok(merged)
-}
-
-fn reference(gateway: &GatewaySpec) -> Option<&ParametersReference> {
-    gateway.infrastructure.as_ref()?.parameters_ref.as_ref()
 }
 
 /// Puts together what data planes get of the listeners.
