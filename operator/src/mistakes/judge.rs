@@ -54,9 +54,15 @@ impl Served {
 
     /// Describes what `changed` protects less.
     fn losses_in(&self, changed: &Self) -> Vec<String> {
-        let plans = self.0.translation.plans.iter();
-        let both = plans.filter_map(|(gateway, old)| Some((old, changed.0.translation.plans.get(gateway)?)));
-        both.flat_map(|(old, new)| losses(old, new, &changed.0.snapshot.objects)).collect()
+        let mut all = Vec::new();
+        for (gateway, new) in &changed.0.translation.plans {
+            if let Some(old) = self.0.translation.plans.get(gateway) {
+                all.extend(losses(old, new, &changed.0.snapshot.objects));
+            } else if reaches_any(&new.config, &ShieldTables::new(&new.config)) {
+                all.push(format!("backends are reached through the new Gateway {gateway}"));
+            }
+        }
+        all
     }
 }
 
@@ -137,7 +143,7 @@ fn losses(old_plan: &Plan, new_plan: &Plan, new_objects: &ObjectSet) -> Vec<Stri
     // A policy that is gone has been counted above.
     if old_plan.client_trust != new_plan.client_trust
         && !new.access_policies.is_empty()
-        && new.backends.keys().any(|key| is_reached(new, &after, key))
+        && reaches_any(new, &after)
     {
         all.push("the client's address has another source".into());
     }
@@ -185,6 +191,10 @@ fn size_limits(config: &Config, tables: &ShieldTables) -> BTreeMap<(String, Rout
         }
     }
     limits
+}
+
+fn reaches_any(config: &Config, tables: &ShieldTables) -> bool {
+    config.backends.keys().any(|key| is_reached(config, tables, key))
 }
 
 /// Returns whether a request can reach a backend.

@@ -39,6 +39,8 @@ macro_rules! objects {
             /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set has a
             /// valid object of that name.
             pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
+            /// The rejected documents of files that may be Gateways, even if an error hides their kind or name.
+            pub possible_gateways: Arc<[crate::unread::PossibleGateway]>,
         }
 
         /// An object of a kind that we read.

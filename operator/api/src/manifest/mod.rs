@@ -207,6 +207,7 @@ impl<'a> Loading<'a> {
         for (kind, key, index) in closed.stand_ins {
             loaded.origins.insert((kind, key), rejected[index].place.clone());
         }
+        loaded.objects.possible_gateways = rejected.iter().filter_map(Rejected::possible_gateway).collect();
         let nameless = rejected.iter().filter(|document| document.name().is_none());
         loaded.garbled = nameless.map(|document| document.place.source.clone()).collect();
         loaded.closing = closed.protecting.iter().map(|index| rejected[*index].place.clone()).collect();

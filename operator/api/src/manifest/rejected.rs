@@ -5,7 +5,7 @@ use postern_config::ObjectKey;
 use super::tree::{Content, Finding, Node};
 use super::{Origin, identity, object};
 use crate::kinds::{Invalid, Role};
-use crate::unread::{Mistake, Unread, Words};
+use crate::unread::{Mistake, PossibleGateway, Unread, Words};
 
 /// The fields that follow the kind of an object.
 const PARTS: [&str; 3] = ["metadata", "spec", "data"];
@@ -51,6 +51,11 @@ impl Rejected {
         let kind =
             unread.kind.filter(|kind| unread.value["kind"] == kind.kind || kind.role == Role::Support)?;
         Some((kind.kind, ObjectKey::new(unread.namespace()?, unread.name()?)))
+    }
+
+    /// Returns `None` if it cannot have been meant as a Gateway.
+    pub(super) fn possible_gateway(&self) -> Option<PossibleGateway> {
+        PossibleGateway::of(&self.unread, Invalid::InFile(self.place.to_string()))
     }
 }
 

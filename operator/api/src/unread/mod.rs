@@ -8,6 +8,7 @@ mod bodies;
 mod caches;
 mod config_maps;
 pub(crate) mod empty;
+mod gateways;
 mod policies;
 mod protected;
 mod routes;
@@ -21,6 +22,7 @@ use serde_json::Value;
 
 pub use self::bodies::SMALLEST_BODY_LIMIT;
 pub(crate) use self::config_maps::misplaced_data;
+pub use self::gateways::PossibleGateway;
 pub use self::policies::GUARD_KINDS;
 use self::protected::Protected;
 pub(crate) use self::protected::invalid_guarded_hosts;

@@ -1,6 +1,7 @@
 //! Decides whether a document that is not understood could have protected requests.
 
 use std::cell::OnceCell;
+use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
@@ -40,6 +41,9 @@ pub(super) struct Protected<'a> {
     guards: Vec<AnyDescendant<'a>>,
     /// Whether any route refuses requests by itself, or has a filter for that.
     has_guarding_route: OnceCell<bool>,
+    has_unread_parameters: bool,
+    /// The hosts of Ingresses that none of them lists under `tls`. An empty one stands for all hosts.
+    plain_hosts: OnceCell<Vec<&'a str>>,
 }
 
 impl<'a> Protected<'a> {
@@ -47,8 +51,19 @@ impl<'a> Protected<'a> {
         Self {
             objects,
             has_guarding_route: OnceCell::new(),
+            has_unread_parameters: false,
+            plain_hosts: OnceCell::new(),
             guards: objects.descendants().filter(|policy| GUARD_KINDS.contains(&policy.kind)).collect(),
         }
+    }
+
+    /// Takes into account all documents of the same files that are not understood.
+    pub(super) fn beside(self, documents: &[&Unread]) -> Self {
+        let has_unread_parameters = documents.iter().any(|unread| match unread.kind {
+            Some(kind) => kind.kind == "PosternParameters",
+            None => unread.words.has_any(&["PosternParameters", "dataPlane"]),
+        });
+        Self { has_unread_parameters, ..self }
     }
 
     /// Returns whether requests could get past a guard if a document other than a policy were left out.
@@ -71,14 +86,18 @@ impl<'a> Protected<'a> {
             }
             Role::Ingress => {
                 has_guard_annotation(words)
+                    || self.may_have_lost_tls(words)
+                    || is_garbled(unread, "spec")
                     || !unread.value["metadata"].is_object()
                     || is_garbled(unread, "metadata.annotations")
             }
             // Files can leave a class out. Its Gateways would run without its parameters, which say who the client is.
             Role::Class => {
                 self.has_guards()
-                    && (words.has_any(&["parametersRef"]) || self.may_have_lost_parameters(words, name))
+                    && (words.has_any(&["parametersRef"]) || self.may_have_lost_parameters(name))
             }
+            // Ingresses whose class is missing get another Gateway, which lacks the policies and settings of their own.
+            _ if kind.kind == "IngressClass" => !self.objects.ingresses.is_empty(),
             _ => kind.kind == "Namespace" && self.needs_namespace(name),
         }
     }
@@ -94,6 +113,8 @@ impl<'a> Protected<'a> {
                 && !is_route
                 && words.has_any(&["ListenerSet"])
                 && !words.has_exactly("gatewayClassName");
+        let is_ingress_class =
+            words.has_exactly("IngressClass") || words.has_exactly("controller parameters apiGroup");
         words.has_any(GUARD_KINDS)
             || words.has_any(GUARD_FILTERS)
             || is_policy && (words.has_any(&checks) || words.has_exactly("requests per name") && !words.has_exactly("Service"))
@@ -103,8 +124,11 @@ impl<'a> Protected<'a> {
             || is_set && self.needs_listener_set(words, None)
             || words.has_exactly("ingress kubernetes") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
             || words.has_exactly("ConfigMap ingress nginx controller") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
+            || (words.has_exactly("Ingress rules") || words.has_exactly("paths pathType")) && self.may_have_lost_tls(words)
+            || *is_fragment && words.has_exactly("Ingress ingressClassName") && !self.objects.ingress_classes.is_empty()
+            || is_ingress_class && !self.objects.ingresses.is_empty()
             || words.has_exactly("controllerName parametersRef") && self.has_guards()
-            || words.has_exactly("GatewayClass") && self.has_guards() && self.may_have_lost_parameters(words, None)
+            || words.has_exactly("GatewayClass") && self.has_guards() && self.may_have_lost_parameters(None)
             || !words.has_exactly("spec") && words.has_exactly("labels") && self.needs_namespace(None)
             // The first part of such an object is valid by itself, and is served without these settings.
             || *is_fragment && words.has_any(&["frontend", "subjectAltNames", "options", "claims", "parametersRef", "clientAddress", "unverifiedTLS"])
@@ -122,15 +146,26 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a class may be Postern's, has Gateways, and could have referred to a source of client addresses. `None` stands
-    /// for any name.
-    fn may_have_lost_parameters(&self, words: &Words, class: Option<&str>) -> bool {
-        let ObjectSet { gateways, parameters, .. } = self.objects;
-        (words.has_any(&["postern"]) || !words.has_any(&["controllerName"]))
-            && parameters.values().any(|candidate| candidate.has_address_source())
-            && gateways
-                .values()
-                .any(|gateway| class.is_none_or(|name| gateway.spec.gateway_class_name == name))
+    /// Returns whether a class may have Gateways, and could have referred to a source of client addresses. `None` stands for any name.
+    ///
+    /// Its controller does not matter: any class can be adopted, and Gateways are served when their class is left out.
+    fn may_have_lost_parameters(&self, class: Option<&str>) -> bool {
+        let ObjectSet { gateways, ingresses, parameters, .. } = self.objects;
+        let mut used = gateways.values().map(|gateway| &gateway.spec.gateway_class_name);
+        // Ingresses can get their Gateway later.
+        (!ingresses.is_empty() || used.any(|used| class.is_none_or(|name| used == name)))
+            && (self.has_unread_parameters
+                || parameters.values().any(|candidate| candidate.has_address_source()))
+    }
+
+    /// Returns whether an Ingress may have had TLS for a host that other Ingresses serve in cleartext without it.
+    fn may_have_lost_tls(&self, words: &Words) -> bool {
+        words.has_any(&["tls", "secretName"])
+            && self
+                .plain_hosts
+                .get_or_init(|| plain_hosts(self.objects))
+                .iter()
+                .any(|host| words.has_exactly(host))
     }
 
     /// Returns whether a TrafficPolicy restricts the bodies of a route, or exempts it from a cache.
@@ -204,6 +239,16 @@ impl<'a> Protected<'a> {
         own.chain(listener_sets.values().flat_map(|set| &set.spec.listeners)).any(selects)
             && self.objects.routes().filter(is_there).any(|route| self.is_protected(&route))
     }
+}
+
+fn plain_hosts(objects: &ObjectSet) -> Vec<&str> {
+    let (mut served, mut secured) = (BTreeSet::new(), BTreeSet::new());
+    for spec in objects.ingresses.values().flat_map(|ingress| &ingress.spec) {
+        served.extend(spec.rules.iter().flatten().map(|rule| rule.host.as_deref().unwrap_or_default()));
+        served.extend(spec.default_backend.as_ref().map(|_| ""));
+        secured.extend(spec.tls.iter().flatten().flat_map(|tls| &tls.hosts).flatten().map(String::as_str));
+    }
+    served.difference(&secured).copied().collect()
 }
 
 /// Returns whether a policy names an object, or selects objects of its kind. The labels of a broken object prove nothing.

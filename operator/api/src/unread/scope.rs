@@ -59,7 +59,7 @@ pub(crate) fn close(objects: &mut ObjectSet, documents: &[&Unread]) -> Closed {
         closed.replace(objects, (index, policy), stand_in);
     }
     let before = objects.clone();
-    let protected = Protected::new(&before);
+    let protected = Protected::new(&before).beside(documents);
     for (index, unread) in others {
         if unread.kind.is_none() && may_have_backend_tls(unread) {
             scopes.push((index, Wider::Backends(None)));

@@ -10,7 +10,7 @@ use crate::nearest::is_typo_of;
 const LONGEST_NAME: usize = 32;
 
 /// Runs of letters in lower case, each with how often it occurs.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Words(BTreeMap<String, usize>);
 
 impl Words {

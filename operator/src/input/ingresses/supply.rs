@@ -12,6 +12,7 @@ use postern_translate::ingress::fields::{
     self, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, controller, gateway_of,
 };
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::nearest::is_typo_of;
 use postern_translate::snapshot::{Annotations, Settings};
 use serde_json::{Value, json};
 
@@ -54,6 +55,7 @@ pub(super) fn classes(
     settings: &mut Settings,
     objects: &mut ObjectSet,
 ) -> BTreeSet<ObjectKey> {
+    let misnamed = misnamed_gateways(objects);
     let drop_in = settings.annotations.as_mut().filter(|annotations| annotations.is_drop_in);
     let chosen = options.ingress_gateway.clone().or_else(|| drop_in.as_ref()?.common.gateway.clone());
     let chosen = chosen.or_else(|| objects.ingress_classes.values().find_map(|class| gateway_of(class)));
@@ -108,7 +110,34 @@ pub(super) fn classes(
         insert(objects, "IngressClass", &class_key, json!({ "metadata": metadata, "spec": spec }));
         needed.insert(gateway.clone());
     }
-    needed
+    &needed - &misnamed
+}
+
+/// Returns the missing Gateways that IngressClasses name, where a Gateway that no class or route names has nearly that name. A
+/// supplied one would serve the Ingresses without that Gateway's policies and TLS settings.
+fn misnamed_gateways(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
+    let named = BTreeSet::from_iter(objects.ingress_classes.values().filter_map(|class| gateway_of(class)));
+    let has_routes = |gateway: &ObjectKey| {
+        objects.routes().any(|route| {
+            let mut parents = route.parent_refs.iter().filter(|parent| parent.name == gateway.name);
+            parents.any(|parent| {
+                parent.namespace.as_deref().unwrap_or(&route.key.namespace) == gateway.namespace
+            })
+        })
+    };
+    let resembles_another = |missing: &&ObjectKey| {
+        let mut alike = objects.gateways.keys().filter(|other| {
+            other.name == missing.name
+                || other.namespace == missing.namespace && is_typo_of(&other.name, &missing.name)
+        });
+        alike.any(|other| !named.contains(other) && !has_routes(other))
+    };
+    named
+        .iter()
+        .filter(|key| !objects.gateways.contains_key(*key))
+        .filter(resembles_another)
+        .cloned()
+        .collect()
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.
@@ -122,6 +151,10 @@ pub(super) fn gateways(
     let mut added = Vec::new();
     for key in needed {
         if objects.gateways.contains_key(key) || objects.invalid.contains_key(&("Gateway", key.clone())) {
+            continue;
+        }
+        if let Some(error) = objects.possible_gateways.iter().find_map(|document| document.error_of(key)) {
+            objects.invalid.insert(("Gateway", key.clone()), error.clone());
             continue;
         }
         let ours = objects

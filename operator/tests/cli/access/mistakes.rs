@@ -239,16 +239,18 @@ fn empty_source_of_addresses_opens_nothing_and_its_removal_is_reported() {
 
 #[test]
 fn invalid_class_closes_gateways_only_if_it_may_have_had_their_source_of_addresses() {
-    for (controller, field, expected) in [
-        ("postern", "trustedProxies: [10.0.0.0/8]", [500, 500, 500]),
-        ("postern", "workers: 1", [403, 200, 200]),
-        ("other", "trustedProxies: [10.0.0.0/8]", [403, 200, 200]),
+    for (class, controller, field, expected) in [
+        ("second", "postern", "trustedProxies: [10.0.0.0/8]", [500, 500, 500]),
+        ("second", "adopted", "trustedProxies: [10.0.0.0/8]", [500, 500, 500]),
+        ("second", "postern", "trusted: [10.0.0.0/8]", [500, 500, 500]),
+        ("second", "postern", "workers: 1", [403, 200, 200]),
+        ("unused", "postern", "trustedProxies: [10.0.0.0/8]", [403, 200, 200]),
     ] {
         let objects = format!(
             "{ROUTE}{POLICY}---
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
-metadata: {{name: second}}
+metadata: {{name: {class}}}
 spec: {{controllerName: {controller}.dev/gateway-controller, params: {{name: own}}}}
 ---
 apiVersion: gateway.networking.k8s.io/v1
@@ -263,11 +265,43 @@ spec: {{dataPlane: {{{field}}}}}
 "
         );
         let (_folder, mut server, web) = serve("invalid-class", &objects);
-        assert_eq!(statuses(web), expected, "{controller}, {field}");
+        assert_eq!(statuses(web), expected, "{class}, {controller}, {field}");
         if field.starts_with("trustedProxies") {
             server.says("no Gateway uses PosternParameters default/own");
         }
     }
+}
+
+#[test]
+fn invalid_class_closes_the_gateway_that_is_supplied_for_ingresses() {
+    let objects = "
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: second}
+spec: {controllerName: postern.dev/gateway-controller, params: {name: own}}
+---
+apiVersion: postern.dev/v1alpha1
+kind: PosternParameters
+metadata: {name: own}
+spec: {dataPlane: {trustedProxies: [127.0.0.0/8], clientAddress: {from: TrustedProxies}}}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: shop, annotations: {nginx.ingress.kubernetes.io/denylist-source-range: 192.0.2.0/24}}
+spec:
+  ingressClassName: nginx
+  rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
+---
+apiVersion: v1
+kind: Service
+metadata: {name: app}
+spec: {ports: [{port: 80}]}
+";
+    let folder = Folder::with("invalid-class-of-ingresses", &[("shop.yaml", objects)]);
+    let flags = ["--ingress", "--ingress-annotations", "--all-parameters", "--bind", "443=127.0.0.1:0"];
+    let mut server = Server::start_in(&folder.0, ARGUMENTS.into_iter().chain(flags));
+    let web = server.listener("default/ingress http");
+    assert_eq!(get(web, "shop.test", "/", &["x-forwarded-for: 192.0.2.1"]).status, 500);
 }
 
 #[test]
