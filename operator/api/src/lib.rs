@@ -11,5 +11,6 @@ mod pattern;
 pub mod plain;
 pub mod types;
 pub mod unread;
+mod words;
 
 pub use postern_config::durations;

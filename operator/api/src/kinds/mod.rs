@@ -2,6 +2,7 @@
 
 mod descendant;
 mod invalid;
+mod possible_gateway;
 mod specs;
 mod table;
 
@@ -11,6 +12,8 @@ use std::sync::Arc;
 pub use descendant::{AnyDescendant, DescendantObject};
 pub use invalid::Invalid;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+pub use possible_gateway::PossibleGateway;
+pub(crate) use possible_gateway::PossibleName;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
@@ -40,7 +43,7 @@ macro_rules! objects {
             /// valid object of that name.
             pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
             /// The rejected documents of files that may be Gateways, even if an error hides their kind or name.
-            pub possible_gateways: Arc<[crate::unread::PossibleGateway]>,
+            pub possible_gateways: Arc<[PossibleGateway]>,
         }
 
         /// An object of a kind that we read.

@@ -4,8 +4,9 @@ use postern_config::ObjectKey;
 
 use super::tree::{Content, Finding, Node};
 use super::{Origin, identity, object};
-use crate::kinds::{Invalid, Role};
-use crate::unread::{Mistake, PossibleGateway, Unread, Words};
+use crate::kinds::{Invalid, PossibleGateway, PossibleName, Role};
+use crate::unread::{Mistake, Unread};
+use crate::words::Words;
 
 /// The fields that follow the kind of an object.
 const PARTS: [&str; 3] = ["metadata", "spec", "data"];
@@ -55,7 +56,16 @@ impl Rejected {
 
     /// Returns `None` if it cannot have been meant as a Gateway.
     pub(super) fn possible_gateway(&self) -> Option<PossibleGateway> {
-        PossibleGateway::of(&self.unread, Invalid::InFile(self.place.to_string()))
+        let unread @ Unread { words, .. } = &self.unread;
+        let name = match unread.kind {
+            Some(kind) if kind.role == Role::Gateway => {
+                unread.name().map_or(PossibleName::Any, |name| PossibleName::Exactly(name.into()))
+            }
+            None if words.has_any(&["gatewayClassName"]) => PossibleName::Among(words.clone()),
+            _ => return None,
+        };
+        let error = Invalid::InFile(self.place.to_string());
+        Some(PossibleGateway { namespace: unread.namespace().map(Into::into), name, error })
     }
 }
 

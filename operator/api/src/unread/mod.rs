@@ -8,12 +8,10 @@ mod bodies;
 mod caches;
 mod config_maps;
 pub(crate) mod empty;
-mod gateways;
 mod policies;
 mod protected;
 mod routes;
 pub(crate) mod scope;
-mod words;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
@@ -22,15 +20,14 @@ use serde_json::Value;
 
 pub use self::bodies::SMALLEST_BODY_LIMIT;
 pub(crate) use self::config_maps::misplaced_data;
-pub use self::gateways::PossibleGateway;
 pub use self::policies::GUARD_KINDS;
 use self::protected::Protected;
 pub(crate) use self::protected::invalid_guarded_hosts;
 pub use self::protected::{has_own_guard, may_be_guard_annotation};
 pub use self::scope::close_added_gateways;
-pub(crate) use self::words::Words;
 use crate::kinds::{AnyObject, KindInfo, ObjectSet, Role, WrongShape};
 use crate::types::{Kind, Object, UnknownFields};
+use crate::words::Words;
 
 /// The name of the unknown field that marks a stand-in, and of the stand-ins for wider scopes. No real field or object can have it.
 const UNREADABLE: &str = "(unreadable)";

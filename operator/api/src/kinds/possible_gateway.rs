@@ -2,39 +2,26 @@
 
 use postern_config::ObjectKey;
 
-use super::{Unread, Words};
-use crate::kinds::{Invalid, Role};
+use super::Invalid;
+use crate::words::Words;
 
 /// A rejected document that may be a Gateway.
 #[derive(Clone, Debug)]
 pub struct PossibleGateway {
     /// `None` stands for any namespace.
-    namespace: Option<String>,
-    name: PossibleName,
-    error: Invalid,
+    pub(crate) namespace: Option<String>,
+    pub(crate) name: PossibleName,
+    pub(crate) error: Invalid,
 }
 
 #[derive(Clone, Debug)]
-enum PossibleName {
+pub(crate) enum PossibleName {
     Exactly(String),
     Among(Words),
     Any,
 }
 
 impl PossibleGateway {
-    /// Returns `None` for a document of another kind.
-    pub(crate) fn of(unread: &Unread, error: Invalid) -> Option<Self> {
-        let words = &unread.words;
-        let name = match unread.kind {
-            Some(kind) if kind.role == Role::Gateway => {
-                unread.name().map_or(PossibleName::Any, |name| PossibleName::Exactly(name.into()))
-            }
-            None if words.has_any(&["gatewayClassName"]) => PossibleName::Among(words.clone()),
-            _ => return None,
-        };
-        Some(Self { namespace: unread.namespace().map(Into::into), name, error })
-    }
-
     /// Returns the document's error, if it may have been meant as this Gateway.
     pub fn error_of(&self, gateway: &ObjectKey) -> Option<&Invalid> {
         let has_name = match &self.name {
