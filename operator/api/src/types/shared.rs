@@ -1,5 +1,6 @@
 //! Parts that several kinds share, with the defaults of the API.
 
+use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 
 use super::{GROUP, UnknownFields};
@@ -51,7 +52,7 @@ pub struct ParentReference {
 
 impl ParentReference {
     /// Returns a reference to all listeners of a Gateway.
-    pub fn to_gateway(gateway: &postern_config::ObjectKey) -> Self {
+    pub fn to_gateway(gateway: &ObjectKey) -> Self {
         Self {
             group: gateway_group(),
             kind: gateway_kind(),
@@ -61,6 +62,16 @@ impl ParentReference {
             port: None,
             unknown: UnknownFields::new(),
         }
+    }
+
+    /// Returns the namespace and name of the parent, for a reference in an object of `own_namespace`.
+    pub fn key(&self, own_namespace: &str) -> ObjectKey {
+        ObjectKey::new(self.namespace.as_deref().unwrap_or(own_namespace), &self.name)
+    }
+
+    /// Returns the same as [`Self::key`], or `None` if the parent is not a Gateway.
+    pub fn gateway(&self, own_namespace: &str) -> Option<ObjectKey> {
+        (self.group == GROUP && self.kind == "Gateway").then(|| self.key(own_namespace))
     }
 }
 

@@ -140,7 +140,7 @@ fn beyond_route(objects: &ObjectSet, unread: &Unread, has_stand_in: bool) -> Wid
 }
 
 fn parent_name(parent: &ParentReference, own_namespace: &str) -> (String, ObjectKey) {
-    (parent.kind.clone(), ObjectKey::new(parent.namespace.as_deref().unwrap_or(own_namespace), &parent.name))
+    (parent.kind.clone(), parent.key(own_namespace))
 }
 
 impl Closed {

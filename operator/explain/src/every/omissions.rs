@@ -57,7 +57,7 @@ fn may_hide_requests(condition: &Condition) -> bool {
 /// since a missing Service can be an alias of any other.
 fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
-    let key = ObjectKey::new(parent.namespace.as_deref().unwrap_or(of.namespace), &parent.name);
+    let key = parent.key(of.namespace);
     let is_elsewhere =
         parent.kind == "Gateway" && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
     if of.kind.ends_with("Policy") {

@@ -66,8 +66,10 @@ fn has_others(linted: &Linted, namespace: &str) -> bool {
     let mut routes = objects.routes().filter(|route| route.key.namespace == namespace);
     gateways.any(is_anothers)
         || routes.any(|route| {
-            route.parent_refs.iter().filter(|parent| parent.kind == GatewaySpec::KIND).any(|parent| {
-                is_anothers(&ObjectKey::new(parent.namespace.as_deref().unwrap_or(namespace), &*parent.name))
-            })
+            route
+                .parent_refs
+                .iter()
+                .filter(|parent| parent.kind == GatewaySpec::KIND)
+                .any(|parent| is_anothers(&parent.key(namespace)))
         })
 }

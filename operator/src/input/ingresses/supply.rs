@@ -119,10 +119,8 @@ fn misnamed_gateways(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
     let named = BTreeSet::from_iter(objects.ingress_classes.values().filter_map(|class| gateway_of(class)));
     let has_routes = |gateway: &ObjectKey| {
         objects.routes().any(|route| {
-            let mut parents = route.parent_refs.iter().filter(|parent| parent.name == gateway.name);
-            parents.any(|parent| {
-                parent.namespace.as_deref().unwrap_or(&route.key.namespace) == gateway.namespace
-            })
+            let mut parents = route.parent_refs.iter();
+            parents.any(|parent| parent.gateway(&route.key.namespace).as_ref() == Some(gateway))
         })
     };
     let resembles_another = |missing: &&ObjectKey| {
@@ -150,11 +148,7 @@ pub(super) fn gateways(
 ) -> Vec<(&'static str, ObjectKey)> {
     let mut added = Vec::new();
     for key in needed {
-        if objects.gateways.contains_key(key) || objects.invalid.contains_key(&("Gateway", key.clone())) {
-            continue;
-        }
-        if let Some(error) = objects.possible_gateways.iter().find_map(|document| document.error_of(key)) {
-            objects.invalid.insert(("Gateway", key.clone()), error.clone());
+        if !objects.confirm_missing_gateway(key) {
             continue;
         }
         let ours = objects

@@ -18,22 +18,18 @@ type Wanted = (bool, String, Option<u16>, &'static str);
 
 /// Adds the Gateways, with a listener for each name and port that their routes use. Returns a warning for each.
 pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String> {
-    let mut missing = BTreeMap::<ObjectKey, BTreeSet<Wanted>>::new();
+    let mut named = BTreeMap::<ObjectKey, BTreeSet<Wanted>>::new();
     for route in objects.routes() {
-        for parent in route.parent_refs.iter().filter(|it| it.group == GROUP && it.kind == "Gateway") {
-            let namespace = parent.namespace.as_deref().unwrap_or(&route.key.namespace);
-            let key = ObjectKey::new(namespace, &*parent.name);
-            if !objects.gateways.contains_key(&key)
-                && !objects.invalid.contains_key(&("Gateway", key.clone()))
-            {
-                let name = parent.section_name.clone().unwrap_or_default();
-                let protocol = protocol(route.kind.as_str(), &name, parent.port);
-                missing.entry(key).or_default().insert((name.is_empty(), name, parent.port, protocol));
-            }
+        for parent in route.parent_refs {
+            let Some(key) = parent.gateway(&route.key.namespace) else { continue };
+            let name = parent.section_name.clone().unwrap_or_default();
+            let protocol = protocol(route.kind.as_str(), &name, parent.port);
+            named.entry(key).or_default().insert((name.is_empty(), name, parent.port, protocol));
         }
     }
+    named.retain(|key, _| objects.confirm_missing_gateway(key));
     let mut warnings = Vec::new();
-    for (key, wanted) in missing {
+    for (key, wanted) in named {
         let gateway = json!({
             "apiVersion": format!("{GROUP}/v1"),
             "kind": "Gateway",

@@ -121,10 +121,41 @@ fn a_gateway_that_the_input_lacks_can_be_assumed_for_analysis() {
     expect(&folder, "diff old.yaml new.yaml --assume-gateways", 1, &["new.test"]);
     expect(&folder, "serve -f old.yaml --assume-gateways", 2, &["cannot be served"]);
     // An invalid Gateway is not hidden.
-    folder.write("gateway.yaml", GATEWAY.replace("80", "0"));
-    assert!(
-        !expect(&folder, "table -f old.yaml -f gateway.yaml --assume-gateways", 1, &[]).contains("assumed")
-    );
+    for (right, wrong) in [("80", "0"), ("{name: web}", "{nmae: web}"), ("{name: web}", "{name: web")] {
+        folder.write("gateway.yaml", GATEWAY.replace(right, wrong));
+        let seen = expect(&folder, "table -f old.yaml -f gateway.yaml --assume-gateways", 1, &[]);
+        assert!(!seen.contains("assumed"), "{seen}");
+    }
+}
+
+#[test]
+fn a_gateway_for_ingresses_is_supplied_beside_a_similar_one_only_if_a_route_uses_that() {
+    let ingress = "\
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: inner}
+spec:
+  controller: postern.dev/ingress-controller
+  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: blog}
+spec:
+  ingressClassName: inner
+  rules: [{host: blog.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
+";
+    let folder = Folder::with("repository-supplied-gateway", &[("blog.yaml", ingress)]);
+    for (parent, is_supplied) in [
+        ("{name: web}", true),
+        ("{name: web, namespace: other}", false),
+        ("{name: web, kind: ListenerSet}", false),
+        ("{name: web, kind: Service, group: ''}", false),
+    ] {
+        folder.write("app.yaml", [GATEWAY, &ROUTE.replace("{name: web}", parent), SERVICE].join("---\n"));
+        let seen = expect(&folder, "table -f . --ingress", 0, &[]);
+        assert_eq!(seen.contains("blog.test"), is_supplied, "{parent}: {seen}");
+    }
 }
 
 #[test]

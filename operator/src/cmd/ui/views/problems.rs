@@ -111,7 +111,7 @@ fn reason(input: &Input, route: &AnyRoute<'_>) -> Option<(Severity, String, Stri
         ));
     };
     let is_missing = |parent: &&ParentReference| {
-        let key = ObjectKey::new(parent.namespace.as_deref().unwrap_or(&route.key.namespace), &parent.name);
+        let key = parent.key(&route.key.namespace);
         parent.kind == GatewaySpec::KIND && !input.snapshot.objects.gateways.contains_key(&key)
     };
     let name = |parent| parent_name(parent, &route.key.namespace);
