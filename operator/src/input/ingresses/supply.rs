@@ -12,11 +12,11 @@ use postern_translate::ingress::fields::{
     self, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, controller, gateway_of,
 };
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
-use postern_translate::nearest::is_typo_of;
 use postern_translate::snapshot::{Annotations, Settings};
 use serde_json::{Value, json};
 
 use super::{IngressOptions, namespaces};
+use crate::input::repository::gateways::is_assumed;
 
 /// The name of the supplied GatewayClass, and of the IngressClass for Ingresses that name none.
 const CLASS: &str = "postern";
@@ -55,7 +55,9 @@ pub(super) fn classes(
     settings: &mut Settings,
     objects: &mut ObjectSet,
 ) -> BTreeSet<ObjectKey> {
-    let misnamed = misnamed_gateways(objects);
+    // A cluster may have Gateways that the user cannot read.
+    let is_in_cluster = settings.infrastructure.is_some();
+    let misnamed = if is_in_cluster { BTreeSet::new() } else { misnamed_gateways(options, objects) };
     let drop_in = settings.annotations.as_mut().filter(|annotations| annotations.is_drop_in);
     let chosen = options.ingress_gateway.clone().or_else(|| drop_in.as_ref()?.common.gateway.clone());
     let chosen = chosen.or_else(|| objects.ingress_classes.values().find_map(|class| gateway_of(class)));
@@ -113,29 +115,16 @@ pub(super) fn classes(
     &needed - &misnamed
 }
 
-/// Returns the missing Gateways that IngressClasses name, where a Gateway that no class or route names has nearly that name. A
-/// supplied one would serve the Ingresses without that Gateway's policies and TLS settings.
-fn misnamed_gateways(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
-    let named = BTreeSet::from_iter(objects.ingress_classes.values().filter_map(|class| gateway_of(class)));
-    let has_routes = |gateway: &ObjectKey| {
-        objects.routes().any(|route| {
-            let mut parents = route.parent_refs.iter();
-            parents.any(|parent| parent.gateway(&route.key.namespace).as_ref() == Some(gateway))
-        })
-    };
-    let resembles_another = |missing: &&ObjectKey| {
-        let mut alike = objects.gateways.keys().filter(|other| {
-            other.name == missing.name
-                || other.namespace == missing.namespace && is_typo_of(&other.name, &missing.name)
-        });
-        alike.any(|other| !named.contains(other) && !has_routes(other))
-    };
+/// Returns the missing Gateways that only IngressClasses name, if the files have another one that they may have meant. A supplied
+/// one would serve the Ingresses without that Gateway's policies and TLS settings.
+fn misnamed_gateways(options: &IngressOptions, objects: &mut ObjectSet) -> BTreeSet<ObjectKey> {
+    if objects.possible_gateways.is_empty() && objects.gateways.values().all(|gateway| is_assumed(gateway)) {
+        return BTreeSet::new();
+    }
+    let mut named =
+        BTreeSet::from_iter(objects.ingress_classes.values().filter_map(|class| gateway_of(class)));
+    named.retain(|key| options.ingress_gateway.as_ref() != Some(key) && objects.confirm_missing_gateway(key));
     named
-        .iter()
-        .filter(|key| !objects.gateways.contains_key(*key))
-        .filter(resembles_another)
-        .cloned()
-        .collect()
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.

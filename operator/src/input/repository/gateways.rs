@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
-use postern_translate::api::GROUP;
+use postern_translate::api::{GROUP, Gateway};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{self, Generated, Source};
 use serde_json::{Value, json};
@@ -44,6 +44,11 @@ pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String>
         }
     }
     warnings
+}
+
+/// Returns whether [`assume`] has added a Gateway.
+pub fn is_assumed(gateway: &Gateway) -> bool {
+    gateway.spec.gateway_class_name == ASSUMED
 }
 
 /// Guesses the protocol of a listener from the kind of a route, and from the name and the port by which it refers to the listener.

@@ -129,7 +129,7 @@ fn a_gateway_that_the_input_lacks_can_be_assumed_for_analysis() {
 }
 
 #[test]
-fn a_gateway_for_ingresses_is_supplied_beside_a_similar_one_only_if_a_route_uses_that() {
+fn the_gateway_of_an_ingress_class_is_not_supplied_if_the_class_may_have_meant_another() {
     let ingress = "\
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
@@ -146,15 +146,20 @@ spec:
   rules: [{host: blog.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
 ";
     let folder = Folder::with("repository-supplied-gateway", &[("blog.yaml", ingress)]);
-    for (parent, is_supplied) in [
-        ("{name: web}", true),
-        ("{name: web, namespace: other}", false),
-        ("{name: web, kind: ListenerSet}", false),
-        ("{name: web, kind: Service, group: ''}", false),
+    let (renamed, invalid) = (GATEWAY.replace("web", "public"), GATEWAY.replace("80", "0"));
+    for (objects, flags, code, is_supplied) in [
+        (&[SERVICE][..], "", 0, true),
+        (&[SERVICE, ROUTE], " --assume-gateways", 0, true),
+        (&[SERVICE, GATEWAY], " --ingress-gateway shop/web", 0, true),
+        (&[SERVICE, GATEWAY], "", 0, false),
+        (&[SERVICE, GATEWAY, ROUTE], "", 0, false),
+        (&[SERVICE, GATEWAY, ROUTE], " --ingress-drop-in", 0, false),
+        (&[SERVICE, &renamed], "", 0, false),
+        (&[SERVICE, &invalid], "", 1, false),
     ] {
-        folder.write("app.yaml", [GATEWAY, &ROUTE.replace("{name: web}", parent), SERVICE].join("---\n"));
-        let seen = expect(&folder, "table -f . --ingress", 0, &[]);
-        assert_eq!(seen.contains("blog.test"), is_supplied, "{parent}: {seen}");
+        folder.write("app.yaml", objects.join("---\n"));
+        let seen = expect(&folder, &format!("table -f . --ingress{flags}"), code, &[]);
+        assert_eq!(seen.contains("blog.test"), is_supplied, "{objects:?}: {seen}");
     }
 }
 
