@@ -76,6 +76,11 @@ impl Snapshot {
 }
 
 impl Settings {
+    /// Returns whether the objects are those of a cluster, where Gateways get workloads, rather than those of files.
+    pub fn is_in_cluster(&self) -> bool {
+        self.infrastructure.is_some()
+    }
+
     /// Returns whether the objects of a namespace are read. Those without a namespace always are.
     pub fn watches(&self, namespace: &str) -> bool {
         self.namespaces.is_empty() || namespace.is_empty() || self.namespaces.contains(namespace)

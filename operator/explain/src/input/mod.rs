@@ -89,7 +89,7 @@ pub enum GatewayError {
 impl Input {
     /// Returns whether the objects are those of a cluster.
     pub fn is_live(&self) -> bool {
-        self.snapshot.settings.infrastructure.is_some()
+        self.snapshot.settings.is_in_cluster()
     }
 
     /// Returns where the objects are from, for messages.

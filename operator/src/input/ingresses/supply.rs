@@ -56,8 +56,8 @@ pub(super) fn classes(
     objects: &mut ObjectSet,
 ) -> BTreeSet<ObjectKey> {
     // A cluster may have Gateways that the user cannot read.
-    let is_in_cluster = settings.infrastructure.is_some();
-    let misnamed = if is_in_cluster { BTreeSet::new() } else { misnamed_gateways(options, objects) };
+    let misnamed =
+        if settings.is_in_cluster() { BTreeSet::new() } else { misnamed_gateways(options, objects) };
     let drop_in = settings.annotations.as_mut().filter(|annotations| annotations.is_drop_in);
     let chosen = options.ingress_gateway.clone().or_else(|| drop_in.as_ref()?.common.gateway.clone());
     let chosen = chosen.or_else(|| objects.ingress_classes.values().find_map(|class| gateway_of(class)));
@@ -150,7 +150,7 @@ pub(super) fn gateways(
         });
         let first = |spec: Value| json!({ "metadata": { "generation": 1 }, "spec": spec });
         // Files can do without a class.
-        if ours.is_none() && settings.infrastructure.is_some() {
+        if ours.is_none() && settings.is_in_cluster() {
             let spec = json!({ "controllerName": settings.controller_name });
             added.push(insert(objects, "GatewayClass", &ObjectKey::new("", &class), first(spec)));
         }

@@ -71,7 +71,7 @@ impl<'a> ServiceView<'a> {
     /// would lead to the data plane's own admin port, or to the metadata service of its node.
     pub(crate) fn cluster_ips(&self, inputs: &Inputs<'_>, port: u16) -> Vec<SocketAddr> {
         let ips = self.cluster_ips.iter().take(2).filter_map(|ip| ip.parse::<IpAddr>().ok());
-        let is_allowed = |ip: &IpAddr| inputs.settings.infrastructure.is_none() || !is_special(*ip);
+        let is_allowed = |ip: &IpAddr| !inputs.settings.is_in_cluster() || !is_special(*ip);
         ips.filter(is_allowed).map(|ip| SocketAddr::new(ip, port)).collect()
     }
 

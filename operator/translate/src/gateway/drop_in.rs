@@ -62,7 +62,7 @@ impl Replaced {
     /// Returns the parameters that lie below the explicit ones. Fails in a cluster while the ConfigMap is missing, so that the pods
     /// keep the last ones.
     pub(super) fn parameters(&self, inputs: &Inputs<'_>) -> Result<&PosternParametersSpec, Refusal> {
-        match self.refusal.as_ref().filter(|_| inputs.settings.infrastructure.is_some()) {
+        match self.refusal.as_ref().filter(|_| inputs.settings.is_in_cluster()) {
             Some(Refusal { message, .. }) => Err(Reason::InvalidParameters
                 .because(format!("the pods stay as they are, and no Ingress is served. {message}"))),
             None => Ok(&self.settings.parameters),

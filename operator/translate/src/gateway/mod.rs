@@ -164,9 +164,9 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     });
     let backends = backends.or(parameters.spec.backends).unwrap_or_default();
     // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
-    let keeps_on = invalid.is_some() && inputs.settings.infrastructure.is_some();
+    let keeps_on = invalid.is_some() && inputs.settings.is_in_cluster();
     let last_valid = keeps_on.then(|| workload::listener_limits::last_valid(inputs, key)).flatten();
-    let of_pods = (inputs.settings.infrastructure.is_some() && invalid.is_none()).then_some(&parameters.spec);
+    let of_pods = (inputs.settings.is_in_cluster() && invalid.is_none()).then_some(&parameters.spec);
     let of_pods = of_pods.or(last_valid.as_ref());
     let unsupported = unsupported::gateway(spec);
     let is_served = unsupported.is_none() && (invalid.is_none() || keeps_on);

@@ -34,7 +34,7 @@ impl OfObject for Publishing {
         if !class.publish_addresses.is_empty() {
             publishing.addresses = Some(class.publish_addresses.iter().map(|text| address(text)).collect());
         } else if let Some(name) = class.publish_service.as_ref().filter(|_| !publishing.is_off) {
-            let is_in_cluster = context.inputs.settings.infrastructure.is_some();
+            let is_in_cluster = context.inputs.settings.is_in_cluster();
             let addresses = context.inputs.service_with_status(name).map(of_service);
             // A Service in a file has no address yet.
             publishing.addresses = addresses.filter(|all| is_in_cluster || !all.is_empty());

@@ -22,7 +22,7 @@ fn counts_all(inputs: &Inputs<'_>) -> bool {
 
 /// Returns whether the fields that describe a deployment hold for what is served or explained.
 pub(crate) fn is_deployed(inputs: &Inputs<'_>) -> bool {
-    inputs.settings.infrastructure.is_some() || inputs.settings.predicts_cluster || counts_all(inputs)
+    inputs.settings.is_in_cluster() || inputs.settings.predicts_cluster || counts_all(inputs)
 }
 
 /// Returns the variables for the data plane of a Gateway, with notes about fields that depend on ignored ones. Returns nothing
@@ -32,7 +32,7 @@ pub(crate) fn variables(
     gateway: &ObjectKey,
     spec: &PosternParametersSpec,
 ) -> (Variables, Vec<Note>) {
-    if inputs.settings.infrastructure.is_some() {
+    if inputs.settings.is_in_cluster() {
         return Default::default();
     }
     if counts_all(inputs) {
@@ -76,7 +76,7 @@ pub(crate) fn variables(
 /// Notes the fields of an object that have no effect without a cluster.
 pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -> Vec<Note> {
     let object = ObjectKey::new(namespace, name);
-    let spec = inputs.get::<Parameters>(&object).filter(|_| inputs.settings.infrastructure.is_none());
+    let spec = inputs.get::<Parameters>(&object).filter(|_| !inputs.settings.is_in_cluster());
     let Some(spec) = spec else { return Vec::new() };
     let present = |wanted: Trait| wanted.fields().filter(|field| locked::value(spec, field).is_some());
     let fields = spec.as_object().into_iter().flat_map(|fields| fields.keys()).map(String::as_str);

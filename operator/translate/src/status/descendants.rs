@@ -35,7 +35,7 @@ impl Stage for DescendantStatuses {
             .for_each(|name| _ = descendants.remove(name));
         statuses.iter().for_each(|(name, status)| descendants.set(name, Some(status.clone())));
         self.statuses = statuses;
-        if context.inputs.settings.infrastructure.is_some() {
+        if context.inputs.settings.is_in_cluster() {
             let used = used_x_backends(context);
             context.translation.pod_selectors =
                 used.filter_map(|(key, it)| Some((key.clone(), it.pod_selector.clone()?))).collect();

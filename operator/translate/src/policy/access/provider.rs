@@ -90,7 +90,7 @@ pub(super) fn check_url(
         ));
     }
     // Only `postern serve` connects to its own machine.
-    let allow_loopback = draft.inputs.settings.infrastructure.is_none();
+    let allow_loopback = !draft.inputs.settings.is_in_cluster();
     Destination::of(&parsed.host, allow_loopback).map(drop).map_err(|why| {
         format!(
             "`{field}` is `{url}`, but {why}: use the provider's public hostname, or name its Service in `provider.backendRef`"
