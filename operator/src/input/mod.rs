@@ -179,18 +179,18 @@ pub fn translate_with(
     let (errors, origins) = (std::mem::take(&mut loaded.errors), std::mem::take(&mut loaded.origins));
     let clusters = Clusters::new(&loaded.duplicates);
     let mut omission = messages::omission(&loaded);
-    if options.assume_gateways {
-        let warnings = repository::gateways::assume(&mut loaded.objects, &mut loaded.generated);
-        if !warnings.is_empty() {
-            omission =
-                Some("the listeners of a Gateway are guessed: add its manifest with another -f".into());
-        }
-        lines.extend(warnings.iter().map(Notice::warning));
+    let assumed_gateways = match options.assume_gateways {
+        true => repository::gateways::assume(&mut loaded.objects, &mut loaded.generated),
+        false => BTreeSet::new(),
+    };
+    if !assumed_gateways.is_empty() {
+        omission = Some("the listeners of a Gateway are guessed: add its manifest with another -f".into());
     }
+    lines.extend(assumed_gateways.iter().map(repository::gateways::warning).map(Notice::warning));
     let mut assumed = assumed::add(&mut loaded.objects, &loaded.generated);
     let is_unrendered = |reason| [Skip::Values, Skip::Template, Skip::Patch].contains(&reason);
     let is_partial = loaded.skipped.iter().any(|it| it.has_routing && is_unrendered(it.reason));
-    let mut served = options.ingresses.clone();
+    let mut served = options.ingresses.assuming(assumed_gateways);
     lines.extend(served.follow(&loaded));
     let foreign = std::mem::take(&mut loaded.foreign);
     let generated = std::mem::take(&mut loaded.generated);

@@ -9,6 +9,25 @@ const DEFAULT: &str = "postern.dev/gateway-controller";
 /// As long as the default, so that tables have the same columns.
 const OTHER: &str = "example.com/gateway-controller";
 const CONTAINER: &str = "{name: operator, ";
+const INGRESS: &str = "
+---
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: postern}
+spec:
+  controller: postern.dev/ingress-controller
+  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
+---
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: old, namespace: shop, generation: 1}
+spec:
+  ingressClassName: postern
+  tls: [{hosts: [old.shop.test], secretName: old}]
+  rules:
+  - host: old.shop.test
+    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: blue, port: {number: 8080}}}}]}
+";
 
 /// Returns the objects of the cluster, whose operator has a controller name and further arguments.
 fn installed(controller: &str, arguments: &str) -> String {
@@ -113,34 +132,26 @@ fn quotas_of_the_operator_apply() {
 
 #[test]
 fn ingresses_are_seen_if_the_operator_serves_them() {
-    let ingress = "
----
-apiVersion: networking.k8s.io/v1
-kind: IngressClass
-metadata: {name: postern}
-spec:
-  controller: postern.dev/ingress-controller
-  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: old, namespace: shop, generation: 1}
-spec:
-  ingressClassName: postern
-  tls: [{hosts: [old.shop.test], secretName: old}]
-  rules:
-  - host: old.shop.test
-    http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: blue, port: {number: 8080}}}}]}
-";
     let line = "route --gateway shop/web GET http://old.shop.test/";
-    let without = Cluster::start("ingress-off", &(installed(DEFAULT, "") + ingress), |_| true);
+    let without = Cluster::start("ingress-off", &(installed(DEFAULT, "") + INGRESS), |_| true);
     assert!(!ask(&without, line).0.contains("shop/blue:8080"));
-    let with = Cluster::start("ingress-on", &(installed(DEFAULT, "--ingress") + ingress), |_| true);
+    let with = Cluster::start("ingress-on", &(installed(DEFAULT, "--ingress") + INGRESS), |_| true);
     let (stdout, stderr) = ask(&with, line);
     assert!(stdout.contains("winner: shop/ingress:old"), "{stdout}{stderr}");
     for line in ["status", "table", "lint", "check"] {
         let (stdout, stderr) = ask(&with, line);
         assert!(!stdout.is_empty() && !stderr.contains("panicked"), "{line}: {stderr}");
+    }
+}
+
+#[test]
+fn the_gateway_of_an_ingress_class_is_supplied_on_request_beside_the_gateways_of_a_cluster() {
+    let objects = installed(DEFAULT, "--ingress") + &INGRESS.replace("name: web", "name: unseen");
+    let cluster = Cluster::start("ingress-unseen", &objects, |_| true);
+    for (line, is_supplied) in [("table", false), ("table --ingress", true)] {
+        let (stdout, stderr) = ask(&cluster, line);
+        assert!(stdout.contains("Gateway shop/web"), "{line}: {stderr}");
+        assert_eq!(stdout.contains("Gateway shop/unseen"), is_supplied, "{line}: {stdout}");
     }
 }
 

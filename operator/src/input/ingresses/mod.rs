@@ -7,6 +7,8 @@ pub mod installation;
 pub mod namespaces;
 mod supply;
 
+use std::collections::BTreeSet;
+
 use postern_config::ObjectKey;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::Loaded;
@@ -36,6 +38,9 @@ pub struct IngressOptions {
     /// The Gateways of a version without Ingresses, with which these are compared.
     #[arg(skip)]
     counterparts: Vec<ObjectKey>,
+    /// The Gateways that `--assume-gateways` has added to those of the files.
+    #[arg(skip)]
+    assumed_gateways: BTreeSet<ObjectKey>,
     /// The settings that other options of the command stand for.
     #[arg(skip)]
     implied: ClassSettings,
@@ -50,6 +55,11 @@ impl IngressOptions {
     pub fn among<'a>(&self, versions: impl Iterator<Item = &'a ObjectSet>) -> Self {
         let converted = versions.filter(|objects| objects.ingresses.is_empty());
         Self { counterparts: converted.flat_map(|it| it.gateways.keys().cloned()).collect(), ..self.clone() }
+    }
+
+    /// Returns the options for objects to which `--assume-gateways` has added these Gateways.
+    pub fn assuming(&self, assumed_gateways: BTreeSet<ObjectKey>) -> Self {
+        Self { assumed_gateways, ..self.clone() }
     }
 
     /// Returns the options for a cluster, whose Secrets are not read.

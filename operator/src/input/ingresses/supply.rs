@@ -16,7 +16,6 @@ use postern_translate::snapshot::{Annotations, Settings};
 use serde_json::{Value, json};
 
 use super::{IngressOptions, namespaces};
-use crate::input::repository::gateways::is_assumed;
 
 /// The name of the supplied GatewayClass, and of the IngressClass for Ingresses that name none.
 const CLASS: &str = "postern";
@@ -118,7 +117,8 @@ pub(super) fn classes(
 /// Returns the missing Gateways that only IngressClasses name, if the files have another one that they may have meant. A supplied
 /// one would serve the Ingresses without that Gateway's policies and TLS settings.
 fn misnamed_gateways(options: &IngressOptions, objects: &mut ObjectSet) -> BTreeSet<ObjectKey> {
-    if objects.possible_gateways.is_empty() && objects.gateways.values().all(|gateway| is_assumed(gateway)) {
+    let has_own = objects.gateways.keys().any(|key| !options.assumed_gateways.contains(key));
+    if !has_own && objects.possible_gateways.is_empty() {
         return BTreeSet::new();
     }
     let mut named =

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
-use postern_translate::api::{GROUP, Gateway};
+use postern_translate::api::GROUP;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{self, Generated, Source};
 use serde_json::{Value, json};
@@ -16,8 +16,8 @@ const SPARE_PORT: u16 = 10_000;
 /// A listener that a route asks for: whether it leaves the name open, the name, the port, and the protocol.
 type Wanted = (bool, String, Option<u16>, &'static str);
 
-/// Adds the Gateways, with a listener for each name and port that their routes use. Returns a warning for each.
-pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String> {
+/// Adds the Gateways, with a listener for each name and port that their routes use. Returns their names.
+pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> BTreeSet<ObjectKey> {
     let mut named = BTreeMap::<ObjectKey, BTreeSet<Wanted>>::new();
     for route in objects.routes() {
         for parent in route.parent_refs {
@@ -28,7 +28,7 @@ pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String>
         }
     }
     named.retain(|key, _| objects.confirm_missing_gateway(key));
-    let mut warnings = Vec::new();
+    let mut added = BTreeSet::new();
     for (key, wanted) in named {
         let gateway = json!({
             "apiVersion": format!("{GROUP}/v1"),
@@ -38,17 +38,17 @@ pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> Vec<String>
         });
         let loaded = manifest::load(&[Source { name: String::new(), text: gateway.to_string() }]);
         if let Some(gateway) = loaded.objects.gateways.get(&key) {
-            warnings.push(format!("assumed that Gateway {key} exists: its ports and protocols are guessed"));
+            added.insert(key.clone());
             generated.add("Secret", ObjectKey::new(&*key.namespace, ASSUMED));
             objects.gateways.insert(key, gateway.clone());
         }
     }
-    warnings
+    added
 }
 
-/// Returns whether [`assume`] has added a Gateway.
-pub fn is_assumed(gateway: &Gateway) -> bool {
-    gateway.spec.gateway_class_name == ASSUMED
+/// Returns the warning about a Gateway that [`assume`] has added.
+pub fn warning(key: &ObjectKey) -> String {
+    format!("assumed that Gateway {key} exists: its ports and protocols are guessed")
 }
 
 /// Guesses the protocol of a listener from the kind of a route, and from the name and the port by which it refers to the listener.

@@ -147,6 +147,8 @@ spec:
 ";
     let folder = Folder::with("repository-supplied-gateway", &[("blog.yaml", ingress)]);
     let (renamed, invalid) = (GATEWAY.replace("web", "public"), GATEWAY.replace("80", "0"));
+    // The Gateways of `--assume-gateways` have this class.
+    let lookalike = GATEWAY.replace("other", "assumed");
     for (objects, flags, code, is_supplied) in [
         (&[SERVICE][..], "", 0, true),
         (&[SERVICE, ROUTE], " --assume-gateways", 0, true),
@@ -155,6 +157,9 @@ spec:
         (&[SERVICE, GATEWAY, ROUTE], "", 0, false),
         (&[SERVICE, GATEWAY, ROUTE], " --ingress-drop-in", 0, false),
         (&[SERVICE, &renamed], "", 0, false),
+        (&[SERVICE, &renamed, ROUTE], " --assume-gateways", 0, false),
+        (&[SERVICE, &lookalike], "", 0, false),
+        (&[SERVICE, &lookalike, ROUTE], " --assume-gateways", 0, false),
         (&[SERVICE, &invalid], "", 1, false),
     ] {
         folder.write("app.yaml", objects.join("---\n"));
