@@ -196,7 +196,7 @@ pub fn translate_with(
     let generated = std::mem::take(&mut loaded.generated);
     let mut snapshot = snapshot(loaded, Observed::Assumed);
     snapshot.settings.predicts_cluster = true;
-    served.apply(&mut snapshot.settings, &mut snapshot.objects);
+    lines.extend(served.apply(&mut snapshot.settings, &mut snapshot.objects).warnings);
     if !generated.is_empty() {
         let secrets = live::annotations::add_secrets(&mut snapshot, &|key| generated.has("Secret", key));
         assumed.extend(secrets.into_iter().map(|key| ("Secret", key)));

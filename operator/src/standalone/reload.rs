@@ -149,7 +149,7 @@ impl Reloader {
         given.retain(|key| !origins.contains_key(&("Secret", key.clone())));
         let mut snapshot = input::snapshot(loaded, self.observed.clone());
         snapshot.settings.all_parameters = self.all_parameters;
-        self.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects);
+        lines.extend(self.ingresses.apply(&mut snapshot.settings, &mut snapshot.objects).warnings);
         snapshot.last_good = self.last_good.follow(&snapshot.objects);
         lines.extend(self.add_stand_ins(&mut snapshot).await);
         lines.extend(missing::unused_secrets(&snapshot, given));

@@ -3,6 +3,7 @@
 pub mod arguments;
 pub mod container;
 mod controllers;
+mod doubts;
 pub mod installation;
 pub mod namespaces;
 mod supply;
@@ -16,6 +17,7 @@ use postern_translate::snapshot::{self, ClassSettings, Settings, Snapshot};
 use postern_translate::{Translation, Translator, ingress_of};
 
 use self::controllers::Controllers;
+use self::doubts::Doubts;
 use crate::output::notice::Notice;
 use crate::settings::ingress::WITH_INGRESSES;
 use crate::settings::{self, Annotations};
@@ -47,6 +49,15 @@ pub struct IngressOptions {
     /// The installations of ingress-nginx in the manifests.
     #[arg(skip)]
     controllers: Controllers,
+}
+
+/// The result of [`IngressOptions::apply`].
+#[derive(Default)]
+pub struct Supplied {
+    /// The added objects that have a status, by kind and name.
+    pub objects: Vec<(&'static str, ObjectKey)>,
+    /// What was not added because the files likely have a mistake. Always empty for a cluster.
+    pub warnings: Vec<Notice>,
 }
 
 impl IngressOptions {
@@ -107,21 +118,30 @@ impl IngressOptions {
         Some(snapshot::Annotations { common: given.common.clone().or(&self.implied), ..given })
     }
 
-    /// Turns Ingresses on if the options say so, and adds the classes and Gateways that they lack. Returns what it has added, by kind
-    /// and name. Without `--ingress-annotations`, the settings for annotations stay as they are.
-    pub fn apply(&self, settings: &mut Settings, objects: &mut ObjectSet) -> Vec<(&'static str, ObjectKey)> {
+    /// Returns whether the command line names a Gateway.
+    fn names(&self, gateway: &ObjectKey) -> bool {
+        let is_named = |class: &ClassSettings| class.gateway.as_ref() == Some(gateway);
+        self.ingress_gateway.as_ref() == Some(gateway)
+            || self.given().is_some_and(|given| given.all().any(is_named))
+    }
+
+    /// Turns Ingresses on if the options say so, and adds the classes and Gateways that they lack. Without `--ingress-annotations`,
+    /// the settings for annotations stay as they are.
+    pub fn apply(&self, settings: &mut Settings, objects: &mut ObjectSet) -> Supplied {
         if !self.ingress {
-            return Vec::new();
+            return Supplied::default();
         }
         settings.hosts.ingresses = true;
         // The switch alone says nothing that the operator of a cluster does not know better.
         let bare = snapshot::Annotations { is_drop_in: self.is_drop_in(), ..Default::default() };
         let given = self.given().filter(|given| !(settings.is_drop_in() && *given == bare));
         settings.annotations = given.or(settings.annotations.take());
-        let gateways = supply::classes(self, settings, objects);
+        let mut doubts = Doubts::new(self, settings, objects);
+        let mut gateways = supply::classes(self, settings, &mut doubts, objects);
+        let warnings = doubts.withhold_gateways(&mut gateways);
         let added = supply::gateways(self, &gateways, settings, objects);
         postern_translate::unread::close_added_gateways(objects);
-        added
+        Supplied { objects: added, warnings }
     }
 }
 

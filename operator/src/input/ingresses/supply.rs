@@ -15,6 +15,7 @@ use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Annotations, Settings};
 use serde_json::{Value, json};
 
+use super::doubts::Doubts;
 use super::{IngressOptions, namespaces};
 
 /// The name of the supplied GatewayClass, and of the IngressClass for Ingresses that name none.
@@ -32,13 +33,14 @@ fn adopt(
     options: &IngressOptions,
     settings: &mut Annotations,
     common: &ObjectKey,
+    doubts: &mut Doubts,
     objects: &mut ObjectSet,
 ) -> BTreeSet<ObjectKey> {
     options.controllers.complete(settings, common, objects);
     for (name, class) in settings.classes.iter_mut().filter(|(_, class)| class.gateway.is_none()) {
         let named =
-            objects.ingress_classes.get(&ObjectKey::new("", name)).and_then(|class| gateway_of(class));
-        let own = || ObjectKey::new(&common.namespace, format!("{}-{name}", common.name));
+            objects.ingress_classes.get(&ObjectKey::new("", name)).and_then(|class| doubts.gateway_of(class));
+        let own = || doubts.derive(common, name);
         class.gateway = named.or_else(|| Some(if name == NGINX_CLASS { common.clone() } else { own() }));
     }
     if settings.classes.is_empty() && objects.ingresses.is_empty() && objects.gateways.is_empty() {
@@ -52,18 +54,18 @@ fn adopt(
 pub(super) fn classes(
     options: &IngressOptions,
     settings: &mut Settings,
+    doubts: &mut Doubts,
     objects: &mut ObjectSet,
 ) -> BTreeSet<ObjectKey> {
-    // A cluster may have Gateways that the user cannot read.
-    let misnamed =
-        if settings.is_in_cluster() { BTreeSet::new() } else { misnamed_gateways(options, objects) };
     let drop_in = settings.annotations.as_mut().filter(|annotations| annotations.is_drop_in);
     let chosen = options.ingress_gateway.clone().or_else(|| drop_in.as_ref()?.common.gateway.clone());
-    let chosen = chosen.or_else(|| objects.ingress_classes.values().find_map(|class| gateway_of(class)));
+    let chosen =
+        chosen.or_else(|| objects.ingress_classes.values().find_map(|class| doubts.gateway_of(class)));
     let counterparts = if chosen.is_none() { &options.counterparts[..] } else { &[] };
     let common =
         chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
-    let mut needed = drop_in.map(|settings| adopt(options, settings, &common, objects)).unwrap_or_default();
+    let mut needed =
+        drop_in.map(|settings| adopt(options, settings, &common, doubts, objects)).unwrap_or_default();
     // Such options are those of an operator, which supplies no class.
     let is_exact =
         options.given().is_some_and(|given| given.classes.values().any(|class| class.gateway.is_some()));
@@ -78,7 +80,8 @@ pub(super) fn classes(
             needed.extend(gateway_of(class));
             continue;
         }
-        if is_exact {
+        let missing = named.filter(|_| class.is_none());
+        if is_exact || missing.is_some_and(|name| doubts.withhold_class(name, &common, &given)) {
             continue;
         }
         // `from-ingress` makes a Gateway in each namespace, unless it is asked for a shared one.
@@ -111,20 +114,7 @@ pub(super) fn classes(
         insert(objects, "IngressClass", &class_key, json!({ "metadata": metadata, "spec": spec }));
         needed.insert(gateway.clone());
     }
-    &needed - &misnamed
-}
-
-/// Returns the missing Gateways that only IngressClasses name, if the files have another one that they may have meant. A supplied
-/// one would serve the Ingresses without that Gateway's policies and TLS settings.
-fn misnamed_gateways(options: &IngressOptions, objects: &mut ObjectSet) -> BTreeSet<ObjectKey> {
-    let has_own = objects.gateways.keys().any(|key| !options.assumed_gateways.contains(key));
-    if !has_own && objects.possible_gateways.is_empty() {
-        return BTreeSet::new();
-    }
-    let mut named =
-        BTreeSet::from_iter(objects.ingress_classes.values().filter_map(|class| gateway_of(class)));
-    named.retain(|key| options.ingress_gateway.as_ref() != Some(key) && objects.confirm_missing_gateway(key));
-    named
+    needed
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.

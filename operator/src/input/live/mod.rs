@@ -254,7 +254,7 @@ impl Reading {
 
     /// Gets the ConfigMaps that are referred to, and finds out which references cannot be followed for want of a right.
     async fn follow_references(&mut self, client: &Client) -> Result<(), Failure> {
-        self.supplied = self.ingresses.apply(&mut self.settings, &mut self.objects);
+        self.supplied = self.ingresses.apply(&mut self.settings, &mut self.objects).objects;
         self.follow_annotations(client).await?;
         self.follow_aliases();
         let mut references = std::mem::take(&mut self.references);

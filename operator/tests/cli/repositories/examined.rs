@@ -129,46 +129,6 @@ fn a_gateway_that_the_input_lacks_can_be_assumed_for_analysis() {
 }
 
 #[test]
-fn the_gateway_of_an_ingress_class_is_not_supplied_if_the_class_may_have_meant_another() {
-    let ingress = "\
-apiVersion: networking.k8s.io/v1
-kind: IngressClass
-metadata: {name: inner}
-spec:
-  controller: postern.dev/ingress-controller
-  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
----
-apiVersion: networking.k8s.io/v1
-kind: Ingress
-metadata: {name: blog}
-spec:
-  ingressClassName: inner
-  rules: [{host: blog.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
-";
-    let folder = Folder::with("repository-supplied-gateway", &[("blog.yaml", ingress)]);
-    let (renamed, invalid) = (GATEWAY.replace("web", "public"), GATEWAY.replace("80", "0"));
-    // The Gateways of `--assume-gateways` have this class.
-    let lookalike = GATEWAY.replace("other", "assumed");
-    for (objects, flags, code, is_supplied) in [
-        (&[SERVICE][..], "", 0, true),
-        (&[SERVICE, ROUTE], " --assume-gateways", 0, true),
-        (&[SERVICE, GATEWAY], " --ingress-gateway shop/web", 0, true),
-        (&[SERVICE, GATEWAY], "", 0, false),
-        (&[SERVICE, GATEWAY, ROUTE], "", 0, false),
-        (&[SERVICE, GATEWAY, ROUTE], " --ingress-drop-in", 0, false),
-        (&[SERVICE, &renamed], "", 0, false),
-        (&[SERVICE, &renamed, ROUTE], " --assume-gateways", 0, false),
-        (&[SERVICE, &lookalike], "", 0, false),
-        (&[SERVICE, &lookalike, ROUTE], " --assume-gateways", 0, false),
-        (&[SERVICE, &invalid], "", 1, false),
-    ] {
-        folder.write("app.yaml", objects.join("---\n"));
-        let seen = expect(&folder, &format!("table -f . --ingress{flags}"), code, &[]);
-        assert_eq!(seen.contains("blog.test"), is_supplied, "{objects:?}: {seen}");
-    }
-}
-
-#[test]
 fn a_gateway_with_the_parameters_of_another_controller_gets_the_advice_to_adopt_its_class() {
     let gateway = format!(
         "{GATEWAY}  infrastructure: {{parametersRef: {{group: '', kind: ConfigMap, name: proxy}}}}\n"

@@ -4,6 +4,7 @@ mod examined;
 mod files;
 mod layout;
 mod limits;
+mod supplied;
 mod unseen;
 
 use postern_support::folder::Folder;

@@ -1,0 +1,116 @@
+//! A likely mistake in a class never moves an Ingress to another Gateway.
+
+use postern_support::folder::Folder;
+
+use super::{GATEWAY, ROUTE, SERVICE, expect};
+
+const CLASS: &str = "\
+apiVersion: networking.k8s.io/v1
+kind: IngressClass
+metadata: {name: inner}
+spec:
+  controller: postern.dev/ingress-controller
+  parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
+";
+
+const INGRESS: &str = "\
+apiVersion: networking.k8s.io/v1
+kind: Ingress
+metadata: {name: blog}
+spec:
+  ingressClassName: inner
+  rules: [{host: blog.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
+";
+
+#[test]
+fn the_gateway_of_an_ingress_class_is_not_supplied_if_the_class_may_have_meant_another() {
+    let folder =
+        Folder::with("repository-supplied-gateway", &[("class.yaml", CLASS), ("blog.yaml", INGRESS)]);
+    let (renamed, invalid) = (GATEWAY.replace("web", "public"), GATEWAY.replace("80", "0"));
+    // The Gateways of `--assume-gateways` have this class.
+    let lookalike = GATEWAY.replace("other", "assumed");
+    for (objects, flags, code, is_supplied) in [
+        (&[SERVICE][..], "", 0, true),
+        (&[SERVICE, ROUTE], " --assume-gateways", 0, true),
+        (&[SERVICE, GATEWAY], " --ingress-gateway shop/web", 0, true),
+        (&[SERVICE, GATEWAY], " --ingress-drop-in --ingress-class inner,gateway=shop/web", 0, true),
+        (&[SERVICE, GATEWAY], "", 0, false),
+        (&[SERVICE, GATEWAY, ROUTE], "", 0, false),
+        (&[SERVICE, GATEWAY, ROUTE], " --ingress-drop-in", 0, false),
+        (&[SERVICE, &renamed], "", 0, false),
+        (&[SERVICE, &renamed, ROUTE], " --assume-gateways", 0, false),
+        (&[SERVICE, &lookalike], "", 0, false),
+        (&[SERVICE, &lookalike, ROUTE], " --assume-gateways", 0, false),
+        (&[SERVICE, &invalid], "", 1, false),
+    ] {
+        folder.write("app.yaml", objects.join("---\n"));
+        let seen = expect(&folder, &format!("table -f . --ingress{flags}"), code, &[]);
+        assert_eq!(seen.contains("blog.test"), is_supplied, "{objects:?}: {seen}");
+        assert_eq!(seen.contains("shop/web of IngressClass inner is not supplied"), !is_supplied, "{seen}");
+    }
+}
+
+#[test]
+fn a_damaged_class_gives_no_other_gateway_to_the_ingresses_that_use_its_own() {
+    let folder = Folder::with("repository-damaged-class", &[("web.yaml", GATEWAY), ("app.yaml", SERVICE)]);
+    let class = CLASS.replace("shop", "default");
+    for (name, flags) in [
+        ("nginx", "--ingress"),
+        ("absent", "--ingress"),
+        ("nginx", "--ingress-drop-in"),
+        ("inner", "--ingress-drop-in --ingress-class inner"),
+        ("absent", "--ingress-drop-in --ingress-class absent"),
+    ] {
+        let line = format!("table -f . {flags}");
+        folder.write("blog.yaml", INGRESS.replace("inner", name));
+        folder.write("class.yaml", &class);
+        expect(&folder, &line, 0, &["blog.test"]);
+        for (right, wrong) in [
+            ("namespace: default, ", ""),
+            ("name: web", "name: wbe"),
+            ("kind: Gateway", "kind: Gatway"),
+            ("apiGroup: gateway.", "apiGroup: "),
+            ("ingress-controller", "ingres-controller"),
+        ] {
+            folder.write("class.yaml", class.replace(right, wrong));
+            let seen = expect(&folder, &line, 0, &["IngressClass inner"]);
+            assert!(!seen.contains("blog.test"), "{name}, {right}: {seen}");
+        }
+    }
+}
+
+#[test]
+fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_elsewhere() {
+    let of_other =
+        |name, controller| CLASS.replace("inner", name).replace("postern.dev/ingress-controller", controller);
+    let classes = [
+        CLASS.replace("inner", "first").replace("web", "public"),
+        CLASS.into(),
+        CLASS.replace("inner", "nginx2"),
+        of_other("legacy", "k8s.io/ingress-nginx"),
+        of_other("traefik", "traefik.io/ingress-controller"),
+    ];
+    let folder = Folder::with(
+        "repository-misspelled-class",
+        &[("classes.yaml", &classes.join("---\n")), ("app.yaml", SERVICE)],
+    );
+    for (name, is_served) in [
+        ("inner", true),
+        ("absent", true),
+        ("nginx", true),
+        ("frist", true),
+        ("legcy", true),
+        ("innr", false),
+        ("traefk", false),
+    ] {
+        folder.write(
+            "blog.yaml",
+            [INGRESS.replace("inner", name), INGRESS.replace("blog", "wiki")].join("---\n"),
+        );
+        for flag in ["--ingress", "--ingress-drop-in"] {
+            let seen = expect(&folder, &format!("table -f . {flag}"), 0, &["wiki.test"]);
+            assert_eq!(seen.contains("blog.test"), is_served, "{name}: {seen}");
+            assert_eq!(seen.contains("did you mean"), !is_served, "{name}: {seen}");
+        }
+    }
+}
