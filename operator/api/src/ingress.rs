@@ -10,7 +10,11 @@ use crate::kinds::Objects;
 use crate::types::{GROUP, Ingress, IngressClass};
 
 /// The annotation that named the class before there was a field for it.
-pub(crate) const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
+pub const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
+
+/// In place of a Gateway's namespace, marks a Gateway that is unknown because of a mistake in files. The name is then that of the
+/// IngressClass concerned. No real namespace can have this name.
+pub const UNKNOWN_GATEWAY: &str = "(unknown)";
 
 /// Returns the class that an Ingress names.
 pub fn class(ingress: &Ingress) -> Option<&str> {

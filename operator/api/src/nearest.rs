@@ -21,7 +21,11 @@ pub fn closest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Opt
 
 /// Returns whether a word is a name, apart from case and one wrong letter. A name of eight letters or more may have two.
 pub fn is_typo_of(word: &str, name: &str) -> bool {
-    let most = if name.len() < 8 { 1 } else { 2 };
+    is_within(if name.len() < 8 { 1 } else { 2 }, word, name)
+}
+
+/// Returns whether a word is a name, apart from case and at `most` so many wrong, missing, added or swapped letters.
+pub fn is_within(most: usize, word: &str, name: &str) -> bool {
     word.len().abs_diff(name.len()) <= most
         && name.len() <= MAX_LENGTH
         && strsim::osa_distance(&word.to_lowercase(), &name.to_lowercase()) <= most

@@ -1,6 +1,7 @@
-//! Finds the mistakes in an Ingress that its type lets pass: an old version, unknown fields, and a misspelled `Exact`.
+//! Finds the mistakes that the types of Ingress and IngressClass let pass: an old version, unknown fields, and a misspelled `Exact`.
 //!
-//! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login.
+//! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login. In a class,
+//! `parameter:` would move Ingresses to another Gateway.
 
 use super::schema::metadata::FIELD_NAMES;
 use super::tree::{Finding, Node, push_index, push_key};
@@ -9,7 +10,9 @@ use crate::nearest::{closest, is_typo_of};
 const VERSION: &str = "networking.k8s.io/v1";
 
 /// Returns the fields of the mapping in a field of this name, or `None` if its keys are not checked.
-fn fields(name: &str) -> Option<&'static [&'static str]> {
+type Fields = fn(&str) -> Option<&'static [&'static str]>;
+
+fn ingress_fields(name: &str) -> Option<&'static [&'static str]> {
     Some(match name {
         "" => &["apiVersion", "kind", "metadata", "spec", "status"],
         "metadata" => FIELD_NAMES.as_slice(),
@@ -24,6 +27,14 @@ fn fields(name: &str) -> Option<&'static [&'static str]> {
         "port" => &["name", "number"],
         _ => return None,
     })
+}
+
+fn class_fields(name: &str) -> Option<&'static [&'static str]> {
+    match name {
+        "spec" => Some(&["controller", "parameters"]),
+        "parameters" => Some(&["apiGroup", "kind", "name", "namespace", "scope"]),
+        _ => ingress_fields(name),
+    }
 }
 
 /// Returns whether a document is an Ingress of Kubernetes, in any version.
@@ -50,17 +61,24 @@ pub(super) fn check(node: &Node) -> Vec<Finding> {
         return wrong("kind", format!("no kind {kind} in {version}"), "use kind: Ingress".into());
     }
     let mut found = Vec::new();
-    find_typos(node, "", "", &mut found);
+    find_typos(node, ingress_fields, "", "", &mut found);
+    found
+}
+
+/// Returns the errors of an IngressClass.
+pub(super) fn check_class(node: &Node) -> Vec<Finding> {
+    let mut found = Vec::new();
+    find_typos(node, class_fields, "", "", &mut found);
     found
 }
 
 /// Finds unknown fields, and misspellings of the path type `Exact`.
-fn find_typos(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>) {
+fn find_typos(node: &Node, fields: Fields, name: &str, path: &str, found: &mut Vec<Finding>) {
     let Some(known) = fields(name) else { return };
     for (index, item) in node.as_items().iter().enumerate() {
         let mut path = path.to_owned();
         push_index(&mut path, index);
-        find_typos(item, name, &path, found);
+        find_typos(item, fields, name, &path, found);
     }
     for entry in node.entries().iter().filter(|entry| !entry.value.is_null()) {
         let mut path = path.to_owned();
@@ -74,7 +92,7 @@ fn find_typos(node: &Node, name: &str, path: &str, found: &mut Vec<Finding>) {
             continue;
         }
         if known.contains(&entry.key.as_str()) {
-            find_typos(&entry.value, &entry.key, &path, found);
+            find_typos(&entry.value, fields, &entry.key, &path, found);
             continue;
         }
         let hint = match closest(&entry.key, known.iter().copied()) {

@@ -175,11 +175,13 @@ fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
 /// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
 /// release of Kubernetes.
 fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
-    if ingress::is_ingress(node) {
-        let found = ingress::check(node);
-        if !found.is_empty() {
-            return found;
-        }
+    let typos = match info.kind {
+        "IngressClass" => ingress::check_class(node),
+        _ if ingress::is_ingress(node) => ingress::check(node),
+        _ => Vec::new(),
+    };
+    if !typos.is_empty() {
+        return typos;
     }
     let Some(Node { content: Content::Map(entries), .. }) = node.field_mut("metadata") else {
         return vec![finding(node, "metadata", "is required", "give the object a name")];

@@ -3,18 +3,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use k8s_openapi::api::networking::v1::IngressClass;
+use k8s_openapi::api::networking::v1::{Ingress, IngressClass};
 use postern_config::ObjectKey;
-use postern_translate::ingress::fields::{CONTROLLER, NGINX_CLASS, NGINX_CONTROLLER, controller, gateway_of};
+use postern_translate::ingress::fields::{
+    self, CLASS_ANNOTATION, CONTROLLER, IS_DEFAULT, NGINX_CONTROLLER, UNKNOWN_GATEWAY, controller, gateway_of,
+};
 use postern_translate::kinds::{ObjectSet, Objects};
-use postern_translate::nearest::is_typo_of;
+use postern_translate::nearest::{is_typo_of, is_within};
 use postern_translate::snapshot::Settings;
 
 use super::IngressOptions;
 use crate::output::notice::Notice;
-
-/// Stands for the Gateway of a damaged class. No real object can have this name.
-const UNKNOWN: &str = "(unknown)";
 
 /// What must not be supplied, and why.
 #[derive(Default)]
@@ -22,7 +21,7 @@ pub(super) struct Doubts {
     /// False for a cluster, which may have objects that the user cannot read.
     is_active: bool,
     gateways: BTreeMap<ObjectKey, Notice>,
-    classes: BTreeMap<String, Notice>,
+    near_misses: Vec<Notice>,
 }
 
 impl Doubts {
@@ -52,7 +51,10 @@ impl Doubts {
     pub(super) fn gateway_of(&mut self, class: &IngressClass) -> Option<ObjectKey> {
         let named = gateway_of(class);
         let has_parameters = class.spec.as_ref().is_some_and(|spec| spec.parameters.is_some());
-        let is_damaged = named.is_none() && has_parameters && is_typo_of(controller(class), CONTROLLER);
+        let written = controller(class);
+        let may_be_ours =
+            written.is_empty() || written.starts_with("postern.dev/") || is_typo_of(written, CONTROLLER);
+        let is_damaged = named.is_none() && has_parameters && may_be_ours;
         if !self.is_active || !is_damaged {
             return named;
         }
@@ -63,7 +65,7 @@ impl Doubts {
         let hint = format!(
             "set `controller: {CONTROLLER}`, and the Gateway's `apiGroup`, `kind`, `name` and `namespace` in `parameters`"
         );
-        let unknown = ObjectKey::new(UNKNOWN, name);
+        let unknown = ObjectKey::new(UNKNOWN_GATEWAY, name);
         self.gateways.insert(unknown.clone(), warning.hint(hint));
         Some(unknown)
     }
@@ -76,33 +78,65 @@ impl Doubts {
         }
     }
 
-    /// Returns whether a missing class must not be supplied with `gateway`, because its name is nearly that of a class whose
-    /// Ingresses go elsewhere.
-    pub(super) fn withhold_class(
+    /// Takes an Ingress that has none of the `given` classes. If it was likely meant to have one whose Ingresses do not go to the
+    /// `common` Gateway, returns a withheld Gateway for it.
+    pub(super) fn misdirected(
         &mut self,
-        name: &str,
-        gateway: &ObjectKey,
+        ingress: &Ingress,
+        common: &ObjectKey,
         given: &Objects<IngressClass>,
-    ) -> bool {
-        if !self.is_active || name == NGINX_CLASS {
-            return false;
+    ) -> Option<ObjectKey> {
+        let mut others = given.iter().filter(|(_, class)| {
+            self.is_active
+                && controller(class) != NGINX_CONTROLLER
+                && gateway_of(class).as_ref() != Some(common)
+        });
+        let (meant, warning) =
+            others.find_map(|(key, class)| Some((key, near_miss(ingress, &key.name, class)?)))?;
+        if !self.near_misses.contains(&warning) {
+            self.near_misses.push(warning);
         }
-        let goes_elsewhere = |class: &IngressClass| {
-            controller(class) != NGINX_CONTROLLER && gateway_of(class).as_ref() != Some(gateway)
-        };
-        let similar = given.iter().find(|(key, class)| is_typo_of(name, &key.name) && goes_elsewhere(class));
-        let Some((meant, _)) = similar else { return false };
-        let warning = Notice::warning(format!(
-            "the Ingresses of the missing class `{name}` are not served; did you mean `{}`?",
-            meant.name
-        ));
-        self.classes.insert(name.into(), warning.hint("correct the name, or add an IngressClass with it"));
-        true
+        Some(ObjectKey::new(UNKNOWN_GATEWAY, &meant.name))
     }
 
-    /// Removes the withheld Gateways from the `needed` ones. Returns the warnings about those, and about the withheld classes.
+    /// Removes the withheld Gateways from the `needed` ones, and returns the warnings about them.
     pub(super) fn withhold_gateways(mut self, needed: &mut BTreeSet<ObjectKey>) -> Vec<Notice> {
         self.gateways.retain(|key, _| needed.remove(key));
-        self.gateways.into_values().chain(self.classes.into_values()).collect()
+        needed.retain(|key| key.namespace != UNKNOWN_GATEWAY);
+        self.gateways.into_values().chain(self.near_misses).collect()
     }
+}
+
+/// Returns a warning if only a typo keeps an Ingress from having a class.
+fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Notice> {
+    let warning =
+        |which: String, hint: String| Notice::warning(format!("Ingresses {which} are not served")).hint(hint);
+    if let Some(written) = fields::class(ingress) {
+        // Two letters would confuse `nginx-internal` with `nginx-external`.
+        return (is_within(1, written, name) && stem(written) != stem(name)).then(|| {
+            warning(
+                format!("of the missing class `{written}`"),
+                format!("did you mean `{name}`? If not, add the IngressClass"),
+            )
+        });
+    }
+    let mut annotations = ingress.metadata.annotations.iter().flatten();
+    if let Some((key, _)) =
+        annotations.find(|(key, value)| *value == name && is_typo_of(key, CLASS_ANNOTATION))
+    {
+        return Some(warning(format!("with `{key}: {name}`"), format!("did you mean `{CLASS_ANNOTATION}`?")));
+    }
+    let mut annotations = class.metadata.annotations.iter().flatten();
+    annotations.any(|(key, value)| is_typo_of(key, IS_DEFAULT) && is_typo_of(value, "true")).then(|| {
+        warning(
+            "without a class".into(),
+            format!("did you mean `{IS_DEFAULT}: \"true\"` in IngressClass {name}?"),
+        )
+    })
+}
+
+/// Returns a name without the number or letter that tells the classes of a series apart, as in `nginx2` and `nginx-b`.
+fn stem(name: &str) -> &str {
+    let lettered = name.rsplit_once('-').filter(|(_, suffix)| matches!(suffix.as_bytes(), [b'a'..=b'z']));
+    lettered.map_or(name, |(stem, _)| stem).trim_end_matches(|letter: char| letter.is_ascii_digit())
 }

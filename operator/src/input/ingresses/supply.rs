@@ -9,7 +9,7 @@ use postern_config::ObjectKey;
 use postern_explain::certificates::SUPPLIED_CERTIFICATE as CERTIFICATE;
 use postern_translate::api::GROUP;
 use postern_translate::ingress::fields::{
-    self, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, controller, gateway_of,
+    self, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, controller,
 };
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Annotations, Settings};
@@ -77,18 +77,23 @@ pub(super) fn classes(
             None => fields::default_class(&given),
         };
         if let Some(class) = class.filter(|it| controller(it) != NGINX_CONTROLLER) {
-            needed.extend(gateway_of(class));
+            needed.extend(doubts.gateway_of(class));
             continue;
         }
-        let missing = named.filter(|_| class.is_none());
-        if is_exact || missing.is_some_and(|name| doubts.withhold_class(name, &common, &given)) {
+        if is_exact {
             continue;
         }
+        let withheld = if class.is_none() { doubts.misdirected(ingress, &common, &given) } else { None };
         // `from-ingress` makes a Gateway in each namespace, unless it is asked for a shared one.
         let own = counterparts.iter().find(|it| it.namespace == key.namespace).filter(|it| **it != common);
-        let name = match own {
-            Some(gateway) => {
-                let (name, mut ingress) = (gateway.to_string(), ingress.clone());
+        let own_class = match &withheld {
+            Some(meant) => Some(named.map_or_else(|| format!("({}?)", meant.name), String::from)),
+            None => own.map(ToString::to_string),
+        };
+        let own = withheld.as_ref().or(own);
+        let name = match own_class {
+            Some(name) => {
+                let mut ingress = ingress.clone();
                 Arc::make_mut(&mut ingress)
                     .spec
                     .iter_mut()

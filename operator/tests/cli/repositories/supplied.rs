@@ -1,4 +1,4 @@
-//! A likely mistake in a class never moves an Ingress to another Gateway.
+//! The mistakes in classes that must not move an Ingress to another Gateway.
 
 use postern_support::folder::Folder;
 
@@ -55,6 +55,7 @@ fn a_damaged_class_gives_no_other_gateway_to_the_ingresses_that_use_its_own() {
     let folder = Folder::with("repository-damaged-class", &[("web.yaml", GATEWAY), ("app.yaml", SERVICE)]);
     let class = CLASS.replace("shop", "default");
     for (name, flags) in [
+        ("inner", "--ingress"),
         ("nginx", "--ingress"),
         ("absent", "--ingress"),
         ("nginx", "--ingress-drop-in"),
@@ -71,6 +72,8 @@ fn a_damaged_class_gives_no_other_gateway_to_the_ingresses_that_use_its_own() {
             ("kind: Gateway", "kind: Gatway"),
             ("apiGroup: gateway.", "apiGroup: "),
             ("ingress-controller", "ingres-controller"),
+            ("ingress-controller", "gateway-controller"),
+            ("  controller: postern.dev/ingress-controller\n", ""),
         ] {
             folder.write("class.yaml", class.replace(right, wrong));
             let seen = expect(&folder, &line, 0, &["IngressClass inner"]);
@@ -87,6 +90,8 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
         CLASS.replace("inner", "first").replace("web", "public"),
         CLASS.into(),
         CLASS.replace("inner", "nginx2"),
+        CLASS.replace("inner", "team-a"),
+        CLASS.replace("inner", "nginx-internal"),
         of_other("legacy", "k8s.io/ingress-nginx"),
         of_other("traefik", "traefik.io/ingress-controller"),
     ];
@@ -98,9 +103,14 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
         ("inner", true),
         ("absent", true),
         ("nginx", true),
+        ("team-b", true),
+        ("nginx-external", true),
         ("frist", true),
         ("legcy", true),
         ("innr", false),
+        ("taem-a", false),
+        ("team-", false),
+        ("team-A", false),
         ("traefk", false),
     ] {
         folder.write(
@@ -112,5 +122,52 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
             assert_eq!(seen.contains("blog.test"), is_served, "{name}: {seen}");
             assert_eq!(seen.contains("did you mean"), !is_served, "{name}: {seen}");
         }
+    }
+}
+
+#[test]
+fn a_misspelled_way_to_choose_a_class_fails_the_ingress() {
+    let first = CLASS.replace("inner", "first").replace("web", "public");
+    let folder = Folder::with("repository-chosen-class", &[("first.yaml", &first), ("app.yaml", SERVICE)]);
+    let classless = INGRESS.replace("  ingressClassName: inner\n", "");
+    for (of_class, of_ingress, code, part) in [
+        ("", "", 0, "shop/public"),
+        ("ingressclass.kubernetes.io/is-default-class: 'false'", "", 0, "shop/public"),
+        ("ingressclass.kubernetes.io/is-default-class: 'true'", "", 0, "shop/web"),
+        ("ingressclass.kubernetes.io/is-default-class: treu", "", 1, "without a class"),
+        ("ingressclass.kubernets.io/is-default-class: 'true'", "", 1, "without a class"),
+        ("", "kubernetes.io/ingress.class: inner", 0, "shop/web"),
+        ("", "kubernetes.io/ingress.class: innr", 1, "did you mean `inner`?"),
+        ("", "kubernetes.io/ingress.clas: inner", 1, "did you mean `kubernetes.io/ingress.class`?"),
+    ] {
+        let annotated = |object: &str, entry| {
+            object.replace("metadata: {", &format!("metadata: {{annotations: {{{entry}}}, "))
+        };
+        folder.write("class.yaml", annotated(CLASS, of_class));
+        folder.write("blog.yaml", annotated(&classless, of_ingress));
+        folder.write("wiki.yaml", INGRESS.replace("blog", "wiki").replace("inner", "first"));
+        let seen = expect(&folder, "status -f . --ingress", code, &[part]);
+        assert_eq!(
+            seen.contains("Its Gateway is unknown: correct IngressClass `inner`"),
+            code == 1,
+            "{seen}"
+        );
+    }
+}
+
+#[test]
+fn an_unknown_field_of_a_class_is_an_error_that_closes_the_ingresses() {
+    let ingress = INGRESS.replace("inner", "nginx");
+    let folder = Folder::with("repository-class-fields", &[("blog.yaml", &ingress), ("app.yaml", SERVICE)]);
+    for (right, wrong) in [
+        ("spec:", "spc:"),
+        ("controller:", "contrller:"),
+        ("parameters:", "paramters:"),
+        ("  parameters:", "parameters:"),
+        ("namespace:", "namspace:"),
+        ("name: inner", "name: inner, annottions: {a: b}"),
+    ] {
+        folder.write("class.yaml", CLASS.replace(right, wrong));
+        expect(&folder, "route -f . --ingress GET http://blog.test/", 1, &["unknown field", "500"]);
     }
 }

@@ -1,6 +1,6 @@
 //! The IngressClasses that are ours, each with the Gateway that serves its Ingresses.
 
-use postern_api::ingress::{gateway_of, our_class};
+use postern_api::ingress::{UNKNOWN_GATEWAY, gateway_of, our_class};
 use postern_api::types::{Gateway, Ingress, IngressClass, Namespace};
 use postern_config::ObjectKey;
 
@@ -47,6 +47,13 @@ fn gateway(inputs: &Inputs<'_>, class: &IngressClass) -> Result<ObjectKey, Refus
             "IngressClass `{name}` names no Gateway: set `apiGroup`, `kind`, `name`, `namespace` and `scope: Namespace` in its `parameters`"
         )));
     };
+    if gateway.namespace == UNKNOWN_GATEWAY {
+        let message = format!(
+            "its Gateway is unknown: correct IngressClass `{}`, or the reference to it",
+            gateway.name
+        );
+        return Err(Reason::InvalidParameters.because(message));
+    }
     if inputs.get::<Gateway>(&gateway).is_none() {
         let why = inputs.why_missing::<Gateway>(&gateway, "does not exist: create it");
         let message = format!("Gateway `{gateway}` of IngressClass `{name}` {why}");
