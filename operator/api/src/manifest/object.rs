@@ -173,7 +173,7 @@ fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
 }
 
 /// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
-/// release of Kubernetes.
+/// release of Kubernetes. In an Ingress or an IngressClass, they are errors.
 fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
     let typos = match info.kind {
         "IngressClass" => ingress::check_class(node),

@@ -12,6 +12,7 @@ mod policies;
 mod protected;
 mod routes;
 pub(crate) mod scope;
+mod withheld;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
@@ -25,6 +26,7 @@ use self::protected::Protected;
 pub(crate) use self::protected::invalid_guarded_hosts;
 pub use self::protected::{has_own_guard, may_be_guard_annotation};
 pub use self::scope::close_added_gateways;
+pub use self::withheld::close_for_withheld;
 use crate::kinds::{AnyObject, KindInfo, ObjectSet, Role, WrongShape};
 use crate::types::{Kind, Object, UnknownFields};
 use crate::words::Words;

@@ -159,7 +159,7 @@ impl<'a> Protected<'a> {
     }
 
     /// Returns whether an Ingress may have had TLS for a host that other Ingresses serve in cleartext without it.
-    fn may_have_lost_tls(&self, words: &Words) -> bool {
+    pub(super) fn may_have_lost_tls(&self, words: &Words) -> bool {
         words.has_any(&["tls", "secretName"])
             && self
                 .plain_hosts

@@ -91,6 +91,11 @@ pub fn close_added_gateways(objects: &mut ObjectSet) {
     }
 }
 
+/// Closes all Gateways. `why` tells the author of the files what to correct.
+pub(super) fn close_all_gateways(objects: &mut ObjectSet, why: String) {
+    Closed::default().widen(objects, &[&Unread { why, ..Unread::default() }], vec![(0, Wider::AllGateways)]);
+}
+
 fn beyond_policy(policy: &Unread, stand_in: &AnyObject) -> Wider {
     // Targets have no such field, so its author meant an object elsewhere.
     let names_namespace = policy.mistakes.iter().any(|mistake| mistake.field == "spec.targetRefs.namespace");

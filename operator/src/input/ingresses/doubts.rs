@@ -11,6 +11,7 @@ use postern_translate::ingress::fields::{
 use postern_translate::kinds::{ObjectSet, Objects};
 use postern_translate::nearest::{is_typo_of, is_within};
 use postern_translate::snapshot::Settings;
+use postern_translate::unread::close_for_withheld;
 
 use super::IngressOptions;
 use crate::output::notice::Notice;
@@ -22,6 +23,8 @@ pub(super) struct Doubts {
     is_active: bool,
     gateways: BTreeMap<ObjectKey, Notice>,
     near_misses: Vec<Notice>,
+    /// The Ingresses whose Gateways are withheld.
+    ingresses: Vec<ObjectKey>,
 }
 
 impl Doubts {
@@ -72,7 +75,7 @@ impl Doubts {
 
     /// Returns the Gateway for a class that is named after the `common` one. It is withheld whenever that one is.
     pub(super) fn derive(&self, common: &ObjectKey, class: &str) -> ObjectKey {
-        match self.gateways.contains_key(common) {
+        match self.is_withheld(common) {
             true => common.clone(),
             false => ObjectKey::new(&common.namespace, format!("{}-{class}", common.name)),
         }
@@ -99,11 +102,29 @@ impl Doubts {
         Some(ObjectKey::new(UNKNOWN_GATEWAY, &meant.name))
     }
 
-    /// Removes the withheld Gateways from the `needed` ones, and returns the warnings about them.
-    pub(super) fn withhold_gateways(mut self, needed: &mut BTreeSet<ObjectKey>) -> Vec<Notice> {
-        self.gateways.retain(|key, _| needed.remove(key));
-        needed.retain(|key| key.namespace != UNKNOWN_GATEWAY);
-        self.gateways.into_values().chain(self.near_misses).collect()
+    /// Takes note of the Gateway that an Ingress needs.
+    pub(super) fn assign(&mut self, ingress: &ObjectKey, gateway: &ObjectKey) {
+        if self.is_withheld(gateway) {
+            self.ingresses.push(ingress.clone());
+        }
+    }
+
+    /// Removes the withheld Gateways from the `needed` ones, and keeps the requests of their protected Ingresses from reaching
+    /// other objects. Returns the warnings.
+    pub(super) fn withhold(self, needed: &mut BTreeSet<ObjectKey>, objects: &mut ObjectSet) -> Vec<Notice> {
+        let mut warnings = Vec::from_iter(needed.iter().filter_map(|key| self.gateways.get(key)).cloned());
+        needed.retain(|key| !self.is_withheld(key));
+        warnings.extend(self.near_misses);
+        warnings.extend(close_for_withheld(objects, &self.ingresses).map(|ingress| {
+            Notice::warning(format!(
+                "all Gateways refuse requests, because those of Ingress {ingress} could be served without its protection"
+            ))
+        }));
+        warnings
+    }
+
+    fn is_withheld(&self, gateway: &ObjectKey) -> bool {
+        gateway.namespace == UNKNOWN_GATEWAY || self.gateways.contains_key(gateway)
     }
 }
 

@@ -77,7 +77,7 @@ pub(super) fn classes(
             None => fields::default_class(&given),
         };
         if let Some(class) = class.filter(|it| controller(it) != NGINX_CONTROLLER) {
-            needed.extend(doubts.gateway_of(class));
+            needed.extend(doubts.gateway_of(class).inspect(|gateway| doubts.assign(key, gateway)));
             continue;
         }
         if is_exact {
@@ -117,6 +117,7 @@ pub(super) fn classes(
         let metadata = json!({ "annotations": { IS_DEFAULT: is_default.to_string() } });
         let spec = json!({ "controller": CONTROLLER, "parameters": parameters });
         insert(objects, "IngressClass", &class_key, json!({ "metadata": metadata, "spec": spec }));
+        doubts.assign(key, gateway);
         needed.insert(gateway.clone());
     }
     needed
