@@ -1,6 +1,7 @@
 //! Serves and explains Ingresses as the operator does with `--ingress`.
 
 pub mod arguments;
+mod classes;
 pub mod container;
 mod controllers;
 mod doubts;
@@ -137,7 +138,7 @@ impl IngressOptions {
         let given = self.given().filter(|given| !(settings.is_drop_in() && *given == bare));
         settings.annotations = given.or(settings.annotations.take());
         let mut doubts = Doubts::new(self, settings, objects);
-        let mut gateways = supply::classes(self, settings, &mut doubts, objects);
+        let mut gateways = classes::complete(self, settings, &mut doubts, objects);
         let warnings = doubts.withhold(&mut gateways, objects);
         let added = supply::gateways(self, &gateways, settings, objects);
         postern_translate::unread::close_added_gateways(objects);

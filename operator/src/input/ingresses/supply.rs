@@ -1,25 +1,22 @@
 //! Supplies the IngressClasses and Gateways that an installation would have, and that manifests usually leave out.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, LazyLock};
+use std::sync::LazyLock;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
 use postern_explain::certificates::SUPPLIED_CERTIFICATE as CERTIFICATE;
 use postern_translate::api::GROUP;
-use postern_translate::ingress::fields::{
-    self, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, controller,
-};
+use postern_translate::ingress::fields::{self, CONTROLLER, IS_DEFAULT};
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
-use postern_translate::snapshot::{Annotations, Settings};
+use postern_translate::snapshot::Settings;
 use serde_json::{Value, json};
 
-use super::doubts::Doubts;
 use super::{IngressOptions, namespaces};
 
 /// The name of the supplied GatewayClass, and of the IngressClass for Ingresses that name none.
-const CLASS: &str = "postern";
+pub(super) const CLASS: &str = "postern";
 
 /// A certificate and its key, which stay the same while `serve` reloads.
 static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
@@ -27,100 +24,16 @@ static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
     [pair.cert.pem(), pair.signing_key.serialize_pem()].map(|pem| STANDARD.encode(pem))
 });
 
-/// Completes the settings of `--ingress-drop-in` from the manifests, and makes the classes that they name ours. Returns their
-/// Gateways, which listen even without an Ingress, as ingress-nginx does.
-fn adopt(
-    options: &IngressOptions,
-    settings: &mut Annotations,
-    common: &ObjectKey,
-    doubts: &mut Doubts,
-    objects: &mut ObjectSet,
-) -> BTreeSet<ObjectKey> {
-    options.controllers.complete(settings, common, objects);
-    for (name, class) in settings.classes.iter_mut().filter(|(_, class)| class.gateway.is_none()) {
-        let named =
-            objects.ingress_classes.get(&ObjectKey::new("", name)).and_then(|class| doubts.gateway_of(class));
-        let own = || doubts.derive(common, name);
-        class.gateway = named.or_else(|| Some(if name == NGINX_CLASS { common.clone() } else { own() }));
-    }
-    if settings.classes.is_empty() && objects.ingresses.is_empty() && objects.gateways.is_empty() {
-        settings.common.gateway = Some(common.clone());
-    }
-    objects.ingress_classes = settings.adopt(&objects.ingress_classes);
-    settings.all().filter_map(|class| class.gateway.clone()).collect()
-}
-
-/// Gives a class of ours to each Ingress whose class is missing or is that of ingress-nginx. Returns the Gateways that Ingresses need.
-pub(super) fn classes(
-    options: &IngressOptions,
-    settings: &mut Settings,
-    doubts: &mut Doubts,
-    objects: &mut ObjectSet,
-) -> BTreeSet<ObjectKey> {
-    let drop_in = settings.annotations.as_mut().filter(|annotations| annotations.is_drop_in);
-    let chosen = options.ingress_gateway.clone().or_else(|| drop_in.as_ref()?.common.gateway.clone());
-    let chosen =
-        chosen.or_else(|| objects.ingress_classes.values().find_map(|class| doubts.gateway_of(class)));
-    let counterparts = if chosen.is_none() { &options.counterparts[..] } else { &[] };
-    let common =
-        chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
-    let mut needed =
-        drop_in.map(|settings| adopt(options, settings, &common, doubts, objects)).unwrap_or_default();
-    // Such options are those of an operator, which supplies no class.
-    let is_exact =
-        options.given().is_some_and(|given| given.classes.values().any(|class| class.gateway.is_some()));
-    let given = objects.ingress_classes.clone();
-    for (key, ingress) in &objects.ingresses.clone() {
-        let named = fields::class(ingress);
-        let class = match named {
-            Some(name) => given.get(&ObjectKey::new("", name)).map(Arc::as_ref),
-            None => fields::default_class(&given),
-        };
-        if let Some(class) = class.filter(|it| controller(it) != NGINX_CONTROLLER) {
-            needed.extend(doubts.gateway_of(class).inspect(|gateway| doubts.assign(key, gateway)));
-            continue;
-        }
-        if is_exact {
-            continue;
-        }
-        let withheld = if class.is_none() { doubts.misdirected(ingress, &common, &given) } else { None };
-        // `from-ingress` makes a Gateway in each namespace, unless it is asked for a shared one.
-        let own = counterparts.iter().find(|it| it.namespace == key.namespace).filter(|it| **it != common);
-        let own_class = match &withheld {
-            Some(meant) => Some(named.map_or_else(|| format!("({}?)", meant.name), String::from)),
-            None => own.map(ToString::to_string),
-        };
-        let own = withheld.as_ref().or(own);
-        let name = match own_class {
-            Some(name) => {
-                let mut ingress = ingress.clone();
-                Arc::make_mut(&mut ingress)
-                    .spec
-                    .iter_mut()
-                    .for_each(|it| it.ingress_class_name = Some(name.clone()));
-                objects.ingresses.insert(key.clone(), ingress);
-                name
-            }
-            None => named.or_else(|| class?.metadata.name.as_deref()).unwrap_or(CLASS).to_owned(),
-        };
-        let gateway = own.unwrap_or(&common);
-        let class_key = ObjectKey::new("", name);
-        // A class of that name may exist without being the default, and is then not the class of this Ingress.
-        let class_key = match given.get(&class_key) {
-            Some(_) if class.is_none() => ObjectKey::new("", "(default)"),
-            _ => class_key,
-        };
-        let was_default = objects.ingress_classes.get(&class_key).is_some_and(|it| fields::is_default(it));
-        let is_default = was_default || named.is_none() && own.is_none();
-        let parameters = json!({ "apiGroup": GROUP, "kind": "Gateway", "scope": "Namespace",
+/// Adds a class of ours for a Gateway. If it replaces a default class, it is one too.
+pub(super) fn class(name: &str, gateway: &ObjectKey, is_default: bool, objects: &mut ObjectSet) {
+    let key = ObjectKey::new("", name);
+    let is_default =
+        is_default || objects.ingress_classes.get(&key).is_some_and(|old| fields::is_default(old));
+    let parameters = json!({ "apiGroup": GROUP, "kind": "Gateway", "scope": "Namespace",
             "namespace": gateway.namespace, "name": gateway.name });
-        let metadata = json!({ "annotations": { IS_DEFAULT: is_default.to_string() } });
-        let spec = json!({ "controller": CONTROLLER, "parameters": parameters });
-        insert(objects, "IngressClass", &class_key, json!({ "metadata": metadata, "spec": spec }));
-        doubts.assign(key, gateway);
-        needed.insert(gateway.clone());
-    }
-    needed
+    let metadata = json!({ "annotations": { IS_DEFAULT: is_default.to_string() } });
+    let spec = json!({ "controller": CONTROLLER, "parameters": parameters });
+    insert(objects, "IngressClass", &key, json!({ "metadata": metadata, "spec": spec }));
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.
