@@ -2,6 +2,7 @@
 //!
 //! The crate is pure, like translation: it has no clock, file, client or channel.
 
+pub mod annotations;
 pub mod ingress;
 pub mod kinds;
 pub mod manifest;

@@ -1,6 +1,6 @@
 //! The words of a document, which show what it was about even when its structure is broken.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
@@ -9,9 +9,13 @@ use crate::nearest::is_typo_of;
 /// No name of a kind or field has more letters.
 const LONGEST_NAME: usize = 32;
 
-/// Runs of letters in lower case, each with how often it occurs.
+/// The words of a text, in lower case.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Words(BTreeMap<String, usize>);
+pub(crate) struct Words {
+    /// Runs of letters, each with how often it occurs.
+    counts: BTreeMap<String, usize>,
+    dotted: BTreeSet<String>,
+}
 
 impl Words {
     /// Collects the words of YAML lines, except for lines that are comments.
@@ -40,12 +44,19 @@ impl Words {
 
     /// Adds the words of a text.
     pub(crate) fn add(&mut self, text: &str) {
-        split(text).for_each(|word| *self.0.entry(word).or_default() += 1);
+        split(text).for_each(|word| *self.counts.entry(word).or_default() += 1);
+        let runs = text.split(|letter: char| !letter.is_ascii_alphanumeric() && !"*./-_".contains(letter));
+        self.dotted.extend(runs.filter(|run| run.contains('.')).map(str::to_ascii_lowercase));
+    }
+
+    /// Returns the whole names that have a dot, such as hosts and annotations.
+    pub(crate) fn dotted(&self) -> impl Iterator<Item = &str> {
+        self.dotted.iter().map(String::as_str)
     }
 
     /// Returns how often a name occurs, with or without a typo.
     pub(crate) fn count(&self, name: &str) -> usize {
-        self.0.iter().filter(|(word, _)| is_typo_of(word, name)).map(|(_, count)| count).sum()
+        self.counts.iter().filter(|(word, _)| is_typo_of(word, name)).map(|(_, count)| count).sum()
     }
 
     /// Returns whether any of these names occurs, with or without a typo.
@@ -55,7 +66,7 @@ impl Words {
 
     /// Returns whether all words of a text occur exactly.
     pub(crate) fn has_exactly(&self, text: &str) -> bool {
-        split(text).all(|word| self.0.contains_key(&word))
+        split(text).all(|word| self.counts.contains_key(&word))
     }
 }
 

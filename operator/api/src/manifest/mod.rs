@@ -281,6 +281,9 @@ impl<'a> Loading<'a> {
                 }
                 Err(error) => self.skip(Skip::NoManifest, name, error.at.line, false),
             }
+            for document in &mut self.rejected[rejected..] {
+                document.unread.ignores_ingresses = !placement.reads_ingresses;
+            }
             neighbors.follow(&mut self.rejected, rejected, is_parsed.then_some(line));
             self.size += ERROR_SIZE * (self.loaded.errors.len() - errors);
             if self.size > MAX_LOADED_VALUES && !placement.is_unlimited {

@@ -8,6 +8,7 @@ mod bodies;
 mod caches;
 mod config_maps;
 pub(crate) mod empty;
+mod hosts;
 mod policies;
 mod protected;
 mod routes;
@@ -116,6 +117,8 @@ pub(crate) struct Unread {
     pub(crate) has_default_namespace: bool,
     /// Whether it may be the rest of the document before it, which `words` then include.
     pub(crate) is_fragment: bool,
+    /// Whether Ingresses are turned off, so that a valid one in its place would protect nothing.
+    pub(crate) ignores_ingresses: bool,
 }
 
 /// An error in an object.

@@ -8,7 +8,7 @@ use postern_api::types::Ingress;
 use postern_config::ObjectKey;
 
 /// The prefix of ingress-nginx's annotations.
-pub(super) const PREFIX: &str = "nginx.ingress.kubernetes.io/";
+pub(super) const PREFIX: &str = postern_api::annotations::NGINX_PREFIX;
 
 /// The annotations that ingress-nginx ignores on an Ingress without rules, whose backend is for all hosts that no Ingress names.
 const OF_RULES: [&str; 13] = [

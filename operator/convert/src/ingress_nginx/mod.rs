@@ -47,7 +47,7 @@ pub use self::objects::{Converted, Stream, backends_of, streams};
 pub use self::options::{CheckSettings, Cluster, Options, Target, allows_other_namespaces};
 pub use self::report::Finding;
 use self::report::Report;
-pub use self::servers::{MAX_ALIASES, counterpart};
+pub use self::servers::MAX_ALIASES;
 pub use self::shape::Shape;
 use self::source::Source;
 use crate::Verdict;

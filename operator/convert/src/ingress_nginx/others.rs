@@ -1,5 +1,7 @@
 //! The annotations of an Ingress that are not ingress-nginx's: which object gets each, and which ones are guards of other controllers.
 
+use postern_api::annotations::{is_of_domain, is_of_other_controller, resembles_foreign_guard};
+
 use super::annotations::{Annotations, PREFIX, is_off};
 use super::catalog;
 
@@ -39,56 +41,13 @@ const BOOKKEEPING: [&str; 13] = [
     "objectset.rio.cattle.io/",
 ];
 
-/// The domains of other Ingress controllers' annotations. Subdomains count.
-const CONTROLLERS: [&str; 14] = [
-    "haproxy-ingress.github.io",
-    "haproxy.com",
-    "haproxy.org",
-    "haproxy.router.openshift.io",
-    "higress.io",
-    "ingress.citrix.com",
-    "ingress.kubernetes.io",
-    "ingress.pomerium.io",
-    "k8s.apisix.apache.org",
-    "konghq.com",
-    "nginx.com",
-    "nginx.org",
-    "projectcontour.io",
-    "zalando.org",
-];
-
-/// What the names of their guards contain. Middlewares, plugins and filters count, since any of them could be a login.
-const GUARDS: [&str; 20] = [
-    "allow-list",
-    "allowed_",
-    "allowlist",
-    "appprotect",
-    "auth",
-    "deny-list",
-    "inbound-cidrs",
-    "ip_whitelist",
-    "jwt",
-    "limit-req",
-    "middlewares",
-    "mtls",
-    "plugin",
-    "polic",
-    "rate-limit",
-    "security-groups",
-    "skipper-filter",
-    "snippet",
-    "tls.options",
-    "waf",
-];
-
 /// Returns where an annotation belongs; `None` for one of ingress-nginx.
 pub(super) fn place(name: &str, value: &str) -> Option<Place> {
     if name.starts_with(PREFIX) {
         return None;
     }
-    let (domain, rest) = name.split_once('/').unwrap_or(("", name));
-    let is_of =
-        |wanted: &str| domain.strip_suffix(wanted).is_some_and(|it| it.is_empty() || it.ends_with('.'));
+    let rest = name.split_once('/').map_or(name, |(_, rest)| rest);
+    let is_of = |wanted: &str| is_of_domain(name, wanted);
     // A mistyped prefix hides an annotation from ingress-nginx, but its author still wanted the protection.
     let is_mistyped = name.contains("nginx") && name.contains("ingress");
     Some(if BOOKKEEPING.iter().any(|start| name.starts_with(start)) {
@@ -97,8 +56,8 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
         Place::Listeners
     } else if is_of("external-dns.alpha.kubernetes.io") || is_of("external-dns.kubernetes.io") {
         if rest == "target" { Place::Gateway } else { Place::DnsOfRoutes }
-    } else if CONTROLLERS.iter().copied().any(is_of) || is_mistyped {
-        let is_guard = GUARDS.iter().any(|word| rest.contains(word))
+    } else if is_of_other_controller(name) || is_mistyped {
+        let is_guard = resembles_foreign_guard(name)
             || catalog::looks_like_guard(rest)
             || (is_mistyped && catalog::looks_like_tls(rest, value));
         let is_harmless =
@@ -143,6 +102,7 @@ mod tests {
             "nginx.ingress.kubernetes/auth-url",
         ] {
             assert_eq!(place(name, "a"), Some(Place::OtherGuard), "{name}");
+            assert!(postern_api::unread::may_be_guard_annotation(name), "{name}");
         }
         for name in ["nginx.org/rewrites", "traefik.ingress.kubernetes.io/router.entrypoints"] {
             assert_eq!(place(name, "a"), Some(Place::OtherController), "{name}");

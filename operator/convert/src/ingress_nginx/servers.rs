@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressServiceBackend};
+use postern_api::annotations::counterpart;
 use postern_api::ingress as fields;
 use postern_api::ingress::host;
 use postern_config::ObjectKey;
@@ -469,9 +470,4 @@ fn add_canaries<'a>(servers: &mut BTreeMap<String, Server<'a>>, canaries: &[&'a 
         let found = of_services.iter().find(|(service, _)| Some(*service) == location.service());
         location.canary = found.map(|(_, canary)| *canary);
     }
-}
-
-/// Returns the host from which `from-to-www-redirect` redirects to a host, which is also the reverse.
-pub fn counterpart(host: &str) -> String {
-    host.strip_prefix("www.").map_or_else(|| format!("www.{host}"), Into::into)
 }

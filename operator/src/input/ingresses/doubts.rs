@@ -6,7 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use k8s_openapi::api::networking::v1::{Ingress, IngressClass};
 use postern_config::ObjectKey;
 use postern_translate::ingress::fields::{
-    self, CLASS_ANNOTATION, CONTROLLER, IS_DEFAULT, NGINX_CONTROLLER, UNKNOWN_GATEWAY, controller, gateway_of,
+    self, CLASS_ANNOTATION, CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, UNKNOWN_GATEWAY,
+    controller, gateway_of,
 };
 use postern_translate::kinds::{ObjectSet, Objects};
 use postern_translate::nearest::{is_typo_of, is_within};
@@ -16,6 +17,9 @@ use postern_translate::unread::close_for_withheld;
 use super::IngressOptions;
 use crate::output::notice::Notice;
 
+/// The most letters in a class name that counts as an abbreviation.
+const ABBREVIATION: usize = 3;
+
 /// What must not be supplied, and why.
 #[derive(Default)]
 pub(super) struct Doubts {
@@ -24,7 +28,7 @@ pub(super) struct Doubts {
     gateways: BTreeMap<ObjectKey, Notice>,
     near_misses: Vec<Notice>,
     /// The Ingresses whose Gateways are withheld.
-    ingresses: Vec<ObjectKey>,
+    ingresses: BTreeSet<ObjectKey>,
 }
 
 impl Doubts {
@@ -105,17 +109,24 @@ impl Doubts {
     /// Takes note of the Gateway that an Ingress needs.
     pub(super) fn assign(&mut self, ingress: &ObjectKey, gateway: &ObjectKey) {
         if self.is_withheld(gateway) {
-            self.ingresses.push(ingress.clone());
+            self.ingresses.insert(ingress.clone());
         }
     }
 
     /// Removes the withheld Gateways from the `needed` ones, and keeps the requests of their protected Ingresses from reaching
     /// other objects. Returns the warnings.
-    pub(super) fn withhold(self, needed: &mut BTreeSet<ObjectKey>, objects: &mut ObjectSet) -> Vec<Notice> {
+    pub(super) fn withhold(
+        self,
+        needed: &mut BTreeSet<ObjectKey>,
+        settings: &Settings,
+        objects: &mut ObjectSet,
+    ) -> Vec<Notice> {
         let mut warnings = Vec::from_iter(needed.iter().filter_map(|key| self.gateways.get(key)).cloned());
         needed.retain(|key| !self.is_withheld(key));
         warnings.extend(self.near_misses);
-        warnings.extend(close_for_withheld(objects, &self.ingresses).map(|ingress| {
+        let mut installations = settings.annotations.iter().flat_map(|annotations| annotations.all());
+        let has_default_backend = installations.any(|class| class.default_backend.is_some());
+        warnings.extend(close_for_withheld(objects, &self.ingresses, has_default_backend).map(|ingress| {
             Notice::warning(format!(
                 "all Gateways refuse requests, because those of Ingress {ingress} could be served without its protection"
             ))
@@ -133,6 +144,11 @@ fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Noti
     let warning =
         |which: String, hint: String| Notice::warning(format!("Ingresses {which} are not served")).hint(hint);
     if let Some(written) = fields::class(ingress) {
+        // Correct files have such names beside the classes of other controllers, as in `nlb` and `alb`.
+        let is_usual = written == NGINX_CLASS || written.len().max(name.len()) <= ABBREVIATION;
+        if is_usual && controller(class) != CONTROLLER {
+            return None;
+        }
         // Two letters would confuse `nginx-internal` with `nginx-external`.
         return (is_within(1, written, name) && stem(written) != stem(name)).then(|| {
             warning(

@@ -139,7 +139,7 @@ impl IngressOptions {
         settings.annotations = given.or(settings.annotations.take());
         let mut doubts = Doubts::new(self, settings, objects);
         let mut gateways = classes::complete(self, settings, &mut doubts, objects);
-        let warnings = doubts.withhold(&mut gateways, objects);
+        let warnings = doubts.withhold(&mut gateways, settings, objects);
         let added = supply::gateways(self, &gateways, settings, objects);
         postern_translate::unread::close_added_gateways(objects);
         Supplied { objects: added, warnings }

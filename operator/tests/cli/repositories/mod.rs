@@ -4,6 +4,7 @@ mod examined;
 mod files;
 mod layout;
 mod limits;
+mod lost_ingresses;
 mod supplied;
 mod unseen;
 

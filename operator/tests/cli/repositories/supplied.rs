@@ -2,9 +2,9 @@
 
 use postern_support::folder::Folder;
 
-use super::{GATEWAY, ROUTE, SERVICE, expect, seen};
+use super::{GATEWAY, ROUTE, SERVICE, expect};
 
-const CLASS: &str = "\
+pub(super) const CLASS: &str = "\
 apiVersion: networking.k8s.io/v1
 kind: IngressClass
 metadata: {name: inner}
@@ -13,7 +13,7 @@ spec:
   parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: shop, scope: Namespace}
 ";
 
-const INGRESS: &str = "\
+pub(super) const INGRESS: &str = "\
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata: {name: blog}
@@ -93,6 +93,8 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
         CLASS.replace("inner", "team-a"),
         CLASS.replace("inner", "nginx-internal"),
         of_other("legacy", "k8s.io/ingress-nginx"),
+        of_other("alb", "ingress.k8s.aws/alb"),
+        of_other("nginxi", "k8s.io/internal"),
         of_other("traefik", "traefik.io/ingress-controller"),
     ];
     let folder = Folder::with(
@@ -107,6 +109,7 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
         ("nginx-external", true),
         ("frist", true),
         ("legcy", true),
+        ("nlb", true),
         ("innr", false),
         ("taem-a", false),
         ("team-", false),
@@ -169,38 +172,5 @@ fn an_unknown_field_of_a_class_is_an_error_that_closes_the_ingresses() {
     ] {
         folder.write("class.yaml", CLASS.replace(right, wrong));
         expect(&folder, "route -f . --ingress GET http://blog.test/", 1, &["unknown field", "500"]);
-    }
-}
-
-#[test]
-fn no_other_object_gets_the_requests_of_a_protected_ingress_that_is_withheld() {
-    let classes = [
-        CLASS.replace("inner", "first").replace("shop", "default"),
-        CLASS.into(),
-        CLASS.replace("inner", "torn").replace("kind: Gateway", "kind: Gatway"),
-    ];
-    let files = [("classes.yaml", &*classes.join("---\n")), ("web.yaml", GATEWAY), ("app.yaml", SERVICE)];
-    let folder = Folder::with("repository-withheld-guard", &files);
-    let plain = INGRESS.replace("name: blog", "name: admin").replace("path: /,", "path: /admin,");
-    let guard = "name: admin, annotations: {nginx.ingress.kubernetes.io/whitelist-source-range: 10.0.0.0/8}";
-    let guarded = plain.replace("name: admin", guard);
-    let secured = format!("{plain}  tls: [{{hosts: [blog.test], secretName: blog}}]\n");
-    let sibling = |host| INGRESS.replace("inner", "first").replace("blog.test", host);
-    for (withheld, other, is_closed) in [
-        (&guarded, sibling("blog.test"), true),
-        (&guarded, sibling("'*.test'"), true),
-        (&guarded, sibling("''"), true),
-        (&guarded, ROUTE.replace("app.test", "blog.test"), true),
-        (&secured, sibling("blog.test"), true),
-        (&guarded, sibling("wiki.test"), false),
-        (&plain, sibling("blog.test"), false),
-    ] {
-        folder.write("other.yaml", &other);
-        for class in ["innr", "inner", "torn"] {
-            folder.write("admin.yaml", withheld.replace("inner", class));
-            let seen = seen(&folder, "route -f . --ingress --ingress-annotations GET http://blog.test/admin");
-            assert_eq!(seen.contains("answer: 500"), is_closed, "{class}, {other}: {seen}");
-            assert_eq!(seen.contains("those of Ingress default/admin"), is_closed, "{seen}");
-        }
     }
 }

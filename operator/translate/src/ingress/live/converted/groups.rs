@@ -6,10 +6,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::annotations::counterpart;
 use postern_api::ingress as fields;
 use postern_api::types::Ingress;
 use postern_config::ObjectKey;
-use postern_convert::ingress_nginx::{annotation, counterpart, is_set};
+use postern_convert::ingress_nginx::{annotation, is_set};
 
 use super::built_in::BUILT_IN;
 use super::{grouped, resources};

@@ -3,10 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use postern_api::annotations::counterpart;
 use postern_api::ingress as fields;
 use postern_api::types::{HttpRoute, Ingress};
 use postern_config::ObjectKey;
-use postern_convert::ingress_nginx::{by_right_to_client_ca, counterpart, is_set, preference};
+use postern_convert::ingress_nginx::{by_right_to_client_ca, is_set, preference};
 
 use super::groups::{Members, hosts};
 use crate::ingress::live::clients::ClientCa;

@@ -1,0 +1,148 @@
+//! A mistake that keeps a protected Ingress from being served gives its requests to no other object.
+
+use postern_support::folder::Folder;
+
+use super::supplied::{CLASS, INGRESS};
+use super::{GATEWAY, ROUTE, SERVICE, seen};
+
+const GUARD: &str = "nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24";
+const ALIAS: &str = "nginx.ingress.kubernetes.io/server-alias: blog.test";
+const WWW_REDIRECT: &str = "nginx.ingress.kubernetes.io/from-to-www-redirect: 'true'";
+const NO_REDIRECT: &str = "nginx.ingress.kubernetes.io/ssl-redirect: 'false'";
+const WITH_ANNOTATIONS: &str = "--ingress --ingress-annotations";
+/// The edits that leave an Ingress valid, but hide its Gateway.
+const WRONG_CLASSES: [(&str, &str); 3] = [("inner", "innr"), ("inner", "astray"), ("inner", "torn")];
+/// An unknown field, and a syntax error.
+const ERRORS: [(&str, &str); 2] = [("number", "nmber"), ("port: {", "port: [")];
+
+fn folder(name: &str) -> Folder {
+    let classes = [
+        CLASS.replace("inner", "a-first").replace("web", "public"),
+        CLASS.replace("shop", "default"),
+        CLASS.replace("inner", "astray"),
+        CLASS.replace("inner", "torn").replace("kind: Gateway", "kind: Gatway"),
+        CLASS.replace("inner", "traefik").replace("postern.dev", "traefik.io"),
+    ];
+    let files = [("classes.yaml", &*classes.join("---\n")), ("web.yaml", GATEWAY), ("app.yaml", SERVICE)];
+    Folder::with(&format!("repository-lost-{name}"), &files)
+}
+
+fn ingress(name: &str, host: &str, path: &str, annotations: &[&str]) -> String {
+    INGRESS
+        .replace("blog.test", &format!("'{host}'"))
+        .replace("path: /,", &format!("path: {path},"))
+        .replace("name: blog", &format!("name: {name}, annotations: {{{}}}", annotations.join(", ")))
+}
+
+fn admin(host: &str, annotations: &[&str]) -> String {
+    ingress("admin", host, "/admin", annotations)
+}
+
+fn other(host: &str, annotations: &[&str]) -> String {
+    ingress("other", host, "/", annotations)
+}
+
+fn with_tls(ingress: String, host: &str) -> String {
+    format!("{ingress}  tls: [{{hosts: ['{host}'], secretName: blog}}]\n")
+}
+
+fn hostless_route() -> String {
+    ROUTE.replace("  hostnames:\n  - app.test\n", "")
+}
+
+/// Returns whether a request reaches a backend, and the explanation.
+fn is_forwarded(folder: &Folder, flags: &str, url: &str) -> (bool, String) {
+    let seen = seen(folder, &format!("route -f . {flags} --client 198.51.100.1 GET {url}"));
+    let is_forwarded = seen.contains("\nforward:");
+    assert_ne!(is_forwarded, seen.contains("\nanswer: "), "{seen}");
+    (is_forwarded, seen)
+}
+
+#[test]
+fn no_other_object_gets_the_requests_of_a_protected_ingress() {
+    let folder = folder("protected");
+    let (guarded, secured) = (admin("blog.test", &[GUARD]), with_tls(admin("blog.test", &[]), "blog.test"));
+    let foreign = with_tls(ingress("third", "blog.test", "/", &[]), "blog.test").replace("inner", "traefik");
+    let guarded_sibling = ingress("third", "wiki.example", "/admin", &[GUARD]);
+    let mut opened = Vec::new();
+    for (lost, others, flags) in [
+        (&guarded, other("blog.test", &[]), ""),
+        (&guarded, other("*.test", &[]), ""),
+        (&guarded, other("", &[]), ""),
+        (&guarded, other("wiki.example", &[ALIAS]), ""),
+        (&guarded, hostless_route(), ""),
+        (&guarded, other("wiki.example", &[]), "--ingress-default-backend default/app:80"),
+        (&admin("wiki.example", &[GUARD, ALIAS]), other("*.test", &[]), ""),
+        (&admin("www.blog.test", &[GUARD, WWW_REDIRECT]), other("*.test", &[]), ""),
+        (
+            &ingress("admin", "wiki.example", "/", &[ALIAS]),
+            [other("*.test", &[]), guarded_sibling].join("---\n"),
+            "",
+        ),
+        (
+            &admin("blog.test", &["traefik.ingress.kubernetes.io/router.middlewares: a"]),
+            other("blog.test", &[]),
+            "",
+        ),
+        (&admin("blog.test", &["konghq.com/plugins: a"]), other("blog.test", &[]), ""),
+        (&secured, other("blog.test", &[]), ""),
+        (&secured, other("wiki.example", &[ALIAS]), ""),
+        (&secured, with_tls(other("blog.test", &[NO_REDIRECT]), "blog.test"), ""),
+        (&secured, [other("blog.test", &[]), foreign].join("---\n"), ""),
+        (&secured, hostless_route(), ""),
+        (&with_tls(admin("*.test", &[]), "*.test"), other("blog.test", &[]), ""),
+    ] {
+        folder.write("other.yaml", &others);
+        let ask = |text: &str| {
+            folder.write("admin.yaml", text);
+            is_forwarded(&folder, &format!("{WITH_ANNOTATIONS} {flags}"), "http://blog.test/admin").0
+        };
+        assert!(ask("# deleted\n") && !ask(lost), "{lost}protects nothing beside\n{others}");
+        let edited = WRONG_CLASSES.iter().chain(&ERRORS).map(|(right, wrong)| lost.replace(right, wrong));
+        opened.extend(edited.filter(|text| ask(text)).map(|text| format!("{text}beside\n{others}")));
+    }
+    assert!(opened.is_empty(), "{} mistakes admit the request:\n{}", opened.len(), opened.join("\n"));
+}
+
+#[test]
+fn other_hosts_stay_open_if_no_request_loses_protection() {
+    let folder = folder("unrelated");
+    folder.write("wiki.yaml", ingress("wiki", "wiki.example", "/", &[]));
+    let (guarded, secured) = (admin("blog.test", &[GUARD]), with_tls(admin("blog.test", &[]), "blog.test"));
+    let redirect = "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]";
+    for (lost, others) in [
+        (&guarded, ROUTE.into()),
+        (&guarded, hostless_route().replace("HTTPRoute", "TCPRoute")),
+        (&guarded, other("blog.test", &[]).replace("inner", "traefik")),
+        (&admin("blog.test", &["helm.sh/resource-policy: keep"]), other("blog.test", &[])),
+        (&secured, with_tls(other("blog.test", &[]), "blog.test")),
+        (&secured, hostless_route().replace("backendRefs: [{name: app, port: 80}]", redirect)),
+    ] {
+        folder.write("other.yaml", &others);
+        for (right, wrong) in WRONG_CLASSES.iter().chain(&ERRORS[..1]) {
+            folder.write("admin.yaml", lost.replace(right, wrong));
+            let (is_open, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://wiki.example/");
+            assert!(is_open, "{wrong} in {lost}beside\n{others}{seen}");
+        }
+    }
+}
+
+#[test]
+fn a_warning_names_the_ingress_for_which_all_gateways_are_closed() {
+    let folder = folder("warning");
+    folder.write("other.yaml", ROUTE.replace("app.test", "blog.test"));
+    folder.write("admin.yaml", admin("blog.test", &[GUARD]).replace("inner", "innr"));
+    let (_, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://blog.test/admin");
+    assert!(seen.contains("answer: 500") && seen.contains("those of Ingress default/admin"), "{seen}");
+}
+
+#[test]
+fn a_broken_ingress_closes_nothing_if_ingresses_are_turned_off() {
+    let folder = folder("off");
+    folder.write("other.yaml", hostless_route());
+    for (right, wrong) in ERRORS {
+        folder.write("admin.yaml", with_tls(admin("blog.test", &[GUARD]), "blog.test").replace(right, wrong));
+        let (is_open, seen) = is_forwarded(&folder, "", "http://blog.test/admin");
+        assert!(is_open, "{seen}");
+    }
+}
