@@ -27,6 +27,11 @@ pub fn host(rule: &IngressRule) -> String {
     rule.host.clone().unwrap_or_default().to_ascii_lowercase()
 }
 
+/// Returns the hosts that the rules of an Ingress name. An empty one is all hosts.
+pub fn hosts(ingress: &Ingress) -> impl Iterator<Item = String> {
+    ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(host)
+}
+
 /// Returns the text of a path, and whether it is the whole path of requests. ImplementationSpecific is Prefix.
 pub fn path(path: &HTTPIngressPath) -> (&str, bool) {
     let text = path.path.as_deref().filter(|path| !path.is_empty()).unwrap_or("/");

@@ -2,14 +2,12 @@
 //!
 //! This runs before translation, so it errs towards more hosts: it ignores who owns a host, and whether a route is accepted.
 
-use std::collections::BTreeSet;
-
 use postern_config::RouteKind;
 
 use crate::annotations::{NGINX_PREFIX, counterpart};
-use crate::ingress::{class, host, is_below};
+use crate::ingress as fields;
 use crate::kinds::{AnyRoute, ObjectSet};
-use crate::types::{Ingress, Listener, ParentReference, ProtocolType};
+use crate::types::{Ingress, Listener, ParentReference};
 use crate::words::Words;
 
 const ALIAS: &str = "server-alias";
@@ -17,15 +15,10 @@ const WWW_REDIRECT: &str = "from-to-www-redirect";
 /// The annotations of ingress-nginx that give an Ingress more hosts.
 pub(super) const HOST_ANNOTATIONS: [&str; 2] = [ALIAS, WWW_REDIRECT];
 
-/// Returns whether a request can match both hosts.
-pub(super) fn overlap(one: &str, other: &str) -> bool {
-    one.is_empty() || other.is_empty() || one == other || is_below(one, other) || is_below(other, one)
-}
-
 /// Returns the hosts of an Ingress's rules, default backend and annotations.
 pub(super) fn of_ingress(ingress: &Ingress) -> Vec<String> {
     let Some(spec) = &ingress.spec else { return Vec::new() };
-    let mut hosts = Vec::from_iter(spec.rules.iter().flatten().map(host));
+    let mut hosts = Vec::from_iter(fields::hosts(ingress));
     if annotation(ingress, WWW_REDIRECT).is_some() {
         hosts.extend(Vec::from_iter(hosts.iter().map(|host| counterpart(host))));
     }
@@ -35,42 +28,14 @@ pub(super) fn of_ingress(ingress: &Ingress) -> Vec<String> {
     hosts
 }
 
-/// Returns the hosts that an Ingress lists under `tls`.
-pub(super) fn secured_by(ingress: &Ingress) -> impl Iterator<Item = String> {
-    let entries = ingress.spec.iter().flat_map(|spec| &spec.tls).flatten();
-    entries.flat_map(|entry| &entry.hosts).flatten().map(|host| host.to_ascii_lowercase())
-}
-
-/// Returns the hosts of all Ingresses and routes.
-pub(super) fn served(objects: &ObjectSet) -> BTreeSet<String> {
-    let of_ingresses = objects.ingresses.values().flat_map(|ingress| of_ingress(ingress));
-    of_ingresses.chain(objects.routes().flat_map(|route| of_route(objects, &route, |_| true))).collect()
-}
-
-/// Returns those of them whose requests may be forwarded without a redirect to HTTPS.
-pub(super) fn plain(objects: &ObjectSet) -> BTreeSet<String> {
-    let (mut served, mut secured, mut plain) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
-    for (key, ingress) in &objects.ingresses {
-        // The `tls` of another class or namespace may not apply.
-        let scoped = |host| (class(ingress), &key.namespace, host);
-        secured.extend(secured_by(ingress).map(scoped));
-        match annotation(ingress, "ssl-redirect") {
-            None | Some("true") => served.extend(of_ingress(ingress).into_iter().map(scoped)),
-            Some(_) => plain.extend(of_ingress(ingress)),
-        }
-    }
-    plain.extend(served.difference(&secured).map(|(.., host)| host.clone()));
-    let is_plain = |listener: &Listener| listener.protocol == ProtocolType::Http;
-    plain.extend(objects.routes().flat_map(|route| of_route(objects, &route, is_plain)));
-    plain
-}
-
 /// Returns the hosts for which a route may forward requests from the listeners that are `wanted`.
-fn of_route(objects: &ObjectSet, route: &AnyRoute<'_>, wanted: fn(&Listener) -> bool) -> Vec<String> {
-    let spec = &serde_json::to_value(route.object).unwrap_or_default()["spec"];
-    if matches!(route.kind, RouteKind::Tcp | RouteKind::Udp)
-        || !Words::of_value(spec).has_exactly("backendRefs")
-    {
+pub(super) fn of_route(
+    objects: &ObjectSet,
+    route: &AnyRoute<'_>,
+    wanted: fn(&Listener) -> bool,
+) -> Vec<String> {
+    let words = || Words::of_value(&serde_json::to_value(route.object).unwrap_or_default()["spec"]);
+    if matches!(route.kind, RouteKind::Tcp | RouteKind::Udp) || !words().has_exactly("backendRefs") {
         return Vec::new();
     }
     let mut hosts = Vec::new();
@@ -105,6 +70,7 @@ fn listeners<'a>(
     })
 }
 
-fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
+/// Returns the value of an annotation of ingress-nginx.
+pub(super) fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
     ingress.metadata.annotations.as_ref()?.get(&format!("{NGINX_PREFIX}{name}")).map(String::as_str)
 }

@@ -1,52 +1,17 @@
 //! Decides whether a document that is not understood could have protected requests.
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
+use super::ingresses::{Lost, Remaining, has_guard_annotation};
 use super::policies::{GUARD_KINDS, TLS_WORDS};
-use super::{Unread, Words, bodies, caches, hosts};
-use crate::annotations::{is_of_other_controller, resembles_foreign_guard};
-use crate::ingress::is_below;
+use super::{Unread, Words, bodies, caches};
 use crate::kinds::{AnyDescendant, AnyRoute, DescendantObject, ObjectSet, Role};
-use crate::types::{Ingress, Listener};
+use crate::types::Listener;
 
 /// The filters that can refuse a request.
 const GUARD_FILTERS: &[&str] = &["externalAuth", "extensionRef"];
-/// Words in the annotations that can refuse a request or its cleartext. A test of the conversion checks that none is missed.
-const GUARD_ANNOTATIONS: &[&str] = &[
-    "allowlist",
-    "auth",
-    "blacklist",
-    "blocklist",
-    "denylist",
-    "limit",
-    "modsecurity",
-    "passthrough",
-    "snippet",
-    "whitelist",
-];
-
-/// Returns whether an annotation makes an Ingress that is not understood count as protected.
-pub fn may_be_guard_annotation(name: &str) -> bool {
-    has_guard_annotation(&Words::of_lines(&[name]))
-}
-
-fn has_guard_annotation(words: &Words) -> bool {
-    words.has_any(GUARD_ANNOTATIONS)
-        || ["force", "ssl", "redirect"].iter().all(|word| words.count(word) > 0)
-        || has_foreign_guard(words)
-}
-
-fn has_foreign_guard(words: &Words) -> bool {
-    words.dotted().any(|name| is_of_other_controller(name) && resembles_foreign_guard(name))
-}
-
-/// Returns whether an annotation of a valid Ingress may be a guard.
-pub(super) fn may_be_guarded(ingress: &Ingress) -> bool {
-    ingress.metadata.annotations.iter().flatten().any(|(name, _)| may_be_guard_annotation(name))
-}
 
 /// The valid objects, and the stand-ins for policies.
 pub(super) struct Protected<'a> {
@@ -55,9 +20,7 @@ pub(super) struct Protected<'a> {
     /// Whether any route refuses requests by itself, or has a filter for that.
     has_guarding_route: OnceCell<bool>,
     has_unread_parameters: bool,
-    plain_hosts: OnceCell<BTreeSet<String>>,
-    /// The hosts of the Ingresses that have a guard or `tls`.
-    protected_hosts: OnceCell<BTreeSet<String>>,
+    remaining: OnceCell<Remaining>,
 }
 
 impl<'a> Protected<'a> {
@@ -66,8 +29,7 @@ impl<'a> Protected<'a> {
             objects,
             has_guarding_route: OnceCell::new(),
             has_unread_parameters: false,
-            plain_hosts: OnceCell::new(),
-            protected_hosts: OnceCell::new(),
+            remaining: OnceCell::new(),
             guards: objects.descendants().filter(|policy| GUARD_KINDS.contains(&policy.kind)).collect(),
         }
     }
@@ -102,7 +64,7 @@ impl<'a> Protected<'a> {
             Role::Ingress if unread.ignores_ingresses => false,
             Role::Ingress => {
                 has_guard_annotation(words)
-                    || self.may_protect_hosts(words)
+                    || self.exposes_hosts(unread)
                     || is_garbled(unread, "spec")
                     || !unread.value["metadata"].is_object()
                     || is_garbled(unread, "metadata.annotations")
@@ -129,8 +91,6 @@ impl<'a> Protected<'a> {
                 && !is_route
                 && words.has_any(&["ListenerSet"])
                 && !words.has_exactly("gatewayClassName");
-        let is_ingress = !unread.ignores_ingresses
-            && (words.has_exactly("Ingress rules") || words.has_exactly("paths pathType"));
         let is_ingress_class =
             words.has_exactly("IngressClass") || words.has_exactly("controller parameters apiGroup");
         words.has_any(GUARD_KINDS)
@@ -141,9 +101,8 @@ impl<'a> Protected<'a> {
             || (is_route || is_set) && self.may_be_target(is_fragment.then_some(words))
             || is_set && self.needs_listener_set(words, None)
             || words.has_exactly("ingress kubernetes") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
-            || is_ingress && has_guard_annotation(words) && words.has_any(&["annotations"])
             || words.has_exactly("ConfigMap ingress nginx controller") && has_guard_annotation(words) && !self.objects.ingresses.is_empty()
-            || is_ingress && self.may_protect_hosts(words)
+            || self.exposes_hosts(unread)
             || *is_fragment && words.has_exactly("Ingress ingressClassName") && !self.objects.ingress_classes.is_empty()
             || is_ingress_class && !self.objects.ingresses.is_empty()
             || words.has_exactly("controllerName parametersRef") && self.has_guards()
@@ -177,28 +136,18 @@ impl<'a> Protected<'a> {
                 || parameters.values().any(|candidate| candidate.has_address_source()))
     }
 
-    /// Returns whether a host could lose protection with an Ingress that has no guard itself.
-    pub(super) fn may_protect_hosts(&self, words: &Words) -> bool {
-        self.may_have_lost_tls(words) || self.may_have_lost_alias(words)
+    /// Returns whether a document may be an Ingress whose requests had any protection.
+    pub(super) fn may_be_protected_ingress(&self, unread: &Unread) -> bool {
+        may_be_ingress(unread) && self.remaining().has_protection(&Lost::of_words(&unread.words))
     }
 
-    /// Returns whether an Ingress may have had TLS for a host that other objects serve in cleartext without it.
-    fn may_have_lost_tls(&self, words: &Words) -> bool {
-        let is_own = |host: &String| words.has_exactly(host) || words.dotted().any(|own| is_below(host, own));
-        words.has_any(&["tls", "secretName"])
-            && self.plain_hosts.get_or_init(|| hosts::plain(self.objects)).iter().any(is_own)
+    /// Returns whether a document may be an Ingress whose requests another object would serve with less protection.
+    fn exposes_hosts(&self, unread: &Unread) -> bool {
+        may_be_ingress(unread) && self.remaining().exposes(&Lost::of_words(&unread.words))
     }
 
-    /// Returns whether an Ingress may have given another name to a host that other Ingresses protect.
-    fn may_have_lost_alias(&self, words: &Words) -> bool {
-        let find = || {
-            let all = self.objects.ingresses.values();
-            let protecting =
-                all.filter(|ingress| may_be_guarded(ingress) || hosts::secured_by(ingress).next().is_some());
-            protecting.flat_map(|ingress| hosts::of_ingress(ingress)).collect()
-        };
-        hosts::HOST_ANNOTATIONS.iter().any(|name| words.has_exactly(name))
-            && self.protected_hosts.get_or_init(find).iter().any(|host| words.has_exactly(host))
+    fn remaining(&self) -> &Remaining {
+        self.remaining.get_or_init(|| Remaining::new(self.objects))
     }
 
     /// Returns whether a TrafficPolicy restricts the bodies of a route, or exempts it from a cache.
@@ -272,6 +221,11 @@ impl<'a> Protected<'a> {
         own.chain(listener_sets.values().flat_map(|set| &set.spec.listeners)).any(selects)
             && self.objects.routes().filter(is_there).any(|route| self.is_protected(&route))
     }
+}
+
+fn may_be_ingress(Unread { kind, words, ignores_ingresses, .. }: &Unread) -> bool {
+    let resembles = || words.has_exactly("Ingress rules") || words.has_exactly("paths pathType");
+    !ignores_ingresses && kind.map_or_else(resembles, |kind| kind.role == Role::Ingress)
 }
 
 /// Returns whether a policy names an object, or selects objects of its kind. The labels of a broken object prove nothing.

@@ -4,19 +4,17 @@ use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
-use super::protected::{Protected, may_be_guarded};
-use super::{hosts, scope};
+use super::ingresses::{Lost, Remaining};
+use super::scope;
 use crate::ingress::our_class;
 use crate::kinds::ObjectSet;
-use crate::types::Ingress;
 use crate::words::Words;
 
-/// Closes all Gateways if one of the `withheld` Ingresses is protected, and another Ingress, a route or the default backend of an
-/// installation could get its requests. Returns that Ingress.
+/// Closes all Gateways if another Ingress or a route could get the requests of a `withheld` Ingress without its protection, and returns
+/// that Ingress. Sets [`ObjectSet::lacks_protected_ingress`] if one of them has any protection.
 pub fn close_for_withheld<'k>(
     objects: &mut ObjectSet,
     withheld: &'k BTreeSet<ObjectKey>,
-    has_default_backend: bool,
 ) -> Option<&'k ObjectKey> {
     if withheld.is_empty() {
         return None;
@@ -27,16 +25,15 @@ pub fn close_for_withheld<'k>(
             served.remove("Ingress", key);
         }
     }
-    let (protected, served_hosts) = (Protected::new(&served), hosts::served(&served));
-    let is_taken =
-        |own: String| has_default_backend || served_hosts.iter().any(|other| hosts::overlap(other, &own));
-    let is_exposed = |ingress: &Ingress| {
-        let words = Words::of_value(&serde_json::to_value(ingress).unwrap_or_default());
-        (may_be_guarded(ingress) || protected.may_protect_hosts(&words))
-            && hosts::of_ingress(ingress).into_iter().chain(hosts::secured_by(ingress)).any(is_taken)
-    };
-    let exposed =
-        withheld.iter().find(|key| objects.ingresses.get(*key).is_some_and(|ingress| is_exposed(ingress)))?;
+    let (remaining, mut exposed) = (Remaining::new(&served), None);
+    for key in withheld {
+        let Some(ingress) = objects.ingresses.get(key) else { continue };
+        let words = Words::of_value(&serde_json::to_value(&ingress.metadata.annotations).unwrap_or_default());
+        let lost = Lost::of_valid(ingress, &words);
+        objects.lacks_protected_ingress |= remaining.has_protection(&lost);
+        exposed = exposed.or_else(|| remaining.exposes(&lost).then_some(key));
+    }
+    let exposed = exposed?;
     scope::close_all_gateways(
         objects,
         format!("the Gateway of Ingress `{exposed}` is unknown: correct its class"),

@@ -316,3 +316,14 @@ fn of_converted(key: &str, value: &str) -> Verdict {
         None => Verdict::Changed("its value is not valid, so the default applies: correct it".into()),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn guard_for_all_ingresses_protects_one_that_is_not_served() {
+        let unknown =
+            super::PROTECTIONS.into_iter().filter(|key| !postern_api::unread::GUARD_KEYS.contains(key));
+        // These only change what another guard does.
+        assert_eq!(Vec::from_iter(unknown), ["global-auth-response-headers", "use-forwarded-headers"]);
+    }
+}

@@ -17,8 +17,8 @@ use postern_translate::unread::close_for_withheld;
 use super::IngressOptions;
 use crate::output::notice::Notice;
 
-/// The most letters in a class name that counts as an abbreviation.
-const ABBREVIATION: usize = 3;
+/// Classes that correct files often lack beside a similar one of another controller.
+const WELL_KNOWN: [&str; 4] = [NGINX_CLASS, "alb", "elb", "nlb"];
 
 /// What must not be supplied, and why.
 #[derive(Default)]
@@ -118,19 +118,21 @@ impl Doubts {
     pub(super) fn withhold(
         self,
         needed: &mut BTreeSet<ObjectKey>,
-        settings: &Settings,
+        settings: &mut Settings,
         objects: &mut ObjectSet,
     ) -> Vec<Notice> {
         let mut warnings = Vec::from_iter(needed.iter().filter_map(|key| self.gateways.get(key)).cloned());
         needed.retain(|key| !self.is_withheld(key));
         warnings.extend(self.near_misses);
-        let mut installations = settings.annotations.iter().flat_map(|annotations| annotations.all());
-        let has_default_backend = installations.any(|class| class.default_backend.is_some());
-        warnings.extend(close_for_withheld(objects, &self.ingresses, has_default_backend).map(|ingress| {
+        warnings.extend(close_for_withheld(objects, &self.ingresses).map(|ingress| {
             Notice::warning(format!(
                 "all Gateways refuse requests, because those of Ingress {ingress} could be served without its protection"
             ))
         }));
+        if objects.lacks_protected_ingress && remove_default_backends(settings) {
+            let message = "the default backend is turned off, because it would get the requests of a protected Ingress that is not served";
+            warnings.push(Notice::warning(message).hint("correct that Ingress or its class"));
+        }
         warnings
     }
 
@@ -139,14 +141,19 @@ impl Doubts {
     }
 }
 
+/// Returns whether an installation had a default backend.
+fn remove_default_backends(settings: &mut Settings) -> bool {
+    let Some(annotations) = &mut settings.annotations else { return false };
+    let installations = annotations.classes.values_mut().chain([&mut annotations.common]);
+    installations.filter_map(|class| class.default_backend.take()).count() > 0
+}
+
 /// Returns a warning if only a typo keeps an Ingress from having a class.
 fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Notice> {
     let warning =
         |which: String, hint: String| Notice::warning(format!("Ingresses {which} are not served")).hint(hint);
     if let Some(written) = fields::class(ingress) {
-        // Correct files have such names beside the classes of other controllers, as in `nlb` and `alb`.
-        let is_usual = written == NGINX_CLASS || written.len().max(name.len()) <= ABBREVIATION;
-        if is_usual && controller(class) != CONTROLLER {
+        if WELL_KNOWN.contains(&written) && controller(class) != CONTROLLER {
             return None;
         }
         // Two letters would confuse `nginx-internal` with `nginx-external`.

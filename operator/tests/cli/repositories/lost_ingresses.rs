@@ -6,9 +6,14 @@ use super::supplied::{CLASS, INGRESS};
 use super::{GATEWAY, ROUTE, SERVICE, seen};
 
 const GUARD: &str = "nginx.ingress.kubernetes.io/whitelist-source-range: 192.0.2.0/24";
+const COMMON_GUARD: &str = "whitelist-source-range: 192.0.2.0/24";
 const ALIAS: &str = "nginx.ingress.kubernetes.io/server-alias: blog.test";
 const WWW_REDIRECT: &str = "nginx.ingress.kubernetes.io/from-to-www-redirect: 'true'";
 const NO_REDIRECT: &str = "nginx.ingress.kubernetes.io/ssl-redirect: 'false'";
+const REDIRECT: &str = "nginx.ingress.kubernetes.io/ssl-redirect: 'true'";
+const CANARY: &str = "nginx.ingress.kubernetes.io/canary: 'true'";
+const DEFAULT_BACKEND: &str = "--ingress-default-backend default/app:80";
+const CONFIG_MAP: &str = "--ingress-config-map default/nginx";
 const WITH_ANNOTATIONS: &str = "--ingress --ingress-annotations";
 /// The edits that leave an Ingress valid, but hide its Gateway.
 const WRONG_CLASSES: [(&str, &str); 3] = [("inner", "innr"), ("inner", "astray"), ("inner", "torn")];
@@ -46,6 +51,10 @@ fn with_tls(ingress: String, host: &str) -> String {
     format!("{ingress}  tls: [{{hosts: ['{host}'], secretName: blog}}]\n")
 }
 
+fn with_config_map(objects: String, entry: &str) -> String {
+    format!("{objects}---\napiVersion: v1\nkind: ConfigMap\nmetadata: {{name: nginx}}\ndata: {{{entry}}}\n")
+}
+
 fn hostless_route() -> String {
     ROUTE.replace("  hostnames:\n  - app.test\n", "")
 }
@@ -64,6 +73,11 @@ fn no_other_object_gets_the_requests_of_a_protected_ingress() {
     let (guarded, secured) = (admin("blog.test", &[GUARD]), with_tls(admin("blog.test", &[]), "blog.test"));
     let foreign = with_tls(ingress("third", "blog.test", "/", &[]), "blog.test").replace("inner", "traefik");
     let guarded_sibling = ingress("third", "wiki.example", "/admin", &[GUARD]);
+    let beside_tls = |host, annotations: &[&str]| {
+        [other("blog.test", &[]), with_tls(ingress("third", host, "/", annotations), "blog.test")]
+            .join("---\n")
+    };
+    let plain = admin("blog.test", &[]);
     let mut opened = Vec::new();
     for (lost, others, flags) in [
         (&guarded, other("blog.test", &[]), ""),
@@ -71,7 +85,27 @@ fn no_other_object_gets_the_requests_of_a_protected_ingress() {
         (&guarded, other("", &[]), ""),
         (&guarded, other("wiki.example", &[ALIAS]), ""),
         (&guarded, hostless_route(), ""),
-        (&guarded, other("wiki.example", &[]), "--ingress-default-backend default/app:80"),
+        (&guarded, other("wiki.example", &[]), DEFAULT_BACKEND),
+        (&secured, other("wiki.example", &[]), DEFAULT_BACKEND),
+        (&secured, beside_tls("wiki.example", &[]), ""),
+        (&secured, beside_tls("blog.test", &[CANARY]), ""),
+        (&plain, with_tls(other("blog.test", &[NO_REDIRECT]), "blog.test"), ""),
+        (
+            &with_tls(admin("blog.test", &[REDIRECT]), "blog.test"),
+            with_config_map(with_tls(other("blog.test", &[]), "blog.test"), "ssl-redirect: 'false'"),
+            CONFIG_MAP,
+        ),
+        (
+            &plain,
+            with_config_map(other("blog.test", &[&GUARD.replace("192.0.2.0/24", "0.0.0.0/0")]), COMMON_GUARD),
+            CONFIG_MAP,
+        ),
+        (&plain, with_config_map(hostless_route(), COMMON_GUARD), CONFIG_MAP),
+        (
+            &admin("blog.test", &["nginx.ingress.kubernetes.io/permanent-redirect: 'https://wiki.example/'"]),
+            other("blog.test", &[]),
+            "",
+        ),
         (&admin("wiki.example", &[GUARD, ALIAS]), other("*.test", &[]), ""),
         (&admin("www.blog.test", &[GUARD, WWW_REDIRECT]), other("*.test", &[]), ""),
         (
@@ -112,6 +146,9 @@ fn other_hosts_stay_open_if_no_request_loses_protection() {
     let redirect = "filters: [{type: RequestRedirect, requestRedirect: {scheme: https}}]";
     for (lost, others) in [
         (&guarded, ROUTE.into()),
+        (&with_tls(admin("blog.test", &[]), "*.test"), with_tls(other("shop.test", &[]), "*.test")),
+        (&admin("blog.test", &["konghq.com/plugins: a"]), ROUTE.replace("app.test", "shop.test")),
+        (&admin("blog.test", &[]), with_config_map(other("blog.test", &[]), COMMON_GUARD)),
         (&guarded, hostless_route().replace("HTTPRoute", "TCPRoute")),
         (&guarded, other("blog.test", &[]).replace("inner", "traefik")),
         (&admin("blog.test", &["helm.sh/resource-policy: keep"]), other("blog.test", &[])),
@@ -119,9 +156,15 @@ fn other_hosts_stay_open_if_no_request_loses_protection() {
         (&secured, hostless_route().replace("backendRefs: [{name: app, port: 80}]", redirect)),
     ] {
         folder.write("other.yaml", &others);
-        for (right, wrong) in WRONG_CLASSES.iter().chain(&ERRORS[..1]) {
+        // A syntax error beside a guard's annotation closes all Gateways.
+        let errors = if lost.contains(GUARD) { &ERRORS[..1] } else { &ERRORS };
+        for (right, wrong) in WRONG_CLASSES.iter().chain(errors) {
             folder.write("admin.yaml", lost.replace(right, wrong));
-            let (is_open, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://wiki.example/");
+            let (is_open, seen) = is_forwarded(
+                &folder,
+                &format!("{WITH_ANNOTATIONS} {DEFAULT_BACKEND}"),
+                "http://wiki.example/",
+            );
             assert!(is_open, "{wrong} in {lost}beside\n{others}{seen}");
         }
     }
@@ -134,6 +177,28 @@ fn a_warning_names_the_ingress_for_which_all_gateways_are_closed() {
     folder.write("admin.yaml", admin("blog.test", &[GUARD]).replace("inner", "innr"));
     let (_, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://blog.test/admin");
     assert!(seen.contains("answer: 500") && seen.contains("those of Ingress default/admin"), "{seen}");
+}
+
+#[test]
+fn the_default_backend_is_turned_off_only_for_a_protected_ingress() {
+    let folder = folder("default-backend");
+    folder.write("other.yaml", other("wiki.example", &[]));
+    let plain = admin("blog.test", &[]);
+    for (lost, is_off) in [(with_tls(plain.clone(), "blog.test"), true), (plain, false)] {
+        for (right, wrong) in WRONG_CLASSES.iter().chain(&ERRORS) {
+            folder.write("admin.yaml", lost.replace(right, wrong));
+            let (is_open, seen) = is_forwarded(
+                &folder,
+                &format!("{WITH_ANNOTATIONS} {DEFAULT_BACKEND}"),
+                "http://unknown.example/",
+            );
+            assert_eq!(
+                (is_open, seen.contains("default backend is turned off")),
+                (!is_off, is_off),
+                "{seen}"
+            );
+        }
+    }
 }
 
 #[test]

@@ -87,15 +87,10 @@ pub(super) fn without_challenges(ingress: &Arc<Ingress>) -> Option<Arc<Ingress>>
     (!rules.is_empty()).then(|| Arc::new(rest))
 }
 
-/// Returns the hosts that the rules of an Ingress name. An empty one is all hosts.
-pub(super) fn hosts(ingress: &Ingress) -> impl Iterator<Item = String> {
-    ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(fields::host)
-}
-
 impl Links {
     fn new(scope: Scope, namespace: &str, ingress: &Ingress) -> Option<Self> {
         let spec = ingress.spec.as_ref()?;
-        let mut hosts = BTreeSet::from_iter(hosts(ingress));
+        let mut hosts = BTreeSet::from_iter(fields::hosts(ingress));
         let certified = hosts.iter().filter(|_| spec.tls.as_ref().is_some_and(|tls| !tls.is_empty()));
         let certified = certified.filter_map(|host| host.strip_prefix('*').map(Into::into)).collect();
         if is_set(ingress, "from-to-www-redirect") {

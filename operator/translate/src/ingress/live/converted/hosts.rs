@@ -9,7 +9,7 @@ use postern_api::types::{HttpRoute, Ingress};
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{by_right_to_client_ca, is_set, preference};
 
-use super::groups::{Members, hosts};
+use super::groups::Members;
 use crate::ingress::live::clients::ClientCa;
 use crate::ingress::live::{candidates, paths, secret};
 use crate::refusal::Refusal;
@@ -65,7 +65,7 @@ impl Hosts {
             all.client_cas.entry(host).or_insert(wanted);
         }
         for (key, ingress) in members {
-            for host in hosts(ingress) {
+            for host in fields::hosts(ingress) {
                 let found = ingress.spec.as_ref().map(|spec| candidates(key, spec, &host));
                 if let Some(found) = found.filter(|found| !found.is_empty()) {
                     all.candidates.entry(host.clone()).or_insert(found);
@@ -86,7 +86,7 @@ impl Hosts {
         ingress: &Ingress,
         routes: impl Iterator<Item = &'r Arc<HttpRoute>>,
     ) -> Vec<Host> {
-        let named = BTreeSet::from_iter(hosts(ingress));
+        let named = BTreeSet::from_iter(fields::hosts(ingress));
         let host = |route: &Arc<HttpRoute>| {
             let host = host_of(route);
             let is_secure = route.spec.parent_refs.iter().any(|parent| parent.port == Some(paths::HTTPS));

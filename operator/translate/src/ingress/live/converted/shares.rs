@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use postern_api::ingress::hosts;
 use postern_api::kinds::{self, AnyObject};
 use postern_api::types::{HttpRoute, Ingress};
 use postern_config::{ObjectKey, RouteKind, RouteName};
@@ -13,7 +14,7 @@ use postern_convert::ingress_nginx::{DENIED, FORBIDDEN, Finding, OF_CONTROLLER, 
 
 use super::cluster::{self, Visible};
 use super::grouped;
-use super::groups::{Group, Members, hosts, without_challenges};
+use super::groups::{Group, Members, without_challenges};
 use super::hosts::{Host, Hosts, host_of, repeated_paths};
 use super::objects::{Object, Read};
 use super::outcome::Outcome;
