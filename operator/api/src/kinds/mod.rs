@@ -44,8 +44,8 @@ macro_rules! objects {
             pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
             /// The rejected documents of files that may be Gateways, even if an error hides their kind or name.
             pub possible_gateways: Arc<[PossibleGateway]>,
-            /// Whether a mistake in files has left out a protected Ingress, whose requests a default backend must not get.
-            pub lacks_protected_ingress: bool,
+            /// What to correct if a mistake in files has left out a protected Ingress, whose requests no default backend may get.
+            pub lost_ingress: Option<String>,
         }
 
         /// An object of a kind that we read.

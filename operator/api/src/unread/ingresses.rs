@@ -25,7 +25,10 @@ const GUARD_ANNOTATIONS: &[&str] = &[
     "snippet",
     "whitelist",
 ];
-/// The keys of the ConfigMap that can do so for all Ingresses. A test of the conversion checks these too.
+/// The words of the annotations that keep requests from a backend, or encrypt them on their way to it.
+const OTHER_PROTECTIONS: [&str; 4] =
+    ["backend-protocol: GRPCS", "backend-protocol: HTTPS", "permanent-redirect", "temporal-redirect"];
+/// The keys of the ConfigMap that can refuse requests of all Ingresses, or their cleartext.
 pub const GUARD_KEYS: &[&str] = &[
     "block-cidrs",
     "block-referers",
@@ -34,6 +37,7 @@ pub const GUARD_KEYS: &[&str] = &[
     "enable-modsecurity",
     "force-ssl-redirect",
     "global-auth-url",
+    "http-snippet",
     "location-snippet",
     "server-snippet",
     "whitelist-source-range",
@@ -127,12 +131,8 @@ impl Remaining {
             let own = || all.iter().cloned();
             // The `tls` of another class or namespace may not apply, and that of a canary never does.
             let scoped = |host| (class(ingress), &key.namespace, host);
-            if has_tls(ingress) {
-                let is_named = |host: &String| !host.is_empty();
-                self.secured.extend(own().filter(is_named));
-                if annotation(ingress, "canary").is_none() {
-                    with_tls.extend(fields::hosts(ingress).filter(is_named).map(scoped));
-                }
+            if has_tls(ingress) && annotation(ingress, "canary").is_none() {
+                with_tls.extend(fields::hosts(ingress).filter(|host| !host.is_empty()).map(scoped));
             }
             match annotation(ingress, "ssl-redirect").map_or(redirects_by_default, is_true) {
                 true => redirecting.extend(own().map(scoped)),
@@ -140,13 +140,24 @@ impl Remaining {
             }
             // An annotation replaces the guard of the ConfigMap, and may admit more. A default backend may have none.
             if may_be_guarded(ingress) || annotation(ingress, "satisfy").is_some() {
-                self.guarded.extend(own());
                 self.exempt.extend(own());
             }
             self.exempt.extend(own().filter(String::is_empty));
             self.served.extend(own());
+            self.add_protection(ingress);
         }
         self.plain.extend(redirecting.difference(&with_tls).map(|(.., host)| host.clone()));
+    }
+
+    /// Takes note of what an Ingress does for the others of its hosts, or would do if it were served.
+    pub(super) fn add_protection(&mut self, ingress: &Ingress) {
+        let all = hosts::of_ingress(ingress);
+        if has_tls(ingress) {
+            self.secured.extend(all.iter().filter(|host| !host.is_empty()).cloned());
+        }
+        if may_be_guarded(ingress) {
+            self.guarded.extend(all);
+        }
     }
 
     /// Returns whether the requests of an Ingress may have had any protection.
@@ -164,11 +175,12 @@ impl Remaining {
     /// An alias also leads to the guarded paths of its host's other Ingresses.
     fn has_guard(&self, lost: &Lost<'_>) -> bool {
         lost.is_guarded
+            || OTHER_PROTECTIONS.iter().any(|text| lost.words.has_exactly(text))
             || HOST_ANNOTATIONS.iter().any(|name| lost.words.has_exactly(name)) && lost.shares(&self.guarded)
     }
 
     fn has_redirect(&self, lost: &Lost<'_>) -> bool {
-        lost.has_tls || lost.shares(&self.secured) || lost.words.has_exactly("redirect https")
+        lost.has_tls || lost.shares(&self.secured)
     }
 }
 

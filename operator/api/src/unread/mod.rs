@@ -189,8 +189,12 @@ impl Unread {
         strays.any(|stray| stray.field.rsplit_once('.').is_some_and(|(parent, _)| parent == mapping))
     }
 
+    /// Returns the fields of its metadata that can be read. An error in its labels must not hide its class or its age.
     fn metadata(&self) -> ObjectMeta {
-        ObjectMeta::deserialize(&self.value["metadata"]).unwrap_or_default()
+        let fields = self.value["metadata"].as_object().cloned().unwrap_or_default().into_iter();
+        let readable =
+            fields.filter(|field| ObjectMeta::deserialize(Value::from_iter([field.clone()])).is_ok());
+        ObjectMeta::deserialize(Value::from_iter(readable)).unwrap_or_default()
     }
 
     /// Returns the unknown fields of its stand-in. Translation refuses any unknown field, and finds the message with [`cause`].

@@ -224,7 +224,14 @@ impl<'a> Protected<'a> {
 }
 
 fn may_be_ingress(Unread { kind, words, ignores_ingresses, .. }: &Unread) -> bool {
-    let resembles = || words.has_exactly("Ingress rules") || words.has_exactly("paths pathType");
+    let resembles = || {
+        // Helm values and patches have the fields of an Ingress, but not those of every object. An error may hide one.
+        let parts = ["apiVersion", "kind", "metadata", "spec"];
+        parts.iter().filter(|part| words.count(part) == 0).count() <= 1
+            && ["Ingress rules", "Ingress defaultBackend", "paths pathType"]
+                .iter()
+                .any(|text| words.has_exactly(text))
+    };
     !ignores_ingresses && kind.map_or_else(resembles, |kind| kind.role == Role::Ingress)
 }
 

@@ -74,8 +74,8 @@ pub(crate) fn close(objects: &mut ObjectSet, documents: &[&Unread]) -> Closed {
             let stand_in = unread.stand_in().filter(|_| unread.namespace().is_some());
             scopes.push((index, beyond_route(&before, unread, stand_in.is_some())));
             stand_in.into_iter().for_each(|stand_in| closed.replace(objects, (index, unread), stand_in));
-        } else if protected.may_be_protected_ingress(unread) {
-            objects.lacks_protected_ingress = true;
+        } else if objects.lost_ingress.is_none() && protected.may_be_protected_ingress(unread) {
+            objects.lost_ingress = Some(unread.why.clone());
         }
     }
     closed.protecting = scopes.iter().map(|(index, _)| *index).collect();

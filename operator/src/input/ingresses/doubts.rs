@@ -17,8 +17,8 @@ use postern_translate::unread::close_for_withheld;
 use super::IngressOptions;
 use crate::output::notice::Notice;
 
-/// Classes that correct files often lack beside a similar one of another controller.
-const WELL_KNOWN: [&str; 4] = [NGINX_CLASS, "alb", "elb", "nlb"];
+/// The usual classes of cloud load balancers, which differ in one letter.
+const LOAD_BALANCERS: [&str; 3] = ["alb", "elb", "nlb"];
 
 /// What must not be supplied, and why.
 #[derive(Default)]
@@ -129,9 +129,11 @@ impl Doubts {
                 "all Gateways refuse requests, because those of Ingress {ingress} could be served without its protection"
             ))
         }));
-        if objects.lacks_protected_ingress && remove_default_backends(settings) {
-            let message = "the default backend is turned off, because it would get the requests of a protected Ingress that is not served";
-            warnings.push(Notice::warning(message).hint("correct that Ingress or its class"));
+        if let Some(fix) = &objects.lost_ingress
+            && remove_default_backends(settings)
+        {
+            let message = "the default backend is turned off, because it could get the requests of a protected Ingress that is not served";
+            warnings.push(Notice::warning(message).hint(fix));
         }
         warnings
     }
@@ -144,8 +146,11 @@ impl Doubts {
 /// Returns whether an installation had a default backend.
 fn remove_default_backends(settings: &mut Settings) -> bool {
     let Some(annotations) = &mut settings.annotations else { return false };
-    let installations = annotations.classes.values_mut().chain([&mut annotations.common]);
-    installations.filter_map(|class| class.default_backend.take()).count() > 0
+    let mut had_one = false;
+    for installation in annotations.classes.values_mut().chain([&mut annotations.common]) {
+        had_one |= installation.default_backend.take().is_some();
+    }
+    had_one
 }
 
 /// Returns a warning if only a typo keeps an Ingress from having a class.
@@ -153,7 +158,10 @@ fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Noti
     let warning =
         |which: String, hint: String| Notice::warning(format!("Ingresses {which} are not served")).hint(hint);
     if let Some(written) = fields::class(ingress) {
-        if WELL_KNOWN.contains(&written) && controller(class) != CONTROLLER {
+        // Correct files often lack these classes, even beside a similar one of another controller.
+        let is_usual =
+            written == NGINX_CLASS || [written, name].iter().all(|name| LOAD_BALANCERS.contains(name));
+        if is_usual && controller(class) != CONTROLLER {
             return None;
         }
         // Two letters would confuse `nginx-internal` with `nginx-external`.

@@ -17,8 +17,9 @@ const CONFIG_MAP: &str = "--ingress-config-map default/nginx";
 const WITH_ANNOTATIONS: &str = "--ingress --ingress-annotations";
 /// The edits that leave an Ingress valid, but hide its Gateway.
 const WRONG_CLASSES: [(&str, &str); 3] = [("inner", "innr"), ("inner", "astray"), ("inner", "torn")];
-/// An unknown field, and a syntax error.
-const ERRORS: [(&str, &str); 2] = [("number", "nmber"), ("port: {", "port: [")];
+/// An unknown field, a wrong type, and a syntax error.
+const ERRORS: [(&str, &str); 3] =
+    [("number", "nmber"), ("name: admin", "labels: {version: 1.0}, name: admin"), ("port: {", "port: [")];
 
 fn folder(name: &str) -> Folder {
     let classes = [
@@ -78,6 +79,10 @@ fn no_other_object_gets_the_requests_of_a_protected_ingress() {
             .join("---\n")
     };
     let plain = admin("blog.test", &[]);
+    let annotated = admin("blog.test", &[GUARD, "kubernetes.io/ingress.class: inner"])
+        .replace("  ingressClassName: inner\n", "");
+    let catch_all =
+        guarded.replace("rules:", "defaultBackend: {service: {name: app, port: {number: 80}}}\n#");
     let mut opened = Vec::new();
     for (lost, others, flags) in [
         (&guarded, other("blog.test", &[]), ""),
@@ -124,6 +129,18 @@ fn no_other_object_gets_the_requests_of_a_protected_ingress() {
         (&secured, with_tls(other("blog.test", &[NO_REDIRECT]), "blog.test"), ""),
         (&secured, [other("blog.test", &[]), foreign].join("---\n"), ""),
         (&secured, hostless_route(), ""),
+        (
+            &plain,
+            with_config_map(hostless_route(), "http-snippet: 'allow 192.0.2.0/24; deny all;'"),
+            CONFIG_MAP,
+        ),
+        (
+            &admin("blog.test", &["nginx.ingress.kubernetes.io/temporal-redirect: 'http://wiki.example/'"]),
+            other("blog.test", &[]),
+            "",
+        ),
+        (&annotated, other("blog.test", &[]), ""),
+        (&catch_all, hostless_route(), ""),
         (&with_tls(admin("*.test", &[]), "*.test"), other("blog.test", &[]), ""),
     ] {
         folder.write("other.yaml", &others);
@@ -157,7 +174,7 @@ fn other_hosts_stay_open_if_no_request_loses_protection() {
     ] {
         folder.write("other.yaml", &others);
         // A syntax error beside a guard's annotation closes all Gateways.
-        let errors = if lost.contains(GUARD) { &ERRORS[..1] } else { &ERRORS };
+        let errors = if lost.contains(GUARD) { &ERRORS[..2] } else { &ERRORS };
         for (right, wrong) in WRONG_CLASSES.iter().chain(errors) {
             folder.write("admin.yaml", lost.replace(right, wrong));
             let (is_open, seen) = is_forwarded(
@@ -167,6 +184,44 @@ fn other_hosts_stay_open_if_no_request_loses_protection() {
             );
             assert!(is_open, "{wrong} in {lost}beside\n{others}{seen}");
         }
+    }
+}
+
+#[test]
+fn protection_counts_between_ingresses_that_lose_their_gateway_together() {
+    let folder = folder("together");
+    folder.write("route.yaml", ROUTE.replace("app.test", "'*.test'"));
+    for class in ["inner", "astray"] {
+        let both = [admin("wiki.example", &[GUARD]), other("wiki.example", &[ALIAS])].join("---\n");
+        folder.write("wiki.yaml", both.replace("inner", class));
+        let (is_open, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://blog.test/admin");
+        assert!(!is_open, "{seen}");
+    }
+}
+
+#[test]
+fn requests_for_a_backend_with_tls_do_not_go_to_one_without() {
+    let folder = folder("backend-tls");
+    folder.write("other.yaml", other("blog.test", &[]));
+    let lost = admin("blog.test", &["nginx.ingress.kubernetes.io/backend-protocol: HTTPS"]);
+    for (right, wrong) in WRONG_CLASSES.iter().chain(&ERRORS) {
+        folder.write("admin.yaml", lost.replace(right, wrong));
+        let (is_open, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://blog.test/admin");
+        assert!(!is_open, "{seen}");
+    }
+}
+
+#[test]
+fn helm_values_and_patches_are_not_taken_for_ingresses() {
+    let folder = folder("values");
+    folder.write("other.yaml", hostless_route());
+    for text in [
+        "ingress: {hosts: [{host: blog.test, paths: [{path: /, pathType: Prefix}]}], tls: []}",
+        "- {op: add, path: /spec, value: {tls: [], rules: [{http: {paths: [{pathType: Prefix}]}}]}}",
+    ] {
+        folder.write("named.txt", text);
+        let (is_open, seen) = is_forwarded(&folder, "--ingress -f named.txt", "http://blog.test/");
+        assert!(is_open && seen.contains("error: named.txt"), "{seen}");
     }
 }
 

@@ -116,6 +116,7 @@ fn a_missing_class_is_not_supplied_if_it_has_nearly_the_name_of_one_that_goes_el
         ("team-A", false),
         ("traefk", false),
         ("abl", false),
+        ("ilb", false),
     ] {
         folder.write(
             "blog.yaml",
