@@ -44,6 +44,13 @@ pub(super) fn is_ingress(node: &Node) -> bool {
         && matches!(group, Some("networking.k8s.io" | "extensions" | ""))
 }
 
+/// Returns whether a document without a usable `kind` was meant to be an Ingress or an IngressClass.
+pub(super) fn has_lost_kind(node: &Node) -> bool {
+    let has_own_field =
+        |spec: &Node| ["rules", "defaultBackend", "controller"].iter().any(|field| spec.has(field));
+    node.text("apiVersion") == Some(VERSION) && node.field("spec").is_some_and(has_own_field)
+}
+
 /// Returns the errors of an Ingress.
 pub(super) fn check(node: &Node) -> Vec<Finding> {
     let wrong = |field: &str, message: String, hint: String| {

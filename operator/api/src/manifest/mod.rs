@@ -309,7 +309,10 @@ impl<'a> Loading<'a> {
         // SOPS can encrypt these fields, too.
         let has_type =
             ["apiVersion", "kind"].iter().all(|it| node.text(it).is_some_and(|it| !it.starts_with("ENC[")));
-        if is_lenient && !has_type && !content::resembles_known_kind(&node) {
+        let may_be_ours = || {
+            content::resembles_known_kind(&node) || placement.reads_ingresses && ingress::has_lost_kind(&node)
+        };
+        if is_lenient && !has_type && !may_be_ours() {
             return self.skip(Skip::NoManifest, source, node.at.line, false);
         }
         if placement.accepts_encrypted

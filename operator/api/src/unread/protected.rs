@@ -228,7 +228,7 @@ fn may_be_ingress(Unread { kind, words, ignores_ingresses, .. }: &Unread) -> boo
         // Helm values and patches have the fields of an Ingress, but not those of every object. An error may hide one.
         let parts = ["apiVersion", "kind", "metadata", "spec"];
         parts.iter().filter(|part| words.count(part) == 0).count() <= 1
-            && ["Ingress rules", "Ingress defaultBackend", "paths pathType"]
+            && ["Ingress rules", "networking defaultBackend", "paths pathType"]
                 .iter()
                 .any(|text| words.has_exactly(text))
     };

@@ -17,9 +17,13 @@ const CONFIG_MAP: &str = "--ingress-config-map default/nginx";
 const WITH_ANNOTATIONS: &str = "--ingress --ingress-annotations";
 /// The edits that leave an Ingress valid, but hide its Gateway.
 const WRONG_CLASSES: [(&str, &str); 3] = [("inner", "innr"), ("inner", "astray"), ("inner", "torn")];
-/// An unknown field, a wrong type, and a syntax error.
-const ERRORS: [(&str, &str); 3] =
-    [("number", "nmber"), ("name: admin", "labels: {version: 1.0}, name: admin"), ("port: {", "port: [")];
+/// An unknown field, a wrong type, a syntax error, and a missing kind.
+const ERRORS: [(&str, &str); 4] = [
+    ("number", "nmber"),
+    ("name: admin", "labels: {version: 1.0}, name: admin"),
+    ("port: {", "port: ["),
+    ("kind: Ingress\n", ""),
+];
 
 fn folder(name: &str) -> Folder {
     let classes = [
@@ -173,7 +177,7 @@ fn other_hosts_stay_open_if_no_request_loses_protection() {
         (&secured, hostless_route().replace("backendRefs: [{name: app, port: 80}]", redirect)),
     ] {
         folder.write("other.yaml", &others);
-        // A syntax error beside a guard's annotation closes all Gateways.
+        // A guard's annotation in a document of unknown kind closes all Gateways.
         let errors = if lost.contains(GUARD) { &ERRORS[..2] } else { &ERRORS };
         for (right, wrong) in WRONG_CLASSES.iter().chain(errors) {
             folder.write("admin.yaml", lost.replace(right, wrong));
