@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use super::Unread;
 use super::hosts::{self, HOST_ANNOTATIONS, annotation};
 use crate::annotations::{is_of_other_controller, resembles_foreign_guard};
 use crate::ingress::{self as fields, class, is_below};
@@ -56,23 +57,38 @@ pub(super) fn has_guard_annotation(words: &Words) -> bool {
 /// An Ingress that is not served.
 pub(super) struct Lost<'a> {
     words: &'a Words,
-    /// `None` if only its words are known.
-    hosts: Option<Vec<String>>,
+    hosts: Hosts,
     is_guarded: bool,
     has_tls: bool,
 }
 
+/// What is known of its hosts.
+enum Hosts {
+    Known(Vec<String>),
+    AmongWords,
+    /// An error stands in the place of one.
+    Any,
+}
+
 impl<'a> Lost<'a> {
-    pub(super) fn of_words(words: &'a Words) -> Self {
+    pub(super) fn of_unread(unread: &'a Unread) -> Self {
+        let is_hidden = unread.doubts("spec.rules.host", &[]) || unread.is_garbled("spec.rules");
+        Self {
+            hosts: if is_hidden { Hosts::Any } else { Hosts::AmongWords },
+            ..Self::of_words(&unread.words)
+        }
+    }
+
+    fn of_words(words: &'a Words) -> Self {
         let is_foreign_guard = |name| is_of_other_controller(name) && resembles_foreign_guard(name);
         let is_guarded = has_guard_annotation(words) || words.dotted().any(is_foreign_guard);
-        Self { words, hosts: None, is_guarded, has_tls: words.has_any(&["tls", "secretName"]) }
+        Self { words, hosts: Hosts::AmongWords, is_guarded, has_tls: words.has_any(&["tls", "secretName"]) }
     }
 
     pub(super) fn of_valid(ingress: &Ingress, words: &'a Words) -> Self {
         Self {
             words,
-            hosts: Some(hosts::of_ingress(ingress)),
+            hosts: Hosts::Known(hosts::of_ingress(ingress)),
             is_guarded: may_be_guarded(ingress),
             has_tls: has_tls(ingress),
         }
@@ -82,10 +98,13 @@ impl<'a> Lost<'a> {
     /// reserve and give their TLS to.
     fn shares(&self, others: &BTreeSet<String>) -> bool {
         others.iter().any(|other| match &self.hosts {
-            Some(all) => all
+            Hosts::Known(all) => all
                 .iter()
                 .any(|own| other.is_empty() || own == other || is_below(own, other) || is_below(other, own)),
-            None => self.words.has_exactly(other) || self.words.dotted().any(|own| is_below(other, own)),
+            Hosts::Any => true,
+            Hosts::AmongWords => {
+                self.words.has_exactly(other) || self.words.dotted().any(|own| is_below(other, own))
+            }
         })
     }
 }

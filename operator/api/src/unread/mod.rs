@@ -183,6 +183,11 @@ impl Unread {
         self.mistakes.iter().any(|mistake| mistake.concerns(field, names))
     }
 
+    /// Returns whether a field has the wrong type as a whole.
+    fn is_garbled(&self, field: &str) -> bool {
+        self.mistakes.iter().any(|mistake| mistake.field == field && mistake.stray.is_some())
+    }
+
     /// Returns whether a mapping has a stray field, which could be any of those that it lacks.
     fn has_stray_in(&self, mapping: &str) -> bool {
         let mut strays = self.mistakes.iter().filter(|mistake| mistake.stray.is_some());

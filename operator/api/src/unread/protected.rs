@@ -65,9 +65,9 @@ impl<'a> Protected<'a> {
             Role::Ingress => {
                 has_guard_annotation(words)
                     || self.exposes_hosts(unread)
-                    || is_garbled(unread, "spec")
+                    || unread.is_garbled("spec")
                     || !unread.value["metadata"].is_object()
-                    || is_garbled(unread, "metadata.annotations")
+                    || unread.is_garbled("metadata.annotations")
             }
             // Files can leave a class out. Its Gateways would run without its parameters, which say who the client is.
             Role::Class => {
@@ -117,7 +117,7 @@ impl<'a> Protected<'a> {
     fn may_have_lost_guard(&self, route: &Unread) -> bool {
         let has_action =
             route.words.has_any(&["backendRefs", "statusCode", "replaceFullPath", "replacePrefixMatch"]);
-        (!has_action || is_garbled(route, "spec.rules.filters"))
+        (!has_action || route.is_garbled("spec.rules.filters"))
             && *self.has_guarding_route.get_or_init(|| {
                 self.objects.own_filters.values().any(|filter| filter.spec.claims.is_some())
                     || self.objects.routes().any(|other| has_own_guard(&other))
@@ -138,12 +138,12 @@ impl<'a> Protected<'a> {
 
     /// Returns whether a document may be an Ingress whose requests had any protection.
     pub(super) fn may_be_protected_ingress(&self, unread: &Unread) -> bool {
-        may_be_ingress(unread) && self.remaining().has_protection(&Lost::of_words(&unread.words))
+        may_be_ingress(unread) && self.remaining().has_protection(&Lost::of_unread(unread))
     }
 
     /// Returns whether a document may be an Ingress whose requests another object would serve with less protection.
     fn exposes_hosts(&self, unread: &Unread) -> bool {
-        may_be_ingress(unread) && self.remaining().exposes(&Lost::of_words(&unread.words))
+        may_be_ingress(unread) && self.remaining().exposes(&Lost::of_unread(unread))
     }
 
     fn remaining(&self) -> &Remaining {
@@ -228,7 +228,7 @@ fn may_be_ingress(Unread { kind, words, ignores_ingresses, .. }: &Unread) -> boo
         // Helm values and patches have the fields of an Ingress, but not those of every object. An error may hide one.
         let parts = ["apiVersion", "kind", "metadata", "spec"];
         parts.iter().filter(|part| words.count(part) == 0).count() <= 1
-            && ["Ingress rules", "networking defaultBackend", "paths pathType"]
+            && ["Ingress rules", "networking defaultBackend", "networking ingressClassName", "paths pathType"]
                 .iter()
                 .any(|text| words.has_exactly(text))
     };
@@ -240,11 +240,6 @@ fn targets(policy: &AnyDescendant<'_>, kind: &str, key: &ObjectKey) -> bool {
     policy.key.namespace == key.namespace
         && (policy.target_refs.iter().any(|target| target.kind == kind && target.name == key.name)
             || policy.target_selectors.iter().any(|selector| selector.kind == kind))
-}
-
-/// Returns whether a field has the wrong type as a whole.
-fn is_garbled(unread: &Unread, field: &str) -> bool {
-    unread.mistakes.iter().any(|mistake| mistake.field == field && mistake.stray.is_some())
 }
 
 /// Returns the paths of the invalid hosts of an Ingress with a guard. An API server would reject it, and translation would only

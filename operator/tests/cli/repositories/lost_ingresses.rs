@@ -216,6 +216,20 @@ fn requests_for_a_backend_with_tls_do_not_go_to_one_without() {
 }
 
 #[test]
+fn an_error_in_place_of_the_host_may_concern_any_host() {
+    let folder = folder("hidden-host");
+    folder.write(
+        "other.yaml",
+        [with_tls(other("blog.test", &[NO_REDIRECT]), "blog.test"), hostless_route()].join("---\n"),
+    );
+    for rest in ["rules: [{host: 1}]", "rules: {http: {paths: []}}", "  tls: [{hosts: [blog.test]}]"] {
+        folder.write("admin.yaml", admin("", &[]).replace("rules:", &format!("{rest}\n#")));
+        let (is_open, seen) = is_forwarded(&folder, WITH_ANNOTATIONS, "http://blog.test/admin");
+        assert!(!is_open, "{rest}: {seen}");
+    }
+}
+
+#[test]
 fn helm_values_and_patches_are_not_taken_for_ingresses() {
     let folder = folder("values");
     folder.write("other.yaml", hostless_route());
