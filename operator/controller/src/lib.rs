@@ -18,7 +18,7 @@ mod time_share;
 mod translate;
 mod watch;
 
-pub use client::{client, kubeconfig};
+pub use client::{client, decodable, kubeconfig};
 pub use operator::{DataPlanes, Leadership, Operator, Options};
 pub use status::conditions;
 pub use telemetry::Telemetry;

@@ -1,6 +1,7 @@
 //! The client of the API server, with metrics of its requests.
 
 mod connector;
+mod decodable;
 pub mod kubeconfig;
 mod limits;
 mod proxy;
@@ -8,6 +9,7 @@ pub(crate) mod target;
 
 use std::task::{Context, Poll};
 
+pub use decodable::decodable;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use http::{Request, Response};

@@ -1,4 +1,4 @@
-//! What a request asks the API server for, as far as its deadline and its retries depend on that.
+//! What a request asks the API server for, as far as its deadline, its retries and its decoding depend on that.
 
 use http::{Method, Uri};
 
@@ -11,6 +11,8 @@ pub struct Target {
     pub resource: String,
     /// Whether the path names one object.
     pub is_object: bool,
+    /// Whether the response is the output of a pod, which may be endless.
+    pub is_text: bool,
 }
 
 /// The sorts of requests.
@@ -50,6 +52,7 @@ impl Target {
             verb,
             resource: format!("{version}/{}", rest.first().unwrap_or(&"")),
             is_object: rest.len() > 1,
+            is_text: matches!(rest, [_, _, "log" | "proxy", ..]),
         }
     }
 }
@@ -69,7 +72,11 @@ mod tests {
             (Method::PATCH, "/apis/a.test/v1/namespaces/shop/b/c/status", Verb::Write, "a.test/v1/b", true),
         ] {
             let target = Target::of(&method, &uri.parse().expect("a URL"));
-            assert_eq!(target, Target { verb, resource: resource.into(), is_object }, "{uri}");
+            assert_eq!(
+                target,
+                Target { verb, resource: resource.into(), is_object, is_text: false },
+                "{uri}"
+            );
         }
     }
 }

@@ -88,7 +88,7 @@ impl Operator {
     pub fn start(client: Client, options: Options, telemetry: &Telemetry) -> Self {
         let Options { translation: settings, replica, concurrent_rollouts, leadership, data_planes, admin } =
             options;
-        let client = crate::client::limited(client);
+        let client = crate::client::decodable(crate::client::limited(client));
         let (cluster_to, cluster) = watch::channel(None);
         let (desired_to, desired) = watch::channel(None);
         let (errors_to, workload_errors) = watch::channel(WorkloadErrors::default());

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use kube::config::{Kubeconfig, KubeconfigError};
 use kube::{Client, Config};
-use postern_controller::kubeconfig;
+use postern_controller::{decodable, kubeconfig};
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 use tokio::runtime::{Builder, Runtime};
 
@@ -106,7 +106,7 @@ impl Access {
         (config.read_timeout, config.reset_reader_on_write) = (read_timeout, true);
         // An empty one in a kubeconfig is none.
         let namespace = Some(config.default_namespace.clone()).filter(|namespace| !namespace.is_empty());
-        Ok((Client::try_from(config)?, namespace.unwrap_or_else(|| DEFAULT_NAMESPACE.into())))
+        Ok((decodable(Client::try_from(config)?), namespace.unwrap_or_else(|| DEFAULT_NAMESPACE.into())))
     }
 }
 

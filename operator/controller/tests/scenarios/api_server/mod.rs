@@ -7,6 +7,7 @@ pub mod order;
 mod overload;
 mod own_kinds;
 mod silence;
+mod undecodable;
 
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex};

@@ -1,0 +1,106 @@
+//! Replaces the values of a response that cannot be decoded, and logs their objects.
+
+use std::collections::BTreeMap;
+
+use postern_config::ObjectKey;
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Value, json};
+
+use super::check::{Place, is_reserved};
+use crate::client::target::{Target, Verb};
+
+/// The unknown field that marks a lost value, and the spec that has lost it. Statuses quote it.
+const MARKER: &str = "(cannot be decoded)";
+/// What replaces a time that is out of range. It keeps its order among ordinary times, and a deleted object stays deleted.
+const EARLIEST: &str = "0001-01-02T00:00:00Z";
+const LATEST: &str = "9999-01-01T00:00:00Z";
+/// The depth from which a value is replaced as a whole, since each level costs a pass over it. No time of Kubernetes is deeper.
+const MAX_SEARCH_DEPTH: usize = 12;
+
+/// A mapping whose values are only skipped over, which works at any depth.
+type Fields<'a> = BTreeMap<String, &'a RawValue>;
+
+/// Returns a decodable form of a page, an event or an object; `None` if it is decodable as it is, or is no JSON.
+pub fn repaired(body: &[u8], target: &Target) -> Option<Vec<u8>> {
+    if str::from_utf8(body).is_ok_and(|text| Place::default().accepts(text)) {
+        return None;
+    }
+    // The API server does the same with all strings but those in `fieldsV1`.
+    let text = String::from_utf8_lossy(body);
+    let mut fields: Fields<'_> = serde_json::from_str(&text).ok()?;
+    let (name, value) = match target.verb {
+        Verb::Get | Verb::Write => {
+            return Some(object(serde_json::from_str(&text).ok()?, target)?.get().into());
+        }
+        Verb::Watch => ("object", object(fields.get("object")?, target)?),
+        Verb::List => {
+            let items: Vec<&RawValue> = serde_json::from_str(fields.get("items")?.get()).ok()?;
+            let items: Vec<_> = items.into_iter().map(|item| object(item, target)).collect::<Option<_>>()?;
+            ("items", to_raw_value(&items).ok()?)
+        }
+    };
+    fields.insert(name.into(), &value);
+    serde_json::to_vec(&fields).ok()
+}
+
+fn object(raw: &RawValue, target: &Target) -> Option<Box<RawValue>> {
+    if Place::default().accepts(raw.get()) {
+        return Some(raw.to_owned());
+    }
+    let (mut object, mut is_invalid) = (json!({}), false);
+    for (name, field) in serde_json::from_str::<Fields<'_>>(raw.get()).ok()? {
+        if is_reserved(&name) {
+            continue;
+        }
+        let mut is_lost = false;
+        let mut field = value(field.get(), Place::default().field(&name), &mut is_lost);
+        // A patch may have any shape, so the marker inside of it would not be noticed.
+        if let Some(spec) = field.as_object_mut().filter(|_| is_lost && name == "spec") {
+            spec.insert(MARKER.into(), true.into());
+            is_invalid = true;
+        }
+        object[name] = field;
+    }
+    let text = |field: &str| object["metadata"][field].as_str().unwrap_or_default();
+    let (resource, key) = (&target.resource, ObjectKey::new(text("namespace"), text("name")));
+    if is_invalid {
+        tracing::warn!(resource, object = %key, "cannot decode the spec, so the object is invalid: look for deep nesting or a huge number");
+    } else {
+        tracing::warn!(resource, object = %key, "ignoring a value that cannot be decoded, such as a time in `managedFields`");
+    }
+    to_raw_value(&object).ok()
+}
+
+/// Decodes as much of a value as possible. Sets `is_lost` if a part that may matter is replaced.
+fn value(json: &str, place: Place<'_>, is_lost: &mut bool) -> Value {
+    if place.accepts(json)
+        && let Ok(value) = serde_json::from_str(json)
+    {
+        return value;
+    }
+    if place.has_time() {
+        return if json.starts_with("\"-") { EARLIEST } else { LATEST }.into();
+    }
+    if place.parent == "managedFields" && place.name == "fieldsV1" {
+        return json!({});
+    }
+    if place.depth < MAX_SEARCH_DEPTH {
+        if let Ok(items) = serde_json::from_str::<Vec<&RawValue>>(json) {
+            return items.iter().map(|item| value(item.get(), place.item(), is_lost)).collect();
+        }
+        if let Ok(fields) = serde_json::from_str::<Fields<'_>>(json) {
+            let decode = |(name, field): (String, &RawValue)| {
+                if is_reserved(&name) {
+                    *is_lost = true;
+                    return (MARKER.to_owned(), true.into());
+                }
+                let field = value(field.get(), place.field(&name), is_lost);
+                (name, field)
+            };
+            return fields.into_iter().map(decode).collect();
+        }
+    }
+    *is_lost = true;
+    // Every type takes this for a wrong shape or an unknown field. Null would be taken for an absent restriction.
+    json!({ MARKER: true })
+}
