@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_controller::conditions::WAITING;
 use postern_controller::{last_programmed_generation, listener_sets};
 use postern_translate::api::{Condition, Gateway, GatewayStatusAddress};
 use postern_translate::kinds::ObjectSet;
@@ -15,7 +16,7 @@ use super::stamp;
 
 /// Conditions of what data planes, networks and the operator's release do, which does not follow from objects. The winner
 /// over a shadowed route may be in a namespace that the user cannot read.
-const OBSERVED: [&str; 4] = ["AddressesAssigned", "Programmed", "SupportedVersion", SHADOWED];
+const OBSERVED: [&str; 5] = ["AddressesAssigned", "Programmed", "SupportedVersion", SHADOWED, WAITING];
 
 /// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Those that the command has
 /// `supplied` count as served.

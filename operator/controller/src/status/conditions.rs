@@ -6,9 +6,12 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
 use postern_translate::api::{Condition, ConditionStatus};
 
+/// The condition of a served object while changes that concern it wait for a kind that cannot be read.
+pub const WAITING: &str = "postern.dev/Waiting";
+
 /// The condition types with negative polarity: healthy when `False`.
-const NEGATIVE_POLARITY: [&str; 4] =
-    ["Conflicted", "InsecureFrontendValidationMode", "OverlappingTLSConfig", "PartiallyInvalid"];
+const NEGATIVE_POLARITY: [&str; 5] =
+    ["Conflicted", "InsecureFrontendValidationMode", "OverlappingTLSConfig", "PartiallyInvalid", WAITING];
 
 /// Returns whether the condition reports the desired state; `None` if its status is `Unknown`.
 pub fn is_healthy(condition: &Condition) -> Option<bool> {

@@ -10,7 +10,7 @@ use postern_translate::{
     ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, CONDITION_TYPES, LIMITS_AFFECTED, SHADOWED,
 };
 
-use crate::status::conditions::set_transition_times;
+use crate::status::conditions::{WAITING, set_transition_times};
 use crate::status::events::{Notice, transitions};
 
 /// Maximum number of parents in the status of a route.
@@ -40,6 +40,11 @@ pub trait Merge: Clone + Default + PartialEq {
     /// Returns whether it can be merged into what somebody has written meanwhile. If not, the watch has to return that first.
     fn can_be_rebased(&self) -> bool {
         true
+    }
+
+    /// Returns whether it has the condition [`WAITING`].
+    fn is_waiting(&self) -> bool {
+        false
     }
 
     /// Returns the newest generation that conditions of ours were written for.
@@ -93,6 +98,10 @@ macro_rules! merge_with_listeners {
                     && before.is_some_and(|it| it.status == ConditionStatus::True)
             }
 
+            fn is_waiting(&self) -> bool {
+                self.conditions.iter().any(|condition| condition.kind == WAITING)
+            }
+
             fn observed_generation(&self, _: &str) -> Option<i64> {
                 newest_generation(&self.conditions)
             }
@@ -111,6 +120,10 @@ impl Merge for RouteStatus {
 
     fn notices(&self, present: &Self) -> Vec<Notice> {
         transitions_of_entries(&self.parents, &present.parents)
+    }
+
+    fn is_waiting(&self) -> bool {
+        self.parents.iter().flat_map(|parent| &parent.conditions).any(|condition| condition.kind == WAITING)
     }
 
     fn observed_generation(&self, controller: &str) -> Option<i64> {
@@ -251,7 +264,7 @@ fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp
     set_transition_times(&mut ours, present, now);
     let mut all = Vec::new();
     for before in present {
-        if !CONDITION_TYPES.contains(&before.kind.as_str()) {
+        if !CONDITION_TYPES.contains(&before.kind.as_str()) && before.kind != WAITING {
             all.push(before.clone());
         } else if let Some(at) = ours.iter().position(|condition| condition.kind == before.kind) {
             all.push(ours.remove(at));
@@ -260,7 +273,7 @@ fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp
     all.append(&mut ours);
     // Where other controllers take the room, the API server would refuse the whole status. Our own types give way, beginning
     // with the one that protects least.
-    for mark in [SHADOWED, AFFECTED, LIMITS_AFFECTED, BACKENDS_AFFECTED, ACCESS_AFFECTED] {
+    for mark in [SHADOWED, AFFECTED, LIMITS_AFFECTED, BACKENDS_AFFECTED, ACCESS_AFFECTED, WAITING] {
         if all.len() > MAX_CONDITIONS {
             all.retain(|condition| condition.kind != mark);
         }

@@ -11,3 +11,6 @@ mod write;
 
 pub use events::Events;
 pub use write::StatusWriter;
+
+#[cfg(test)]
+mod tests;

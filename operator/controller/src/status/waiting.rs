@@ -1,7 +1,8 @@
-//! Publishes an Event on each route, Ingress, Gateway, ListenerSet and policy that waits for the watches of policies.
+//! Publishes an Event on each route, Ingress, Gateway, ListenerSet and policy that waits for a kind that cannot be read.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
@@ -9,44 +10,100 @@ use postern_translate::ingress::fields::our_class;
 use postern_translate::kinds::{AnyRoute, ObjectSet};
 use postern_translate::snapshot::Annotations;
 use tokio::sync::watch;
+use tokio::time::{Instant, sleep_until};
 
 use crate::object::regarding;
 use crate::status::events::{Events, Notice};
 use crate::translate::DesiredState;
 
-const REASON: &str = "WaitingForPolicies";
+/// The reason of the Event and of the condition, whichever kind they wait for.
+pub(super) const REASON: &str = "WaitingForPolicies";
+/// The pause before another attempt at the Events for which a namespace had no room.
+const RETRY_AFTER: Duration = Duration::from_secs(10);
 
-/// Publishes one Event for each generation that waits, until translation ends. Only the leader publishes.
+/// The uids and generations of the objects that have their Event.
+type Published = BTreeSet<(Option<String>, Option<i64>)>;
+
+/// Publishes one Event for each generation that waits or is affected, until translation ends. Only the leader publishes.
 pub async fn run(
     mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
-    leads: watch::Receiver<bool>,
+    mut leads: watch::Receiver<bool>,
     events: Events,
     annotations: Annotations,
 ) {
-    let (mut last, mut published) = (Arc::default(), BTreeSet::new());
-    while desired.changed().await.is_ok() {
-        let Some(state) = desired.borrow_and_update().clone() else { continue };
-        let Some(waiting) = state.cluster.waiting.as_ref().filter(|_| *leads.borrow()) else { continue };
-        if Arc::ptr_eq(&std::mem::replace(&mut last, Arc::clone(waiting)), waiting) {
-            continue;
+    let (mut last, mut published, mut retry_at) = (Arc::default(), Published::new(), None);
+    loop {
+        tokio::select! {
+            changed = desired.changed() => if changed.is_err() { return },
+            Ok(()) = leads.changed() => {}
+            () = sleep_until(retry_at.unwrap_or_else(Instant::now)), if retry_at.is_some() => {
+                (last, retry_at) = (Arc::default(), None);
+            }
         }
-        let message = format!(
-            "this version is not served yet, because the operator may not know all objects that protect it. Its watch of {} \
-             has not caught up: if this persists, run `postern check --cluster`",
-            Vec::from_iter(waiting.kinds.iter().copied()).join(", ")
-        );
-        let before = std::mem::take(&mut published);
-        for (kind, metadata) in ours(&waiting.objects, &state, &annotations) {
+        let Some(state) = desired.borrow_and_update().clone() else { continue };
+        let Some(waiting) = &state.cluster.waiting else {
+            published.clear();
+            continue;
+        };
+        if *leads.borrow() && !Arc::ptr_eq(&last, waiting) {
+            last = Arc::clone(waiting);
+            let is_complete = publish(&state, &events, &annotations, &mut published);
+            retry_at = (!is_complete).then(|| Instant::now() + RETRY_AFTER);
+        }
+    }
+}
+
+/// Publishes the Events that are missing; returns whether there was room for all.
+fn publish(
+    state: &DesiredState,
+    events: &Events,
+    annotations: &Annotations,
+    published: &mut Published,
+) -> bool {
+    let Some(waiting) = &state.cluster.waiting else { return true };
+    let mut affected = ObjectSet::default();
+    for (kind, key) in &waiting.affected {
+        affected.copy_from(&state.cluster.objects, kind, key);
+    }
+    let unserved_message = format!("this version is not served yet. {}", cause(&waiting.kinds));
+    let (before, mut seen, mut is_complete) = (std::mem::take(published), BTreeSet::new(), true);
+    for (objects, message) in
+        [(&waiting.objects, unserved_message), (&affected, affected_message(&waiting.kinds))]
+    {
+        for (kind, metadata) in ours(objects, state, annotations) {
             let Some(resource) = state.cluster.resources.get(kind) else { continue };
+            // An object without a uid is not in the cluster. One with a waiting edit is in both sets.
+            if metadata.uid.is_none() || !seen.insert(&metadata.uid) {
+                continue;
+            }
             let version = (metadata.uid.clone(), metadata.generation);
             let notices = vec![Notice::warning(REASON, message.clone())];
             if before.contains(&version)
                 || events.publish(&regarding(resource, kind, metadata), notices).is_empty()
             {
                 published.insert(version);
+            } else {
+                is_complete = false;
             }
         }
     }
+    is_complete
+}
+
+/// Returns the message for a served object that is affected by changes that wait for these kinds.
+pub(super) fn affected_message(kinds: &BTreeSet<&str>) -> String {
+    format!(
+        "changes that concern this object are waiting, so its requests may be refused or served as before. {}",
+        cause(kinds)
+    )
+}
+
+fn cause(kinds: &BTreeSet<&str>) -> String {
+    format!(
+        "The operator may not know all earlier changes, because its watch of {} has not caught up: if this persists, run \
+         `postern check --cluster`",
+        Vec::from_iter(kinds.iter().copied()).join(", ")
+    )
 }
 
 /// Returns the objects that are meant for this controller, by kind.

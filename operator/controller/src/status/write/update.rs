@@ -26,6 +26,8 @@ const MAX_ATTEMPTS: u32 = 5;
 /// Time limit for one write.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
+type Rebase = dyn Fn(Value, Option<i64>) -> Option<StatusChange> + Send + Sync;
+
 /// A status to write.
 pub struct StatusUpdate {
     /// The API resource of the object.
@@ -36,12 +38,14 @@ pub struct StatusUpdate {
     pub base_version: Option<String>,
     /// The generation that the status is about.
     pub generation: Option<i64>,
+    /// Whether it sets or removes the condition that changes wait. A newer generation may be one of them, and is no reason to give up.
+    pub reports_waiting: bool,
     /// The difference to write.
     pub change: StatusChange,
     /// Whether the time of the write counts toward the limit on large statuses of its namespace.
     pub is_large: bool,
-    /// Computes the change again, based on another status.
-    pub rebase: Box<dyn Fn(Value) -> Option<StatusChange> + Send + Sync>,
+    /// Computes the change again, based on another status and the generation of its object.
+    pub rebase: Box<Rebase>,
     /// The object, for Events.
     pub regarding: ObjectReference,
     /// How often writing the object has failed in a row.
@@ -199,10 +203,11 @@ impl Patcher {
                 Ok(None) => return Outcome::Unchanged,
                 Err(error) => return self.failed(name, &error, began),
             };
-            if fresh.metadata.generation != update.generation || fresh.metadata.uid != update.regarding.uid {
+            let is_outdated = fresh.metadata.generation != update.generation && !update.reports_waiting;
+            if is_outdated || fresh.metadata.uid != update.regarding.uid {
                 return Outcome::Unchanged;
             }
-            let Some(change) = (update.rebase)(fresh.data["status"].take()) else {
+            let Some(change) = (update.rebase)(fresh.data["status"].take(), fresh.metadata.generation) else {
                 return Outcome::Unchanged;
             };
             version = fresh.metadata.resource_version;

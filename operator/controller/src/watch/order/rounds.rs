@@ -63,6 +63,8 @@ pub struct Overdue {
     pub objects: ObjectSet,
     /// The kinds that they wait for.
     pub kinds: BTreeSet<&'static str>,
+    /// The served objects whose requests may be refused meanwhile, or that keep an outdated version or policy.
+    pub affected: BTreeSet<ObjectRef>,
 }
 
 impl Rounds {
@@ -172,6 +174,7 @@ impl Rounds {
         }
         let mut objects = ObjectSet::default();
         self.covered.values().flatten().for_each(|object| _ = objects.insert(object.clone()));
-        (self.round, self.overdue) = (None, Some(Arc::new(Overdue { objects, kinds })));
+        (self.round, self.overdue) =
+            (None, Some(Arc::new(Overdue { objects, kinds, affected: BTreeSet::new() })));
     }
 }

@@ -2,6 +2,7 @@
 
 mod ingresses;
 mod shadows;
+mod waiting;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
+use self::waiting::with_waiting;
 use super::StatusWriter;
 use super::orphan::orphaned;
 use super::update::{StatusChange, StatusUpdate, parse};
@@ -53,6 +55,7 @@ impl StatusWriter {
         }
         self.again.extend(self.pace.next_turns(began).into_iter().map(|name| (name, began)));
         let last = self.last.take().unwrap_or_default();
+        self.again.extend(waiting::changed(&last, &desired).into_iter().map(|name| (name, began)));
         self.classes(&last, &desired);
         self.gateways(&last, &desired);
         self.listener_sets(&last, &desired);
@@ -96,7 +99,9 @@ impl StatusWriter {
         keys.extend(last.cluster.objects.gateways.changed_keys(objects).cloned());
         keys.extend(last.translation.statuses.gateways.changed_keys(statuses).cloned());
         for (key, gateway) in keys.iter().filter_map(|key| objects.get_key_value(key)) {
-            self.add(desired, Target::new(key, gateway), statuses.get(key).cloned());
+            let target = Target::new(key, gateway);
+            let wanted = statuses.get(key).map(|status| with_waiting(desired, &target, Arc::clone(status)));
+            self.add(desired, target, wanted);
         }
     }
 
@@ -117,7 +122,9 @@ impl StatusWriter {
         }
         for (key, set) in keys.iter().filter_map(|key| objects.listener_sets.get_key_value(key)) {
             let retracted = || orphaned(set, objects).map(Arc::new);
-            self.add(desired, Target::new(key, set), statuses.get(key).cloned().or_else(retracted));
+            let target = Target::new(key, set);
+            let wanted = statuses.get(key).map(|status| with_waiting(desired, &target, Arc::clone(status)));
+            self.add(desired, target, wanted.or_else(retracted));
         }
     }
 
@@ -138,7 +145,9 @@ impl StatusWriter {
             // A route that is detached from our Gateways loses our entries.
             let wanted = statuses.routes.get(&name).cloned().unwrap_or_default();
             let wanted = self.with_shadows(&name, wanted, status);
-            self.add(desired, Target { kind: kind.as_str(), key, metadata, status }, Some(wanted));
+            let target = Target { kind: kind.as_str(), key, metadata, status };
+            let wanted = with_waiting(desired, &target, wanted);
+            self.add(desired, target, Some(wanted));
         }
     }
 
@@ -152,6 +161,10 @@ impl StatusWriter {
             else {
                 continue;
             };
+            // The waiting version of an edited policy is served under a name that the cluster does not have.
+            if metadata.uid.is_none() && metadata.resource_version.is_none() {
+                continue;
+            }
             // One without an effect on our Gateways loses our entries.
             let wanted = statuses.descendants.get(&name).cloned().unwrap_or_default();
             self.add(desired, Target { kind, key, metadata, status }, Some(wanted));
@@ -239,9 +252,10 @@ impl StatusWriter {
             watched_version: metadata.resource_version.clone(),
             base_version: written.map_or_else(|| metadata.resource_version.clone(), |it| it.version),
             generation,
+            reports_waiting: wanted.is_waiting() || present.is_waiting(),
             change,
             is_large,
-            rebase: Box::new(move |present| {
+            rebase: Box::new(move |present, generation| {
                 let change = || StatusChange::between(&parse(present), &*wanted, &controller, generation);
                 wanted.can_be_rebased().then(change).flatten()
             }),
