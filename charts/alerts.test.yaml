@@ -21,6 +21,9 @@ tests:
       - { series: 'postern_config_disconnected_seconds{pod="c"}', values: 0x58 5 0 }
       # The API server is away for three minutes.
       - { series: 'postern_watch_age_seconds{pod="b",kind="EndpointSlice"}', values: 30x56 90 150 210 5 }
+      - { series: 'postern_waiting_change_age_seconds{pod="b"}', values: 10x56 90 150 210 0 }
+      # Lists take 30 seconds, and changes keep coming.
+      - { series: 'postern_waiting_change_age_seconds{pod="a"}', values: 95x60 }
     promql_expr_test:
       - { expr: 'ALERTS{alertstate="firing"}', eval_time: 59m, exp_samples: [] }
       - { expr: 'ALERTS', eval_time: 60m, exp_samples: [] }
@@ -41,12 +44,15 @@ tests:
       - { series: 'postern_watch_age_seconds{pod="a",kind="Gateway"}', values: 0+60x70 }
       - { series: 'postern_config_disconnected_seconds{pod="c"}', values: 0x64 25 }
       - { series: 'postern_watch_age_seconds{pod="b",kind="EndpointSlice"}', values: 30x70 }
+      - { series: 'postern_waiting_change_age_seconds{pod="a"}', values: 0x70 }
+      - { series: 'postern_waiting_change_age_seconds{pod="b"}', values: 0x58 60+60x10 }
     promql_expr_test:
       - expr: sum by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 65m
         exp_samples:
           - { labels: '{alertname="PosternAnswersErrors"}', value: 1 }
           - { labels: '{alertname="PosternCertificateEnds"}', value: 1 }
+          - { labels: '{alertname="PosternChangesAreWaiting"}', value: 1 }
           - { labels: '{alertname="PosternGatewayNotProgrammed"}', value: 1 }
           - { labels: '{alertname="PosternHasNoLeader"}', value: 1 }
           - { labels: '{alertname="PosternIsOverloaded"}', value: 1 }

@@ -17,6 +17,13 @@ groups:
         annotations:
           summary: 'The operator {{ $labels.pod }} has had no watch updates from the API server for {{ $value | humanizeDuration }}'
           description: Its view of at least one resource kind is stale, so data planes may send requests to pods that no longer exist.
+      - alert: PosternChangesAreWaiting
+        expr: max by (namespace, pod) (postern_waiting_change_age_seconds) > 120
+        for: 3m
+        labels: { severity: critical }
+        annotations:
+          summary: 'A change has been waiting in the operator {{ $labels.pod }} for {{ $value | humanizeDuration }}'
+          description: New and edited objects are not served until the operator can read all resource kinds that may affect them.
       - alert: PosternPodIsCutOff
         expr: max by (gateway, namespace, pod) (postern_config_disconnected_seconds) > 20
         labels: { severity: critical }

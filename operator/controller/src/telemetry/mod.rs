@@ -170,6 +170,11 @@ impl Default for Telemetry {
                     "Time since the cached objects of a kind were last known to be current",
                 ),
                 watches: Arc::default(),
+                waiting_gauge: metrics.metric(
+                    "postern_waiting_change_age_seconds",
+                    "Time since the oldest change arrived that is not served yet, or 0 if no change waits",
+                ),
+                waiting_since: Arc::default(),
             },
             leads: metrics.metric(
                 "leader_election_master_status",

@@ -1,4 +1,4 @@
-//! The age of each watch: the time since its objects were last known to be current.
+//! How far this replica is behind the cluster: the age of each watch, and of the oldest change that waits.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
@@ -14,6 +14,10 @@ use tokio::time::Instant;
 use super::KindLabel;
 use crate::sync::lock;
 
+/// The most that a waiting change counts in the age that data planes get: just above the 40 seconds after which they look for a
+/// fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a broken watch still stands out.
+const MAX_REPORTED_WAIT: Duration = Duration::from_secs(45);
+
 #[derive(Debug, Default)]
 pub(super) struct Current {
     /// When the objects of a watch were last known to be current; `None` until they have been listed.
@@ -28,6 +32,9 @@ pub struct WatchAges {
     /// The age in seconds of the oldest watch of each kind, as of the last [`Self::update`].
     pub(super) gauges: Family<KindLabel, Gauge>,
     pub(super) watches: Arc<Mutex<Members>>,
+    /// The age in seconds of the oldest waiting change, as of the last [`Self::update`].
+    pub(super) waiting_gauge: Gauge,
+    pub(super) waiting_since: Arc<Mutex<Option<Instant>>>,
 }
 
 /// The age of one watch. It is exported from the first [`Self::reset`] until its last clone is dropped.
@@ -44,7 +51,17 @@ impl WatchAges {
         age
     }
 
-    /// Returns the age of the oldest watch that configurations depend on. A task updates it every second while it is read.
+    /// Notes when the oldest change arrived that is not served yet; `None` if no change waits.
+    pub fn set_waiting_since(&self, arrival: Option<Instant>) {
+        *lock(&self.waiting_since) = arrival;
+    }
+
+    fn longest_wait(&self) -> Duration {
+        lock(&self.waiting_since).map_or(Duration::ZERO, |arrival| arrival.elapsed())
+    }
+
+    /// Returns the age of the oldest watch that configurations depend on, or of the oldest waiting change if that is older. A task
+    /// updates it every second while it is read.
     pub fn follow_oldest(&self) -> watch::Receiver<Duration> {
         let ((age_to, age), ages) = (watch::channel(Duration::ZERO), self.clone());
         tokio::spawn(async move {
@@ -56,6 +73,10 @@ impl WatchAges {
     }
 
     fn oldest(&self) -> Duration {
+        self.oldest_watch().max(self.longest_wait().min(MAX_REPORTED_WAIT))
+    }
+
+    fn oldest_watch(&self) -> Duration {
         let watches = lock(&self.watches);
         let inputs = watches.iter().filter(|(kind, _)| KindInfo::find(kind).is_some());
         let ages = inputs.filter_map(|(_, watch)| watch.upgrade()).map(WatchAge);
@@ -66,6 +87,7 @@ impl WatchAges {
 
     /// Sets the gauges to the present ages.
     pub(super) fn update(&self) {
+        self.waiting_gauge.set(self.longest_wait().as_secs().cast_signed());
         let mut oldest = BTreeMap::new();
         for (kind, watch) in lock(&self.watches).iter() {
             let Some(current) = watch.upgrade().and_then(|watch| WatchAge(watch).since()) else { continue };
@@ -105,6 +127,28 @@ impl WatchAge {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::telemetry::Telemetry;
+
+    #[tokio::test(start_paused = true)]
+    async fn waiting_change_counts_as_age_but_does_not_hide_a_broken_watch() {
+        let telemetry = Telemetry::default();
+        let exports =
+            |age: u64| telemetry.text().contains(&format!("\npostern_waiting_change_age_seconds {age}\n"));
+        let ages = &telemetry.watch_ages;
+        let watch = ages.add("HTTPRoute");
+        ages.set_waiting_since(Some(Instant::now()));
+        for (pause, exported, reported) in [(7, 7, 7), (3_593, 3_600, 45)] {
+            tokio::time::sleep(Duration::from_secs(pause)).await;
+            watch.reset();
+            assert!(exports(exported));
+            assert_eq!(ages.oldest().as_secs(), reported);
+        }
+        tokio::time::sleep(Duration::from_secs(60)).await;
+        assert_eq!(ages.oldest().as_secs(), 60);
+        watch.reset();
+        ages.set_waiting_since(None);
+        assert!(exports(0) && ages.oldest().is_zero());
+    }
 
     #[tokio::test(start_paused = true)]
     async fn refused_kind_does_not_hide_the_age_of_the_others() {

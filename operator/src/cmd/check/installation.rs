@@ -57,8 +57,10 @@ pub async fn checks(client: &Client, input: &Input, workloads: &Workloads) -> Ve
         return vec![api, Check::skipped("operator", why)];
     }
     let rights = rights::check(client, operators, input).await;
-    let watches = watches::check(client, operators).await;
-    vec![api, operator(operators), rights, watches, pods(deployments, daemon_sets, operators)]
+    let mut checks = vec![api, operator(operators), rights];
+    checks.extend(watches::check(client, operators).await);
+    checks.push(pods(deployments, daemon_sets, operators));
+    checks
 }
 
 /// Names the release of the Gateway API that is installed. All of its CRDs say so.

@@ -1,4 +1,4 @@
-//! Checks that each replica of the operator still learns of changes, by the ages of its watches in its metrics.
+//! Checks that each replica of the operator still learns of changes and serves them, by the ages in its metrics.
 
 use futures::future::join_all;
 use k8s_openapi::api::apps::v1::Deployment;
@@ -15,32 +15,66 @@ use crate::input::live::unread;
 const NAME: &str = "watches";
 /// The age in seconds above which a watch is stale, as in the chart's alert. One that works is renewed every 30 seconds.
 const MAX_AGE: u64 = 120;
+/// The same for a change that waits. With a slow API server, it waits for a few lists of up to 30 seconds each.
+const MAX_WAIT: u64 = 120;
 
-/// Reads the metrics of all running replicas through the API server. Is skipped if no stale watch is found and some cannot be read.
-pub async fn check(client: &Client, operators: &[Deployment]) -> Check {
+/// The metrics of the running replicas.
+#[derive(Default)]
+struct Scrape {
+    metrics: Vec<(ObjectKey, String)>,
+    /// Why those of some replica are missing.
+    failure: Option<String>,
+    replicas: usize,
+}
+
+/// Reads the metrics of all running replicas through the API server. A check is skipped if it finds nothing and some cannot be read.
+pub async fn check(client: &Client, operators: &[Deployment]) -> Vec<Check> {
     let mut replicas = Vec::new();
     for operator in operators {
         match running_pods(client, operator).await {
             Ok(pods) => replicas.extend(pods),
-            Err(error) => return Check::skipped(NAME, unread("list the operator's pods", &error)),
+            Err(error) => return vec![Check::skipped(NAME, unread("list the operator's pods", &error))],
         }
     }
     let responses = join_all(replicas.iter().map(|pod| metrics(client, pod))).await;
-    let (mut problems, mut failure, mut with_ages) = (Vec::new(), None, 0);
+    let mut scrape = Scrape { replicas: replicas.len(), ..Scrape::default() };
     for (pod, response) in replicas.iter().zip(responses) {
         match response {
-            Ok(text) => {
-                with_ages += usize::from(ages(&text).next().is_some());
-                problems.extend(stale(&key(&pod.metadata), &text));
-            }
-            Err(why) => failure = Some(why),
+            Ok(text) => scrape.metrics.push((key(&pod.metadata), text)),
+            Err(why) => scrape.failure = Some(why),
         }
     }
-    match failure {
-        Some(why) if problems.is_empty() => Check::skipped(NAME, why),
-        None if with_ages == 0 => Check::skipped(NAME, "no operator replica reports the age of its watches"),
-        _ => {
-            Check::new(NAME, format!("{with_ages} of {} operator replicas checked", replicas.len()), problems)
+    [scrape.watches()].into_iter().chain(scrape.waiting_changes()).collect()
+}
+
+impl Scrape {
+    fn watches(&self) -> Check {
+        let with_ages = self.metrics.iter().filter(|(_, text)| ages(text).next().is_some()).count();
+        if with_ages == 0 && self.failure.is_none() {
+            return Check::skipped(NAME, "no operator replica reports the age of its watches");
+        }
+        self.judge(NAME, format!("{with_ages} of {} operator replicas checked", self.replicas), stale)
+    }
+
+    /// Returns `None` if no replica reports its waiting changes, as older releases do not.
+    fn waiting_changes(&self) -> Option<Check> {
+        let seen = match self.metrics.iter().filter_map(|(_, text)| longest_wait(text)).max()? {
+            0 => "no change is waiting".to_owned(),
+            seconds => format!("the oldest has waited for {seconds} s"),
+        };
+        Some(self.judge("waiting changes", seen, overdue))
+    }
+
+    fn judge(
+        &self,
+        name: &'static str,
+        seen: String,
+        problem: fn(&ObjectKey, &str) -> Option<Problem>,
+    ) -> Check {
+        let problems = Vec::from_iter(self.metrics.iter().filter_map(|(pod, text)| problem(pod, text)));
+        match &self.failure {
+            Some(why) if problems.is_empty() => Check::skipped(name, why),
+            _ => Check::new(name, seen, problems),
         }
     }
 }
@@ -73,6 +107,22 @@ fn stale(pod: &ObjectKey, metrics: &str) -> Option<Problem> {
         kinds.join(", "),
         pod.namespace,
         pod.name
+    );
+    Some(Problem::new(format!("Pod {pod}"), message))
+}
+
+/// Returns the age of the oldest waiting change in seconds.
+fn longest_wait(metrics: &str) -> Option<u64> {
+    metrics.lines().find_map(|line| line.strip_prefix("postern_waiting_change_age_seconds ")?.parse().ok())
+}
+
+/// Returns a problem if a change has waited in a replica for too long.
+fn overdue(pod: &ObjectKey, metrics: &str) -> Option<Problem> {
+    let seconds = longest_wait(metrics).filter(|seconds| *seconds > MAX_WAIT)?;
+    let message = format!(
+        "it has not served a change from {seconds} s ago, because it cannot read all kinds that may affect it: \
+         see the Events with the reason `WaitingForPolicies`, and `kubectl logs --namespace {} {}`",
+        pod.namespace, pod.name
     );
     Some(Problem::new(format!("Pod {pod}"), message))
 }

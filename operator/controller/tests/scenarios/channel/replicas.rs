@@ -75,6 +75,33 @@ async fn data_plane_leaves_a_stale_replica_and_does_not_return_to_it() {
     pod.until("postern_config_connected", |is_connected| is_connected > 0.0).await;
 }
 
+/// The age that a replica reports once a change has waited for long.
+const LONG_WAIT: Duration = Duration::from_secs(45);
+
+#[tokio::test]
+async fn data_plane_leaves_a_replica_whose_changes_wait_unless_all_do() {
+    let mut pod = Pod::start(&Config::default()).await;
+    pod.worlds[1].publish(2, listens(80), Config::default());
+    pod.worlds[1].age.send_replace(Duration::from_secs(30));
+    pod.worlds[0].age.send_replace(LONG_WAIT);
+    pod.worlds[1].generation(2).await;
+
+    pod.worlds[1].age.send_replace(LONG_WAIT);
+    pod.until("postern_config_age_seconds", |age| age >= 45.0).await;
+    pod.worlds[1].stop();
+    pod.worlds[0].publish(3, listens(81), Config::default());
+    pod.worlds[0].generation(3).await;
+}
+
+#[tokio::test]
+async fn new_pod_starts_while_changes_wait() {
+    let mut world = World::start().await;
+    world.age.send_replace(LONG_WAIT);
+    world.publish(1, Config::default(), Config::default());
+    tokio::spawn(Subscriber::new(plane(free_port())).run(world.channel("shop@a")));
+    world.generation(1).await;
+}
+
 #[tokio::test]
 async fn data_plane_leaves_a_silent_replica_without_being_disconnected() {
     let mut pod = Pod::start(&Config::default()).await;
