@@ -114,6 +114,9 @@ operator:
     samplingRate: 100
   # -- Revisions to keep for a rollback
   revisionHistoryLimit: 10
+  # -- Seconds that a new operator pod has to be ready before an old one stops. Data planes find the operator through DNS, so keep
+  # this 10 seconds above the time that your cluster caches DNS records. `helm --wait` can take this much longer for each replica
+  minReadySeconds: 40
   strategy:
     type: RollingUpdate
     rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }

@@ -9,6 +9,8 @@ metadata:
 spec:
   replicas: {{ .Values.operator.replicas }}
   revisionHistoryLimit: {{ .Values.operator.revisionHistoryLimit }}
+  {{- /* The value is missing after an upgrade with --reuse-values, and `default` would replace 0. */}}
+  minReadySeconds: {{ kindIs "invalid" .Values.operator.minReadySeconds | ternary 40 .Values.operator.minReadySeconds }}
   strategy: {{- toYaml .Values.operator.strategy | nindent 4 }}
   selector:
     matchLabels: {{- include "postern.selectorLabels" . | nindent 6 }}

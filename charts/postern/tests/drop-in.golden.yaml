@@ -392,6 +392,7 @@ metadata:
 spec:
   replicas: 2
   revisionHistoryLimit: 10
+  minReadySeconds: 40
   strategy:
     rollingUpdate:
       maxSurge: 1

@@ -601,6 +601,7 @@ metadata:
 spec:
   replicas: 3
   revisionHistoryLimit: 2
+  minReadySeconds: 40
   strategy:
     type: Recreate
   selector:

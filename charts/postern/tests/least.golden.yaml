@@ -42,6 +42,7 @@ metadata:
 spec:
   replicas: 1
   revisionHistoryLimit: 10
+  minReadySeconds: 40
   strategy:
     rollingUpdate:
       maxSurge: 1

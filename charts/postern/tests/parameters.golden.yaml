@@ -383,6 +383,7 @@ metadata:
 spec:
   replicas: 2
   revisionHistoryLimit: 10
+  minReadySeconds: 40
   strategy:
     rollingUpdate:
       maxSurge: 1
