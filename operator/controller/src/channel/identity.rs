@@ -47,6 +47,8 @@ pub struct TokenReviewer {
     current: watch::Receiver<Option<Arc<DesiredState>>>,
     /// Limits concurrent reviews, so that a flood of tokens does not reach the API server.
     permits: Semaphore,
+    /// The same for the streams that are due to end. With shared permits, such a flood would keep them open.
+    ending_permits: Semaphore,
 }
 
 /// Maximum number of concurrent reviews.
@@ -61,12 +63,17 @@ const MAX_TOKEN_SIZE: usize = 8 * 1024;
 impl TokenReviewer {
     /// Creates an authenticator that uses this client.
     pub fn new(client: Client, current: watch::Receiver<Option<Arc<DesiredState>>>) -> Self {
-        Self { client, current, permits: Semaphore::new(MAX_REVIEWS) }
+        Self {
+            client,
+            current,
+            permits: Semaphore::new(MAX_REVIEWS),
+            ending_permits: Semaphore::new(MAX_REVIEWS),
+        }
     }
 
-    async fn review(&self, token: &str) -> Result<UserInfo, Denied> {
+    async fn review(&self, token: &str, permits: &Semaphore) -> Result<UserInfo, Denied> {
         let unknown = |error: &dyn fmt::Display| Denied::Unknown(error.to_string());
-        let _permit = self.permits.acquire().await.map_err(|error| unknown(&error))?;
+        let _permit = permits.acquire().await.map_err(|error| unknown(&error))?;
         let spec = TokenReviewSpec { token: Some(token.into()), audiences: Some(vec![AUDIENCE.into()]) };
         let review = TokenReview { spec, ..TokenReview::default() };
         let reviews = Api::<TokenReview>::all(self.client.clone());
@@ -80,12 +87,18 @@ impl TokenReviewer {
         status.user.ok_or(Denied::Unauthenticated)
     }
 
+    /// Returns whether the API server accepts or refuses a token, instead of failing or being unreachable.
+    pub async fn gets_verdict(&self, token: &str) -> bool {
+        let reviewed = tokio::time::timeout(REVIEW_TIMEOUT, self.review(token, &self.ending_permits)).await;
+        !matches!(reviewed, Err(_) | Ok(Err(Denied::Unknown(_))))
+    }
+
     /// Returns the data plane that the token belongs to.
     pub async fn authenticate(&self, token: &str) -> Result<Identity, Denied> {
         if token.is_empty() || token.len() > MAX_TOKEN_SIZE {
             return Err(Denied::Unauthenticated);
         }
-        let reviewed = tokio::time::timeout(REVIEW_TIMEOUT, self.review(token)).await;
+        let reviewed = tokio::time::timeout(REVIEW_TIMEOUT, self.review(token, &self.permits)).await;
         let user =
             reviewed.map_err(|_| Denied::Unknown("the API server did not respond in time".into()))??;
         let account = service_account(&user).ok_or(Denied::Forbidden)?;

@@ -6,6 +6,7 @@ mod arbiter;
 mod ca;
 mod desired;
 mod identity;
+mod lifetime;
 mod limits;
 mod listener_groups;
 mod push;

@@ -6,7 +6,7 @@
 use std::io;
 use std::pin::Pin;
 use std::sync::{Arc, Mutex};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 use futures::{Stream, StreamExt, future, stream};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
@@ -21,7 +21,7 @@ use rustls::ServerConfig;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
-use tokio::time::{Instant, sleep_until, timeout, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::TlsAcceptor;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status, Streaming};
@@ -30,6 +30,7 @@ use crate::channel::admission::{Admission, Admitted, Full};
 use crate::channel::arbiter::Arbiter;
 use crate::channel::desired::{DesiredConfig, DesiredConfigs, KeySources, publish};
 use crate::channel::identity::{Denied, Identity, TokenReviewer};
+use crate::channel::lifetime::Lifetime;
 use crate::channel::limits::Limits;
 use crate::channel::relay::{Outgoing, Relay};
 use crate::channel::report_rate::ReportRateLimit;
@@ -49,8 +50,6 @@ pub const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// HTTP/2 keep-alive: how often a silent peer is pinged, and how long it has to answer.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Lifetime of a stream whose token does not say when it expires.
-const MAX_STREAM_LIFETIME: Duration = Duration::from_secs(3600);
 /// Maximum number of streams on a connection; a data plane uses one each for its subscription, rate limits and elections.
 const MAX_STREAMS: u32 = 4;
 
@@ -88,7 +87,7 @@ pub async fn serve(
     acknowledged: watch::Sender<Acknowledgements>,
     telemetry: Telemetry,
 ) {
-    let reviewer = TokenReviewer::new(client, current.clone());
+    let reviewer = Arc::new(TokenReviewer::new(client, current.clone()));
     let tracker = Tracker::new(acknowledged, telemetry);
     let (desired_to, desired) = watch::channel(None);
     let admission = Admission::new(listener.limits);
@@ -191,7 +190,7 @@ async fn is_unused(mut streams: watch::Receiver<usize>) {
 /// State shared by all connections.
 struct Shared {
     arbiter: Arc<Arbiter>,
-    reviewer: TokenReviewer,
+    reviewer: Arc<TokenReviewer>,
     admission: Arc<Admission>,
     desired: watch::Receiver<DesiredConfigs>,
     relay: Arc<Relay>,
@@ -207,16 +206,16 @@ struct Service {
     /// The place of the connection, from its first authenticated stream until it is closed. A place for each stream would let a
     /// tenant keep any number of connections whose streams have ended.
     admitted: Mutex<Option<Admitted>>,
-    /// The Gateway and the end of its latest subscription, which authenticates its other streams without the API server.
-    subscription: Mutex<Option<(ObjectKey, Instant)>>,
+    /// The Gateway and the lifetime of its latest subscription, which authenticates its other streams without the API server.
+    subscription: Mutex<Option<(ObjectKey, Lifetime)>>,
     /// Closes the connection.
     close: Arc<Notify>,
 }
 
 impl Service {
     /// Returns the Gateway of the connection, and until when that is proven. Fails without a subscription.
-    fn subscription(&self) -> Result<(ObjectKey, Instant), Status> {
-        let subscription = lock(&self.subscription).clone().filter(|(_, end)| Instant::now() < *end);
+    fn subscription(&self) -> Result<(ObjectKey, Lifetime), Status> {
+        let subscription = lock(&self.subscription).clone().filter(|(_, lifetime)| !lifetime.has_ended());
         subscription.ok_or_else(|| Status::unauthenticated("the connection has no subscription"))
     }
 
@@ -254,8 +253,8 @@ impl ConfigService for Service {
         })?;
         let peer = shared.tracker.join(&gateway, &pod);
         tracing::info!(%gateway, pod, "data plane subscribed");
-        let end = end(expires);
-        *lock(&self.subscription) = Some((gateway.clone(), end));
+        let lifetime = Lifetime::begin(Arc::clone(&shared.reviewer), token.to_owned(), expires);
+        *lock(&self.subscription) = Some((gateway.clone(), lifetime.clone()));
         // At most one message is buffered here.
         let (updates, sent) = mpsc::channel(1);
         let session = Session {
@@ -266,21 +265,26 @@ impl ConfigService for Service {
             standing: shared.standing.clone(),
             updates,
         };
-        let task = tokio::spawn(session.run(request.into_inner(), end));
+        let task = tokio::spawn(session.run(request.into_inner(), lifetime));
         Ok(Response::new(AbortOnDrop::new(task, self.streams.clone()).into_stream(sent)))
     }
 
     async fn share(&self, request: Request<Streaming<Told>>) -> Result<Response<Outgoing>, Status> {
-        let (gateway, end) = self.subscription()?;
-        let told = request.into_inner().take_until(Box::pin(sleep_until(end)));
+        let (gateway, lifetime) = self.subscription()?;
+        let told = request.into_inner().take_until(Box::pin(lifetime.ended()));
         Ok(Response::new(self.shared.relay.serve(gateway, told)))
     }
 
     async fn elect(&self, request: Request<Streaming<Bid>>) -> Result<Response<Self::ElectStream>, Status> {
-        let (gateway, end) = self.subscription()?;
+        let (gateway, lifetime) = self.subscription()?;
         let (rulings, sent) = mpsc::channel(1);
         let serving = Arc::clone(&self.shared.arbiter).serve(gateway, request.into_inner(), rulings);
-        let task = tokio::spawn(async move { _ = timeout_at(end, serving).await });
+        let task = tokio::spawn(async move {
+            tokio::select! {
+                _ = serving => {}
+                () = lifetime.ended() => {}
+            }
+        });
         // It keeps the connection open, since a data plane that drains has no subscription.
         Ok(Response::new(AbortOnDrop::new(task, self.streams.clone()).into_stream(sent)))
     }
@@ -297,13 +301,6 @@ fn status(denied: &Denied) -> Status {
         // The API server's answer is for the operator's log only.
         Denied::Unknown(_) => Status::unavailable("the token cannot be reviewed at the moment"),
     }
-}
-
-/// Returns when a stream ends: before its token expires, at a random time so that data planes do not reconnect all at once.
-fn end(expires: Option<SystemTime>) -> Instant {
-    let left = expires.map(|end| end.duration_since(SystemTime::now()).unwrap_or_default());
-    Instant::now()
-        + left.unwrap_or(MAX_STREAM_LIFETIME).min(MAX_STREAM_LIFETIME).mul_f64(0.85 + 0.1 * fastrand::f64())
 }
 
 /// Aborts the task of a stream when the stream is dropped, and counts the stream until then.
@@ -349,10 +346,10 @@ struct Session {
 }
 
 impl Session {
-    async fn run(mut self, mut reports: Streaming<Report>, end: Instant) {
+    async fn run(mut self, mut reports: Streaming<Report>, lifetime: Lifetime) {
         let replaced = self.peer.replaced();
         let ended = tokio::select! {
-            ended = self.follow(&mut reports, end) => ended,
+            ended = self.follow(&mut reports, lifetime) => ended,
             () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
         };
         if let Err(status) = ended {
@@ -361,7 +358,7 @@ impl Session {
         }
     }
 
-    async fn follow(&mut self, reports: &mut Streaming<Report>, end: Instant) -> Result<(), Status> {
+    async fn follow(&mut self, reports: &mut Streaming<Report>, lifetime: Lifetime) -> Result<(), Status> {
         let late = || Status::deadline_exceeded("the data plane did not acknowledge in time");
         let hello = timeout(HELLO_TIMEOUT, hello(reports)).await.map_err(|_| late())?;
         let Some((mut held, first)) = hello? else { return Ok(()) };
@@ -395,8 +392,8 @@ impl Session {
                 ack_deadline = Some(Instant::now() + ACK_TIMEOUT);
             }
             tokio::select! {
-                () = sleep_until(end) => return Ok(()),
-                () = sleep_until(ack_deadline.unwrap_or(end)), if ack_deadline.is_some() => return Err(late()),
+                () = lifetime.clone().ended() => return Ok(()),
+                () = sleep_until(ack_deadline.unwrap_or_else(Instant::now)), if ack_deadline.is_some() => return Err(late()),
                 () = sleep_until(next_heartbeat), if first.wants_heartbeats => {}
                 () = self.updates.closed() => return Ok(()),
                 changed = self.desired.changed() => if changed.is_err() { return Ok(()) },

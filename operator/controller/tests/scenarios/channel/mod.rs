@@ -1,6 +1,7 @@
 //! Tests of the channel between an operator and data planes, over real sockets, with an API server that reviews tokens.
 
 mod deletion;
+mod lifetime;
 mod limits;
 mod listener_groups;
 mod log_level;

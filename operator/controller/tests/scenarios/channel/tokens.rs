@@ -1,7 +1,7 @@
 //! The tokens that exist, and an API server that reviews them.
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
+use std::io;
 use std::time::SystemTime;
 
 use base64::Engine;
@@ -10,6 +10,7 @@ use http::{Request, Response};
 use http_body_util::{BodyExt, Full};
 use kube::client::Body;
 use serde_json::{Value, json};
+use tokio::sync::watch;
 
 /// Tokens by name, with user, uid, audience and lifetime in seconds.
 fn tokens() -> BTreeMap<&'static str, (&'static str, &'static str, &'static str, i64)> {
@@ -49,16 +50,33 @@ pub fn jwt(name: &str) -> String {
     format!("e30.{}.signature", URL_SAFE_NO_PAD.encode(claims.to_string()))
 }
 
+/// How the API server treats TokenReviews.
+#[derive(Clone, Copy, Debug, Default)]
+pub enum Reviews {
+    #[default]
+    Work,
+    Fail,
+    Hang,
+    RefuseAll,
+}
+
 /// Answers TokenReviews, and nothing else.
-pub fn api_server() -> kube::Client {
-    let service = tower::service_fn(async |request: Request<Body>| {
-        assert_eq!(request.uri().path(), "/apis/authentication.k8s.io/v1/tokenreviews");
-        let body = request.into_body().collect().await.expect("a body").to_bytes();
-        let mut review: Value = serde_json::from_slice(&body).expect("JSON");
-        review["status"] = answer(&review["spec"]);
-        Ok::<_, Infallible>(Response::new(Full::new(bytes::Bytes::from(review.to_string()))))
-    });
+pub fn api_server(reviews: watch::Receiver<Reviews>) -> kube::Client {
+    let service = tower::service_fn(move |request| review(request, *reviews.borrow()));
     kube::Client::new(service, "default")
+}
+
+async fn review(request: Request<Body>, reviews: Reviews) -> io::Result<Response<Full<bytes::Bytes>>> {
+    assert_eq!(request.uri().path(), "/apis/authentication.k8s.io/v1/tokenreviews");
+    let body = request.into_body().collect().await.expect("a body").to_bytes();
+    let mut review: Value = serde_json::from_slice(&body).expect("JSON");
+    review["status"] = match reviews {
+        Reviews::Work => answer(&review["spec"]),
+        Reviews::Fail => return Err(io::ErrorKind::ConnectionRefused.into()),
+        Reviews::Hang => std::future::pending().await,
+        Reviews::RefuseAll => answer(&Value::Null),
+    };
+    Ok(Response::new(Full::new(review.to_string().into())))
 }
 
 fn answer(spec: &Value) -> Value {

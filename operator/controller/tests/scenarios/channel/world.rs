@@ -27,7 +27,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 use tonic::{Status, Streaming};
 
-use super::tokens::{api_server, jwt};
+use super::tokens::{Reviews, api_server, jwt};
 
 /// Time limit for each step, generous enough for a busy machine.
 const STEP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -51,6 +51,7 @@ pub struct World {
     pub age: watch::Sender<Duration>,
     /// At first there are none.
     pub tickets: watch::Sender<TicketSeeds>,
+    pub reviews: watch::Sender<Reviews>,
 }
 
 impl World {
@@ -72,20 +73,32 @@ impl World {
         let (_, tls) = watch::channel(Some(authority.server_config().expect("a certificate")));
         let (_, sessions) = watch::channel(Some(authority.session_secrets()));
         let (telemetry, leads) = (Telemetry::default(), watch::Sender::new(true));
-        let tickets = watch::Sender::default();
+        let (tickets, reviews) = (watch::Sender::default(), watch::Sender::default());
         let (relays, age) = (watch::Sender::new(true), watch::Sender::default());
         let standing =
             Standing { leads: leads.subscribe(), relays: relays.subscribe(), age: age.subscribe() };
         let operator = tokio::spawn(serve(
             Listener { socket: listener, limits, standing },
             tls,
-            api_server(),
+            api_server(reviews.subscribe()),
             seen,
             KeySources { sessions, tickets: tickets.subscribe() },
             acknowledged_to,
             telemetry.clone(),
         ));
-        Self { folder, address, current, acknowledged, operator, telemetry, leads, relays, age, tickets }
+        Self {
+            folder,
+            address,
+            current,
+            acknowledged,
+            operator,
+            telemetry,
+            leads,
+            relays,
+            age,
+            tickets,
+            reviews,
+        }
     }
 
     /// Publishes new configurations for both Gateways.
