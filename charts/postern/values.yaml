@@ -75,7 +75,7 @@ dataPlane:
   # -- Default type of each Gateway's Service: LoadBalancer, ClusterIP, NodePort or Headless
   serviceType: LoadBalancer
   # -- Maximum number of Gateways that roll out new pods at the same time, after an upgrade or a change of the class parameters.
-  # A failed rollout pauses the other rollouts in its namespace
+  # A failed rollout pauses the other rollouts in its namespace. As many LoadBalancer Services are changed every two minutes
   concurrentRollouts: 5
   # -- Names of image pull Secrets for the data planes. They must exist in each Gateway's namespace
   imagePullSecrets: []

@@ -5,6 +5,7 @@ mod budgets;
 mod drift;
 mod finalizer;
 mod jobs;
+mod load_balancers;
 mod object;
 mod probe;
 mod prune;
@@ -24,6 +25,7 @@ use jobs::Jobs;
 use kube::api::{DeleteParams, DynamicObject, Preconditions};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
+use load_balancers::LoadBalancers;
 use object::{ApplyError, DesiredObject, Outcome, ca_bundle, desired_object, objects};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
@@ -52,7 +54,7 @@ const TIMEOUT: Duration = Duration::from_secs(15);
 pub struct Applier {
     client: Client,
     controller: String,
-    /// How many Deployments may get a new revision at the same time.
+    /// How many Deployments may get a new revision at the same time, and how many load balancers a change of their class.
     concurrent_rollouts: usize,
     telemetry: Telemetry,
     records: Arc<BTreeMap<ObjectRef, ApplyRecord>>,
@@ -75,6 +77,7 @@ struct Work {
     settled: Settled,
     budgets: Budgets,
     turns: Turns,
+    load_balancers: LoadBalancers,
 }
 
 impl Applier {
@@ -112,6 +115,7 @@ impl Applier {
                 () = work.applies.ended_late() => retry_at = Some(Instant::now()),
                 () = work.prunes.jobs.ended_late() => retry_at = Some(Instant::now()),
                 () = work.budgets.shortages.next_deadline() => retry_at = Some(Instant::now()),
+                () = work.load_balancers.next_turn() => retry_at = Some(Instant::now()),
                 () = work.turns.under_way.next_deadline() => retry_at = Some(Instant::now()),
             }
             let newest = desired.borrow_and_update().clone();
@@ -160,8 +164,9 @@ impl Applier {
             Arc::make_mut(&mut self.records).remove(&name);
         }
         let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts, &mut work.turns);
-        self.report(&rollouts);
-        self.enqueue(desired, ca, &rollouts, work, leads);
+        let waiting_services = work.load_balancers.follow(desired, &rollouts, self.concurrent_rollouts);
+        self.report(&rollouts, &waiting_services);
+        self.enqueue(desired, ca, &rollouts, &waiting_services, work, leads);
         errors.retain(|owner, _| work.applies.queue.contains(owner));
         for (owner, results) in work.applies.results().await {
             retry |= self.record(&owner, results, errors);
@@ -182,6 +187,7 @@ impl Applier {
         desired: &Arc<DesiredState>,
         ca: Option<&str>,
         rollouts: &Queue,
+        waiting_services: &BTreeSet<ObjectKey>,
         work: &mut Work,
         leads: &watch::Receiver<bool>,
     ) {
@@ -214,6 +220,7 @@ impl Applier {
                 work.settled.insert(key, workload);
                 continue;
             }
+            objects.retain(|it| it.kind != "Service" || !waiting_services.contains(&it.key));
             // An adoption replaces no pods, so it does not wait for a turn.
             objects.retain(|it| {
                 !POD_KINDS.contains(&it.kind)
@@ -272,9 +279,10 @@ impl Applier {
         retry
     }
 
-    /// Says how many Deployments wait for their new revision, and once which one has stopped them.
-    fn report(&mut self, rollouts: &Queue) {
-        let waiting = i64::try_from(rollouts.waiting.len()).unwrap_or(i64::MAX);
+    /// Says how many Gateways wait for a turn, and once which Deployment has stopped them.
+    fn report(&mut self, rollouts: &Queue, waiting_services: &BTreeSet<ObjectKey>) {
+        // The pods and the Service of a Gateway have the same name.
+        let waiting = i64::try_from(rollouts.waiting.union(waiting_services).count()).unwrap_or(i64::MAX);
         self.telemetry.waiting_rollouts.set(waiting);
         if let Some(failed) =
             rollouts.failed.as_ref().filter(|failed| self.failed_rollout.as_ref() != Some(*failed))
@@ -350,6 +358,8 @@ impl Applier {
 }
 
 /// Returns whether workloads and all that they are compared with are the same. Most changes are of routes.
+///
+/// Each edit of a Gateway or of parameters needs a round, or [`LoadBalancers`] would attribute a later change of the class to it.
 fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
     let (old, new) = (&before.cluster, &after.cluster);
     let mut gateways = old.objects.gateways.changes(&new.objects.gateways);
@@ -357,8 +367,11 @@ fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
     old.resources == new.resources
         && old.managed.is_identical(&new.managed)
         && old.objects.gateway_classes.is_identical(&new.objects.gateway_classes)
+        && old.objects.parameters.is_identical(&new.objects.parameters)
         && is_same(&before.translation.pod_selectors, &after.translation.pod_selectors)
-        && !gateways.any(|change| change.differs_in(|it| (&it.metadata.uid, &it.spec.gateway_class_name)))
+        && !gateways.any(|change| {
+            change.differs_in(|it| (&it.metadata.uid, &it.metadata.generation, &it.spec.gateway_class_name))
+        })
         && !plans.any(|change| change.differs_in(|plan| &plan.workload))
 }
 

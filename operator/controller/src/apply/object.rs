@@ -14,7 +14,7 @@ use super::adopt::is_being_deleted;
 use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
 use super::{Applier, delete_params, probe, replicas, rollout};
-use crate::object::{MANAGER, gateway_api_owner};
+use crate::object::{MANAGER, annotation, gateway_api_owner};
 use crate::translate::daemon_sets::POD_KINDS;
 use crate::watch::ClusterState;
 
@@ -59,6 +59,11 @@ impl DesiredObject {
     /// Returns whether the watch shows the object with the same owner.
     pub(super) fn exists(&self, cluster: &ClusterState) -> bool {
         cluster.managed.get(&(self.kind, self.key.clone())).is_some_and(|it| self.has_owner_of(&it.metadata))
+    }
+
+    /// Returns whether the last apply of an object had the same fields, whatever others have changed since.
+    pub(super) fn was_applied_to(&self, present: &ObjectMeta) -> bool {
+        annotation(present, APPLIED_HASH) == Some(&self.hash)
     }
 
     /// Leaves out a liveness probe that would collide with the one in the cluster.

@@ -63,7 +63,7 @@ pub struct Telemetry {
     pub(crate) status_writes: Family<Write, Counter>,
     /// Workload objects that another writer keeps changing back.
     pub(crate) contended: Family<KindLabel, Gauge>,
-    /// Deployments that wait for others to be rolled out.
+    /// Gateways that wait for others to be rolled out.
     pub(crate) waiting_rollouts: Gauge,
     /// 1 for each kind that the API server does not let us read.
     pub(crate) forbidden: Family<KindLabel, Gauge>,
@@ -233,7 +233,7 @@ impl Default for Telemetry {
             ),
             waiting_rollouts: metrics.metric(
                 "postern_waiting_rollouts",
-                "Deployments whose rollout is waiting for other rollouts to finish",
+                "Gateways whose pods or Service are waiting for other rollouts to finish",
             ),
             forbidden: metrics.metric(
                 "postern_forbidden_kinds",

@@ -1,6 +1,7 @@
 //! Defaults that keep a Gateway available while its pods are replaced or evicted.
 
 mod budgets;
+mod load_balancers;
 mod teams;
 
 use postern_controller_support::Cluster;

@@ -1,0 +1,193 @@
+//! Gives the Services of load balancers turns for the changes that many Gateways get at once, from their class or a new release.
+//!
+//! A load balancer may drop traffic for minutes after a change, and does not report when it has recovered. A turn therefore lasts
+//! for a fixed time, which no tenant can extend. A Service that waits is not written at all.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use k8s_openapi::api::core::v1::Service;
+use postern_config::{ObjectKey, Port};
+use postern_translate::Plan;
+use postern_translate::api::Gateway;
+use postern_translate::kinds::key;
+use postern_translate::workload::{REVISION_ANNOTATION, Workload, is_of};
+use serde_json::json;
+use tokio::time::{Instant, sleep_until};
+
+use super::object::desired_object;
+use super::rollout::Queue;
+use crate::object::annotation;
+use crate::translate::DesiredState;
+use crate::watch::ClusterState;
+
+/// How long a changed Service keeps its turn.
+const TURN: Duration = Duration::from_secs(2 * 60);
+
+/// What the leader remembers of load balancers, by Gateway. A new leader begins with all turns free.
+#[derive(Default)]
+pub struct LoadBalancers {
+    known: BTreeMap<ObjectKey, Known>,
+    /// When each turn ends.
+    turns: BTreeMap<ObjectKey, Instant>,
+}
+
+struct Known {
+    own: OwnInputs,
+    /// The workload whose Service may be written.
+    permitted: Option<Arc<Workload>>,
+    waiting_since: Option<Instant>,
+}
+
+/// The inputs of a Service that belong to its Gateway alone.
+#[derive(PartialEq)]
+struct OwnInputs {
+    generation: Option<i64>,
+    parameters_uid: Option<String>,
+    parameters_generation: Option<i64>,
+    /// ListenerSets add to these.
+    ports: BTreeSet<Port>,
+}
+
+/// A Service that needs a turn.
+struct Due<'a> {
+    gateway: &'a ObjectKey,
+    service: ObjectKey,
+    workload: &'a Arc<Workload>,
+    since: Instant,
+    /// Whether its pods get their new revision now. They may depend on the Service, as for the PROXY protocol, so it cannot wait.
+    goes_with_pods: bool,
+}
+
+impl LoadBalancers {
+    /// Hands out up to `limit` turns, and returns the Services that have to wait. The namespace with the fewest turns is next, and
+    /// then the Service that has waited longest.
+    pub fn follow(&mut self, desired: &DesiredState, rollouts: &Queue, limit: usize) -> BTreeSet<ObjectKey> {
+        let (now, plans) = (Instant::now(), &desired.translation.plans);
+        self.known.retain(|gateway, _| plans.contains_key(gateway));
+        self.turns.retain(|gateway, end| *end > now && plans.contains_key(gateway));
+        let mut due = Vec::new();
+        for (gateway, plan) in plans {
+            due.extend(self.due(&desired.cluster, gateway, plan, rollouts, now));
+        }
+        while self.turns.len() < limit {
+            let turns =
+                |of: &ObjectKey| self.turns.keys().filter(|holder| holder.namespace == of.namespace).count();
+            let next = due
+                .iter()
+                .enumerate()
+                .min_by_key(|(_, it)| (turns(it.gateway), it.since, !it.goes_with_pods));
+            let Some((index, _)) = next else { break };
+            let next = due.remove(index);
+            self.turns.insert(next.gateway.clone(), now + TURN);
+            self.permit(next.gateway, next.workload);
+        }
+        for passing in due.extract_if(.., |it| it.goes_with_pods) {
+            self.permit(passing.gateway, passing.workload);
+        }
+        due.into_iter().map(|it| it.service).collect()
+    }
+
+    /// Resolves when a turn ends. Cancel safe.
+    pub async fn next_turn(&self) {
+        match self.turns.values().min() {
+            Some(end) => sleep_until(*end).await,
+            None => std::future::pending().await,
+        }
+    }
+
+    /// Returns the Service of a Gateway if it needs a turn, and permits it otherwise.
+    fn due<'a>(
+        &mut self,
+        cluster: &ClusterState,
+        name: &'a ObjectKey,
+        plan: &'a Plan,
+        rollouts: &Queue,
+        now: Instant,
+    ) -> Option<Due<'a>> {
+        let (gateway, workload) = (cluster.objects.gateways.get(name)?, plan.workload.as_ref()?);
+        let own = OwnInputs::of(cluster, name, gateway, plan);
+        let (is_own_edit, known) = match self.known.remove(name) {
+            Some(known) => (known.own != own, Known { own, ..known }),
+            None => (has_unreported_edit(gateway), Known { own, permitted: None, waiting_since: None }),
+        };
+        let known = self.known.entry(name.clone()).or_insert(known);
+        let service = workload.service.as_ref()?;
+        let is_permitted = known
+            .permitted
+            .as_ref()
+            .is_some_and(|it| Arc::ptr_eq(it, workload) || it.service == workload.service);
+        if is_own_edit
+            || is_permitted
+            || self.turns.contains_key(name)
+            || !needs_turn(cluster, gateway, service)
+        {
+            self.permit(name, workload);
+            return None;
+        }
+        Some(Due {
+            gateway: name,
+            service: key(&service.metadata),
+            workload,
+            since: *known.waiting_since.get_or_insert(now),
+            goes_with_pods: gets_new_pods(cluster, workload, rollouts),
+        })
+    }
+
+    fn permit(&mut self, gateway: &ObjectKey, workload: &Arc<Workload>) {
+        if let Some(known) = self.known.get_mut(gateway) {
+            (known.permitted, known.waiting_since) = (Some(Arc::clone(workload)), None);
+        }
+    }
+}
+
+impl OwnInputs {
+    fn of(cluster: &ClusterState, name: &ObjectKey, gateway: &Gateway, plan: &Plan) -> Self {
+        let reference = gateway.spec.parameters_ref().map(|it| ObjectKey::new(&name.namespace, &it.name));
+        let parameters = reference.and_then(|reference| cluster.objects.parameters.get(&reference));
+        Self {
+            generation: gateway.metadata.generation,
+            parameters_uid: parameters.and_then(|it| it.metadata.uid.clone()),
+            parameters_generation: parameters.and_then(|it| it.metadata.generation),
+            ports: plan.config.listeners.values().map(|listener| listener.port).collect(),
+        }
+    }
+}
+
+/// Returns whether a Gateway was edited after the previous leader wrote its status.
+fn has_unreported_edit(gateway: &Gateway) -> bool {
+    let mut conditions = gateway.status.iter().flat_map(|status| &status.conditions);
+    conditions.any(|it| it.kind == "Accepted" && it.observed_generation < gateway.metadata.generation)
+}
+
+/// Returns whether an apply would change an existing load balancer. Its source ranges decide who is admitted, and never wait.
+fn needs_turn(cluster: &ClusterState, gateway: &Gateway, service: &Service) -> bool {
+    const RANGES: [&str; 2] = [
+        "/spec/loadBalancerSourceRanges",
+        "/metadata/annotations/service.beta.kubernetes.io~1load-balancer-source-ranges",
+    ];
+    let Some(present) = cluster.managed.get(&("Service", key(&service.metadata))) else { return false };
+    if present.data["spec"]["type"] != "LoadBalancer" || !is_of(&present.metadata, gateway) {
+        return false;
+    }
+    let (before, wanted) = (json!(**present), json!(service));
+    let restricts = |field: &&str| {
+        wanted
+            .pointer(field)
+            .is_some_and(|ranges| *ranges != json!([]) && before.pointer(field) != Some(ranges))
+    };
+    !RANGES.iter().any(restricts)
+        && !desired_object("Service", "v1", wanted).was_applied_to(&present.metadata)
+}
+
+/// Returns whether the pods of a workload are created, or get another revision, in this round.
+fn gets_new_pods(cluster: &ClusterState, workload: &Workload, rollouts: &Queue) -> bool {
+    let (kind, wanted) = workload.pods();
+    let name = (kind, key(wanted));
+    let revision =
+        cluster.managed.get(&name).and_then(|present| annotation(&present.metadata, REVISION_ANNOTATION));
+    revision != annotation(wanted, REVISION_ANNOTATION)
+        && !rollouts.waiting.contains(&name.1)
+        && !rollouts.dry_runs.contains(&name.1)
+}
