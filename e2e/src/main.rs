@@ -9,6 +9,7 @@ mod cluster;
 mod convergence;
 mod explain;
 mod features;
+mod helm;
 mod http3;
 mod ingress;
 mod ipv4;
@@ -36,6 +37,7 @@ mod sessions;
 mod shadows;
 mod skew;
 mod tenants;
+mod undecodable;
 mod workloads;
 mod xbackend;
 
@@ -71,6 +73,8 @@ enum Suite {
     Explain(explain::Options),
     /// Features that upstream's conformance suite does not test
     Features(features::Options),
+    /// Requests while Helm renames a tenant's protected route, policy and certificate, and uninstalls them
+    Helm(helm::Options),
     /// The ports of HTTP/3 as it is turned on and off, and its requests during edits, a renewal and a rollout
     Http3,
     /// Hosts that move from Ingresses to HTTPRoutes and back, and from other controllers
@@ -111,6 +115,8 @@ enum Suite {
     Skew(skew::Options),
     /// The latency of changes while another tenant does its worst
     Tenants(tenants::Options),
+    /// That objects which cannot be decoded affect no other tenant
+    Undecodable,
     /// What the admission policy lets the operator run, patches, arbitrary users and DaemonSets
     Workloads,
     /// An XBackend that selects pods by their labels
@@ -140,6 +146,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::DropIn => ingress::drop_in::run(&cluster, report).await,
         Suite::Explain(options) => explain::run(&cluster, report, &options).await,
         Suite::Features(options) => features::run(&cluster, report, &options).await,
+        Suite::Helm(options) => helm::run(&cluster, report, &options).await,
         Suite::Http3 => http3::run(&cluster, report).await,
         Suite::Ingress => ingress::run(&cluster, report).await,
         Suite::Ipv4 => ipv4::run(&cluster, report).await,
@@ -160,6 +167,7 @@ async fn run(suite: Suite, report: &mut Report) -> Result<(), cluster::Error> {
         Suite::Shadows(options) => shadows::run(&cluster, report, &options).await,
         Suite::Skew(options) => skew::run(&cluster, report, &options).await,
         Suite::Tenants(options) => tenants::run(&cluster, report, &options).await,
+        Suite::Undecodable => undecodable::run(&cluster, report).await,
         Suite::Workloads => workloads::run(&cluster, report).await,
         Suite::XBackend => xbackend::run(&cluster, report).await,
     }
