@@ -5,4 +5,4 @@ pub mod collector;
 pub mod process;
 pub mod shop;
 
-pub use api_server::{Answer, Cluster, Key, failure, is_managed};
+pub use api_server::{Answer, Backup, Cluster, Key, failure, is_managed};

@@ -1,5 +1,6 @@
 //! An API server in memory for tests: objects, versions, watches, server-side apply, conflicts, and a log of writes.
 
+mod backup;
 mod controllers;
 mod crds;
 mod kinds;
@@ -14,6 +15,7 @@ use std::convert::Infallible;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
+pub use backup::Backup;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use futures::FutureExt;

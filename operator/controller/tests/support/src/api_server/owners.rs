@@ -8,7 +8,7 @@ use serde_json::{Map, Value, json};
 use super::Key;
 
 /// The fields that each manager has applied last, by object.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct FieldOwners(BTreeMap<Key, BTreeMap<String, Value>>);
 
 /// The metadata that managers own. The rest names the object, or the version that is expected.

@@ -21,7 +21,7 @@ pub struct State {
     /// By plural, namespace and name.
     pub(super) objects: BTreeMap<Key, Value>,
     pub(super) version: u64,
-    owners: FieldOwners,
+    pub(super) owners: FieldOwners,
     pub(super) watches: Watches,
     /// See [`super::Cluster::lag`].
     pub(super) lag: usize,

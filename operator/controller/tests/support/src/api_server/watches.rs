@@ -138,6 +138,12 @@ impl Watches {
         self.known_since = Some(version);
     }
 
+    /// Forgets all changes after this version, and keeps those that are made from now on.
+    pub fn forget_after(&mut self, version: u64) {
+        self.changes.retain(|change| change.version <= version);
+        self.known_since = Some(self.known_since.map_or(version, |known| known.min(version)));
+    }
+
     /// Takes back the last changes to the objects of a kind, of so many changes to any. Returns the version that is left, unless it is the
     /// newest.
     pub fn rewind<'a>(
