@@ -1,5 +1,6 @@
 //! Finds out when a watch last worked. kube's watcher reports events and errors, but not that a quiet watch was resumed.
 
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use kube::client::Body;
 use tokio::time::Instant;
 use tower::service_fn;
 
-use super::order::Continuity;
+use super::source::Source;
 use crate::client::target::{Target, Verb};
 use crate::sync::lock;
 use crate::telemetry::WatchAge;
@@ -26,13 +27,14 @@ pub struct Liveness {
     pub age: WatchAge,
     /// When the API server accepted the request that is open, unless that has failed since.
     opened: Arc<Mutex<Option<Instant>>>,
-    continuity: Option<Arc<Continuity>>,
+    /// What the watch reads.
+    pub source: Arc<Source>,
 }
 
 impl Liveness {
-    /// Creates the signs of life that keep an age up to date, and the continuity of a watch whose order matters.
-    pub fn new(age: WatchAge, continuity: Option<Arc<Continuity>>) -> Self {
-        Self { age, opened: Arc::default(), continuity }
+    /// Creates the signs of life that keep an age up to date.
+    pub fn new(age: WatchAge, source: Arc<Source>) -> Self {
+        Self { age, opened: Arc::default(), source }
     }
 
     /// Returns a client for the watcher. Each of its requests shows that the one before has ended.
@@ -43,13 +45,9 @@ impl Liveness {
             let is_watch = Target::of(request.method(), request.uri()).verb == Verb::Watch;
             this.ended();
             async move {
-                let requested = Instant::now();
                 let response = client.send(request).await?;
-                if let Some(continuity) = this.continuity.as_ref().filter(|_| response.status().is_success())
-                {
-                    continuity.accepted(requested, is_watch);
-                }
                 *lock(&this.opened) = (is_watch && response.status().is_success()).then(Instant::now);
+                this.source.is_failing.fetch_and(!(is_watch && response.status().is_success()), Relaxed);
                 Ok::<_, kube::Error>(response)
             }
             .boxed()
@@ -57,23 +55,14 @@ impl Liveness {
         Client::new(service, namespace)
     }
 
-    /// Waits until a list that should confirm the watch is forbidden.
-    pub async fn list_refused(&self) {
-        match &self.continuity {
-            Some(continuity) => continuity.list_refused.notified().await,
-            None => std::future::pending().await,
-        }
-    }
-
     /// Notes that the open request has failed, so that its end proves nothing.
     pub fn failed(&self) {
-        self.continuity.iter().for_each(|continuity| continuity.failed());
+        self.source.is_failing.store(true, Relaxed);
         *lock(&self.opened) = None;
     }
 
     /// A watch that the API server has ended has delivered all changes. One that ends at once, or by kube's limit on silence, has not.
     fn ended(&self) {
-        self.continuity.iter().for_each(|continuity| continuity.ended());
         let regular = Duration::from_secs(1)..Duration::from_secs((WATCH_SECONDS + 5).into());
         if lock(&self.opened).take().is_some_and(|opened| regular.contains(&opened.elapsed())) {
             self.age.reset();

@@ -1,6 +1,6 @@
 //! Starts and ends the watches of kinds, and reports the kinds that cannot be read.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::pin::pin;
 
 use futures::StreamExt;
@@ -17,8 +17,9 @@ impl Store {
     /// Starts watches of new kinds, and ends those of kinds that are gone. Where a kind is served in another version now, its
     /// objects are kept until they have been listed in that one.
     pub(super) fn follow(&mut self, Discovered { resources: found, channel, crds }: Discovered) {
-        self.state.revision += u64::from((self.state.channel, &self.state.crds) != (channel, &crds));
-        (self.state.channel, self.state.crds) = (channel, crds);
+        self.view.served.revision +=
+            u64::from((self.view.served.channel, &self.view.served.crds) != (channel, &crds));
+        (self.view.served.channel, self.view.served.crds) = (channel, crds);
         let ended: Vec<WatchTarget> = self
             .watches
             .iter()
@@ -33,8 +34,9 @@ impl Store {
             }
             self.take_back(target);
             if !found.contains_key(&target) {
-                self.clear(target);
-                self.refuse(target, BTreeSet::new());
+                self.view.refused.remove(&target);
+                self.view.lists.sources.remove(target.kind);
+                self.receive_list(target, BTreeMap::new());
             }
         }
         let installed = (false, self.has_started.then_some(self.epoch));
@@ -44,24 +46,20 @@ impl Store {
                 self.start(*target, resource.clone(), is_synced, batch);
             }
         }
-        self.state.resources = found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
+        self.view.served.resources =
+            found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
     }
 
     fn start(&mut self, target: WatchTarget, resource: ApiResource, is_synced: bool, batch: Option<u64>) {
         let scopes = self.settings.scopes(target.kind);
         self.epoch += 1;
         let epoch = self.epoch;
-        let reflect = |scope| {
-            reflect(
-                self.client.clone(),
-                target,
-                &resource,
-                scope,
-                self.has_annotations,
-                &self.order.doubts,
-                &self.telemetry,
-            )
-            .boxed()
+        let mut sources = Vec::new();
+        let mut reflect = |scope| {
+            let (source, events) =
+                reflect(self.client.clone(), target, &resource, scope, self.has_annotations, &self.telemetry);
+            sources.push(source);
+            events.boxed()
         };
         let stream = match &scopes {
             Some(all) => scopes::join(
@@ -72,9 +70,6 @@ impl Store {
             .boxed(),
             None => reflect(None),
         };
-        if is_synced {
-            self.order.doubts.require(target.kind);
-        }
         let stream = self.contents.pace(target, stream, &self.events);
         let events = self.events.clone();
         let task = tokio::spawn(async move {
@@ -85,8 +80,12 @@ impl Store {
                 }
             }
         });
-        let watch = Watch { resource, epoch, listed: BTreeMap::new(), is_synced, batch, unread: None, task };
+        let watch =
+            Watch { resource, epoch, listed: BTreeMap::new(), sources, is_synced, batch, unread: None, task };
         self.watches.insert(target, watch);
+        if is_synced {
+            self.set_synced(target);
+        }
     }
 
     /// Says that a kind cannot be read, and what follows from it. Returns whether the state has changed.
@@ -95,7 +94,7 @@ impl Store {
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
         let can_do_without =
-            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence, &self.state));
+            self.can_do_without(target) && (self.has_started || target.may_be_left_out(absence, &self.view));
         self.had_outage |= !can_do_without;
         let Some(watch) = self.watches.get_mut(&target) else { return false };
         if is_outage || watch.unread == Some(absence) || watch.is_synced && absence == Absence::Failing {
@@ -123,10 +122,10 @@ impl Store {
             );
         }
         if is_left_out {
-            self.state.revision += 1;
+            self.view.served.revision += 1;
             let of_absence = match absence {
-                Absence::Forbidden => &mut self.state.forbidden_kinds,
-                _ => &mut self.state.failing_kinds,
+                Absence::Forbidden => &mut self.view.served.forbidden_kinds,
+                _ => &mut self.view.served.failing_kinds,
             };
             of_absence.insert(kind);
         }
@@ -136,7 +135,7 @@ impl Store {
     /// Takes back what [`Self::leave_out`] has said.
     pub(super) fn take_back(&mut self, target: WatchTarget) {
         self.telemetry.forbidden.remove(&KindLabel { kind: target.kind });
-        self.state.forbidden_kinds.remove(target.kind);
-        self.state.failing_kinds.remove(target.kind);
+        self.view.served.forbidden_kinds.remove(target.kind);
+        self.view.served.failing_kinds.remove(target.kind);
     }
 }

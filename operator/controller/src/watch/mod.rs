@@ -6,38 +6,40 @@ mod confirm;
 mod contents;
 mod debounce;
 pub mod discover;
-mod frozen;
-mod gate;
 mod guarded;
 mod kinds;
+mod lists;
 mod order;
 mod publish;
 mod recent;
+mod references;
 mod reflector;
 mod scopes;
+mod source;
 mod state;
+mod store;
 mod trim;
+mod view;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use contents::Contents;
 use debounce::Debounce;
-use frozen::Frozen;
-use gate::Change;
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
-use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use order::Order;
 use postern_config::ObjectKey;
-use postern_translate::kinds::{Invalid, KINDS};
+use postern_translate::kinds::KINDS;
 use postern_translate::snapshot::{Absence, Settings};
-use reflector::{Event, Parsed, WatchEvent};
+use references::Index;
+use reflector::{Parsed, WatchEvent};
+use source::Source;
 pub use state::ClusterState;
 use tokio::sync::{mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
+use view::View;
 
 use crate::telemetry::Telemetry;
 
@@ -96,13 +98,12 @@ pub async fn run(
         contents: Contents::new(client.clone(), &settings, telemetry.clone()),
         client,
         has_annotations: settings.annotations.is_some(),
+        view: View { index: Index::new(&settings), ..View::default() },
         settings,
-        frozen: Frozen::default(),
         events: events_to,
         watches: BTreeMap::new(),
-        state: ClusterState::default(),
         order: Order::default(),
-        deletions: BTreeSet::new(),
+        has_edit: false,
         epoch: 0,
         has_started: false,
         had_outage: false,
@@ -110,47 +111,31 @@ pub async fn run(
         telemetry,
     };
     let mut debounce = Debounce::default();
-    let mut has_edit = false;
     loop {
         let deadline = debounce.deadline();
-        let start = store.start_time().filter(|_| deadline.is_none());
+        let due = store.start_time().or(store.order.deadline).filter(|_| deadline.is_none());
         tokio::select! {
-            () = sleep_until(start.unwrap_or_else(Instant::now)), if start.is_some() => debounce.changed(Instant::now()),
+            () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => debounce.changed(Instant::now()),
             Some(found) = discovered.recv() => {
                 store.follow(found);
                 debounce.changed(Instant::now());
             }
-            Some(event) = events.recv() => {
-                let (is_route, before) = (order::is_route(event.target.kind), store.state.revision);
-                match (event.event.is_churn(), store.apply(event)) {
-                    (_, false) => {}
-                    (true, true) => debounce.churned(Instant::now()),
-                    (false, true) => debounce.changed(Instant::now()),
-                }
-                has_edit |= is_route && store.has_started && store.state.revision > before;
+            Some(event) = events.recv() => match (event.event.is_churn(), store.apply(event)) {
+                (_, false) => {}
+                (true, true) => debounce.churned(Instant::now()),
+                (false, true) => debounce.changed(Instant::now()),
+            },
+            () = store.contents.progress(&mut store.view.latest) => debounce.changed(Instant::now()),
+            is_last = store.view.lists.progress() => {
+                if is_last { debounce.changed(Instant::now()) } else { debounce.churned(Instant::now()) }
             }
-            () = store.contents.progress(&mut store.state) => debounce.changed(Instant::now()),
-            () = store.order.progress() => debounce.changed(Instant::now()),
-            () = debounce::until(deadline, has_edit) => {
+            () = debounce::until(deadline, store.has_edit) => {
                 // Events that are queued already belong to this batch.
                 for _ in 0..events.len() {
                     events.try_recv().into_iter().for_each(|event| _ = store.apply(event));
                 }
-                let arrived = debounce.flush(Instant::now());
-                has_edit = false;
-                store.has_started |= store.start_time().is_some_and(|start| start <= Instant::now());
-                if store.has_started {
-                    store.release_waiting();
-                }
-                store.follow_references();
-                if store.order.may_publish() {
-                    store.release_batches();
-                    if let Some(state) = store.contents.publish(&mut store.state, arrived) {
-                        sender.send_replace(Some(Arc::new(store.publishable(state))));
-                    }
-                    if !store.deletions.is_empty() && !store.contents.may_hold_edits() {
-                        debounce.changed(Instant::now());
-                    }
+                if let Some(state) = store.flush(debounce.flush(Instant::now())) {
+                    sender.send_replace(Some(Arc::new(state)));
                 }
             }
         }
@@ -161,16 +146,15 @@ pub async fn run(
 struct Store {
     client: Client,
     settings: Settings,
-    frozen: Frozen,
     /// Whether the annotations of Ingresses are applied.
     has_annotations: bool,
     events: mpsc::Sender<WatchEvent>,
     watches: BTreeMap<WatchTarget, Watch>,
-    state: ClusterState,
+    view: View,
     contents: Contents,
     order: Order,
-    /// The deleted policies that only wait for `contents`.
-    deletions: BTreeSet<(WatchTarget, ObjectKey)>,
+    /// Whether a route has changed since the last flush.
+    has_edit: bool,
     epoch: u64,
     /// Whether the kinds for the first state have been listed.
     has_started: bool,
@@ -184,8 +168,9 @@ struct Store {
 struct Watch {
     resource: ApiResource,
     epoch: u64,
-    /// The objects of a list that is under way; they replace the known ones once it is complete.
-    listed: BTreeMap<ObjectKey, Parsed>,
+    /// The objects of a list that is under way; they replace the known ones once it is complete. `None` has been applied already.
+    listed: BTreeMap<ObjectKey, Option<Parsed>>,
+    sources: Vec<Arc<Source>>,
     is_synced: bool,
     /// The kinds that were installed at the same time have the same number, until they are published together.
     batch: Option<u64>,
@@ -195,93 +180,43 @@ struct Watch {
 }
 
 impl Store {
-    /// Applies an event; returns whether the state has changed.
-    fn apply(&mut self, event: WatchEvent) -> bool {
-        let WatchEvent { target, epoch, event } = event;
-        // A watch that has ended may have left events in the queue.
-        let Some(watch) = self.watches.get_mut(&target).filter(|watch| watch.epoch == epoch) else {
-            return false;
-        };
-        if let Some(has_changed) = self.contents.apply(target, &event, &mut self.state) {
-            return has_changed;
-        }
-        match event {
-            Event::Init => watch.listed.clear(),
-            Event::InitApply(object) => _ = watch.listed.insert(object.key(), object),
-            Event::InitDone => {
-                if !std::mem::replace(&mut watch.is_synced, true) {
-                    self.last_listed = Some(Instant::now());
-                }
-                let listed = std::mem::take(&mut watch.listed);
-                if watch.unread.take().is_some() {
-                    tracing::info!(kind = target.kind, "can read the kind now");
-                    self.take_back(target);
-                }
-                self.receive_list(target, listed);
-                return true;
-            }
-            Event::Apply(object) => {
-                return self.receive(Change { target, key: object.key(), object: Some(object) });
-            }
-            Event::Delete(key) => {
-                // The list of another namespace may still be under way.
-                watch.listed.remove(&key);
-                return self.receive(Change { target, key, object: None });
-            }
-            Event::Refused(namespaces) => {
-                self.order.doubts.excuse(target.kind, &namespaces);
-                self.refuse(target, namespaces);
-                return true;
-            }
-            Event::Unread(absence) => return self.leave_out(target, absence),
-        }
-        false
-    }
-
-    /// Adds an object; returns whether the state has changed.
-    fn insert(&mut self, target: WatchTarget, object: Parsed) -> bool {
-        match object {
-            Parsed::Input(object) => {
-                let is_unchanged = self.state.objects.is_unchanged(&object);
-                if !is_unchanged {
-                    self.state.revision += 1;
-                    self.state.recent.add(target.kind, &object.key());
-                }
-                self.state.objects.insert(object);
-            }
-            Parsed::Managed(key, object) => {
-                let before = self.state.managed.insert((target.kind, key.clone()), object.clone());
-                // Their controllers write them every few seconds. Others are applied by their version, which has to be known.
-                let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&target.kind);
-                if is_busy && before.is_some_and(|before| is_same(&before, &object)) {
-                    return false;
-                }
-                self.state.recent.add(target.kind, &key);
-            }
-            Parsed::Malformed(key) => {
-                self.remove(target, key.clone());
-                self.state.objects.invalid.insert((target.kind, key), Invalid::InCluster);
-            }
-        }
-        true
-    }
-
-    fn remove(&mut self, target: WatchTarget, key: ObjectKey) {
-        self.state.recent.add(target.kind, &key);
-        if target.managed {
-            self.state.managed.remove(&(target.kind, key));
-        } else {
-            self.state.revision += 1;
-            self.telemetry.traces.deleted(target.kind, &key, &self.state.objects, self.state.revision);
-            self.state.objects.remove(target.kind, &key);
-        }
-    }
-
-    /// Tells which Secrets and ConfigMaps are needed.
-    fn follow_references(&mut self) {
+    /// Serves the changes that need not wait, and returns the state to publish, if there is one yet. The first change since the last
+    /// call has `arrived` at that time.
+    fn flush(&mut self, arrived: Option<Instant>) -> Option<ClusterState> {
+        self.has_edit = false;
         let unlisted = self.watches.iter().filter(|(_, watch)| !watch.is_synced).map(|(target, _)| *target);
         let required = Vec::from_iter(unlisted.filter(|target| !self.can_do_without(*target)));
-        self.contents.follow_references(&mut self.state, required.into_iter());
+        self.contents.follow_references(&mut self.view.latest, required.into_iter());
+        self.pass_on_contents();
+        if self.start_time().is_some_and(|start| start <= Instant::now()) {
+            (self.has_started, self.view.telemetry) = (true, Some(self.telemetry.clone()));
+            self.order.begin(&mut self.view);
+        }
+        self.order.release(&mut self.view, &self.contents);
+        if self.contents.has_unused() {
+            self.contents.drop_unused(&self.order.contents_in_use(&self.view), &mut self.view.latest);
+            self.pass_on_contents();
+            self.order.release(&mut self.view, &self.contents);
+        }
+        self.order.export(&self.view.latest, &self.telemetry);
+        self.release_batches();
+        self.view.served.add_arrival(arrived);
+        self.order.is_serving.then(|| self.publishable(self.view.served.clone()))
+    }
+
+    /// Notes that a kind has been listed, so that changes wait for it from now on.
+    fn set_synced(&mut self, target: WatchTarget) {
+        let Some(watch) = self.watches.get_mut(&target) else { return };
+        if !std::mem::replace(&mut watch.is_synced, true) {
+            self.last_listed = Some(Instant::now());
+        }
+        if !target.managed {
+            self.view.lists.sources.insert(target.kind, watch.sources.clone());
+        }
+        if watch.unread.take().is_some() {
+            tracing::info!(kind = target.kind, "can read the kind now");
+            self.take_back(target);
+        }
     }
 
     /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the
@@ -289,10 +224,4 @@ impl Store {
     fn can_do_without(&self, target: WatchTarget) -> bool {
         target.is_optional() || self.has_started && !target.managed
     }
-}
-
-/// Returns whether two states of an object have nothing but their versions apart.
-fn is_same(one: &DynamicObject, other: &DynamicObject) -> bool {
-    let unversioned = |it: &DynamicObject| ObjectMeta { resource_version: None, ..it.metadata.clone() };
-    one.data == other.data && unversioned(one) == unversioned(other)
 }

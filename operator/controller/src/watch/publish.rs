@@ -9,6 +9,7 @@ use postern_translate::{ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, LIMITS_AFF
 use tokio::time::Instant;
 
 use super::guarded::has_marked_objects;
+use super::view::View;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
 /// Time after the last list in which every watch that has failed makes another attempt. When an outage ends, they come back one
@@ -19,22 +20,24 @@ impl Store {
     /// Returns when the first state can be published; `None` while a kind is awaited, and after the start.
     pub(super) fn start_time(&self) -> Option<Instant> {
         if self.has_started
-            || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target, &self.state))
+            || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target, &self.view))
         {
             return None;
         }
-        let has_failures =
-            self.had_outage || !self.frozen.is_empty() || self.watches.values().any(|watch| !watch.is_synced);
+        let is_frozen = |namespace: &String| !self.view.freezing_kinds(namespace).is_empty();
+        let has_failures = self.had_outage
+            || self.settings.namespaces.iter().any(is_frozen)
+            || self.watches.values().any(|watch| !watch.is_synced);
         Some(self.last_listed? + if has_failures { RETRY_WINDOW } else { Duration::ZERO })
     }
 
     /// Stops holding back the kinds that were installed together, once all of them have been listed.
     pub(super) fn release_batches(&mut self) {
-        let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target, &self.state));
+        let awaited = self.watches.iter().filter(|(target, watch)| !watch.is_settled(**target, &self.view));
         let incomplete: BTreeSet<u64> = awaited.filter_map(|(_, watch)| watch.batch).collect();
         for watch in self.watches.values_mut() {
             if watch.batch.take_if(|batch| !incomplete.contains(batch)).is_some() {
-                self.state.revision += 1;
+                self.view.served.revision += 1;
             }
         }
     }
@@ -51,8 +54,8 @@ impl Store {
 
 impl Watch {
     /// Returns whether nothing has to wait for this watch.
-    fn is_settled(&self, target: WatchTarget, state: &ClusterState) -> bool {
-        self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence, state))
+    fn is_settled(&self, target: WatchTarget, view: &View) -> bool {
+        self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence, view))
     }
 }
 
@@ -61,13 +64,15 @@ impl WatchTarget {
     ///
     /// Guards and TLS protect requests, so a failure that will pass is waited for. A missing permission is not, because an installation
     /// with its own RBAC rules has to keep serving when a CRD arrives. That ends once an operator has applied a policy of the kind.
-    pub(super) fn may_be_left_out(self, absence: Absence, state: &ClusterState) -> bool {
+    pub(super) fn may_be_left_out(self, absence: Absence, view: &View) -> bool {
         match (self.kind, absence) {
             ("AccessPolicy" | "BackendPolicy" | "RateLimitPolicy", Absence::Failing) => false,
-            ("AccessPolicy", _) => !has_marked_objects(&state.objects, ACCESS_AFFECTED),
-            ("BackendPolicy", _) => !has_marked_objects(&state.objects, BACKENDS_AFFECTED),
-            ("RateLimitPolicy", _) => !has_marked_objects(&state.objects, LIMITS_AFFECTED),
-            ("TrafficPolicy", _) => !has_marked_objects(&state.objects, AFFECTED),
+            // Data planes may be serving the rules that refer to it.
+            (kind, Absence::Failing) if view.index.collections().any(|it| it.kind == kind) => false,
+            ("AccessPolicy", _) => !has_marked_objects(&view.latest, ACCESS_AFFECTED),
+            ("BackendPolicy", _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),
+            ("RateLimitPolicy", _) => !has_marked_objects(&view.latest, LIMITS_AFFECTED),
+            ("TrafficPolicy", _) => !has_marked_objects(&view.latest, AFFECTED),
             _ => self.is_optional(),
         }
     }

@@ -15,11 +15,12 @@ use postern_translate::kinds::{AnyObject, KindInfo, key};
 use postern_translate::snapshot::{Absence, Scope};
 use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::MANAGED_BY;
+use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 
 use super::WatchTarget;
 use super::age::{Liveness, WATCH_SECONDS};
-use super::order::Doubts;
+use super::source::{Source, version_number};
 use super::trim::{LAST_APPLIED, trim};
 use crate::telemetry::Telemetry;
 
@@ -31,6 +32,8 @@ const MAX_BACKOFF: Duration = Duration::from_secs(4);
 /// for some seconds what it permits later.
 const MAX_FAILURES: u32 = 3;
 const MIN_FAILING_TIME: Duration = Duration::from_secs(10);
+/// The shortest time between two restarts of a watch that is behind. Each lists the whole kind, and the API server may be overloaded.
+const RESTART_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Types of Secrets that are large or numerous, and never hold a certificate for a listener.
 const EXCLUDED_SECRETS: &str = "type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token";
@@ -57,8 +60,10 @@ pub enum Event {
     InitDone,
     /// An object was created or changed.
     Apply(Parsed),
-    /// An object was deleted.
-    Delete(ObjectKey),
+    /// An object of a later list of one namespace.
+    Relisted(Parsed),
+    /// An object was deleted at a resource version, which a list does not tell.
+    Delete(ObjectKey, Option<u64>),
     /// The API server does not permit to read the kind, or fails to list it. Another list is tried all the same.
     Unread(Absence),
     /// Of the watched namespaces, exactly these do not permit to read the kind.
@@ -79,8 +84,8 @@ pub enum Parsed {
     Input(AnyObject),
     /// A part of a workload.
     Managed(ObjectKey, Arc<DynamicObject>),
-    /// Not of its kind's shape; it counts as missing.
-    Malformed(ObjectKey),
+    /// Not of its kind's shape; it counts as missing. The number is its resource version.
+    Malformed(ObjectKey, u64),
 }
 
 impl Parsed {
@@ -88,33 +93,48 @@ impl Parsed {
     pub fn key(&self) -> ObjectKey {
         match self {
             Self::Input(object) => object.key(),
-            Self::Managed(key, _) | Self::Malformed(key) => key.clone(),
+            Self::Managed(key, _) | Self::Malformed(key, _) => key.clone(),
+        }
+    }
+
+    /// Returns its resource version.
+    pub fn version(&self) -> u64 {
+        match self {
+            Self::Input(object) => version_number(object.metadata().resource_version.as_deref()),
+            Self::Managed(_, object) => version_number(object.metadata.resource_version.as_deref()),
+            Self::Malformed(_, version) => *version,
         }
     }
 }
 
-/// Returns the events of one kind, or of a part of it. They do not end. Ingresses keep their annotations whole if
-/// the operator `has_annotations` turned on.
+/// Returns the source and the events of one kind, or of a part of it. They do not end. Ingresses keep their annotations whole
+/// if the operator `has_annotations` turned on.
 pub fn reflect(
     client: Client,
     target: WatchTarget,
     resource: &ApiResource,
     scope: Option<&Scope>,
     has_annotations: bool,
-    doubts: &Doubts,
     telemetry: &Telemetry,
-) -> impl Stream<Item = Event> + use<> {
-    let api = |client| match scope {
-        Some(scope) => Api::namespaced_with(client, &scope.namespace, resource),
-        None => Api::all_with(client, resource),
-    };
-    let age = telemetry.watch_ages.add(target.kind);
-    let liveness = Liveness::new(age.clone(), doubts.add(target.kind, api(client.clone()), age));
-    let api = api(liveness.observe(client));
+) -> (Arc<Source>, impl Stream<Item = Event> + use<>) {
     // RBAC permits lists and watches by `resourceNames` only with this selector.
     let config = match scope.and_then(|scope| scope.name.as_ref()) {
         Some(name) => config(target).fields(&format!("metadata.name={name},{EXCLUDED_SECRETS}")),
         None => config(target),
+    };
+    let source = Arc::new(Source {
+        client: client.clone(),
+        kind: target.kind,
+        resource: resource.clone(),
+        namespace: scope.map(|scope| scope.namespace.clone()),
+        field_selector: config.field_selector.clone(),
+        is_failing: false.into(),
+        restart: Notify::new(),
+    });
+    let liveness = Liveness::new(telemetry.watch_ages.add(target.kind), Arc::clone(&source));
+    let api = match scope {
+        Some(scope) => Api::namespaced_with(liveness.observe(client), &scope.namespace, resource),
+        None => Api::all_with(liveness.observe(client), resource),
     };
     let events = watcher(api.clone(), config.clone()).boxed();
     let reflector = Reflector {
@@ -129,8 +149,10 @@ pub fn reflect(
         refusals: 0,
         failing_since: Instant::now(),
         pause: None,
+        is_listing: true,
+        next_restart: Instant::now(),
     };
-    stream::unfold(reflector, |mut reflector| async { Some((reflector.next().await?, reflector)) })
+    (source, stream::unfold(reflector, |mut reflector| async { Some((reflector.next().await?, reflector)) }))
 }
 
 struct Reflector {
@@ -148,6 +170,9 @@ struct Reflector {
     failing_since: Instant,
     /// How long the next attempt has to wait.
     pause: Option<Duration>,
+    is_listing: bool,
+    /// From when a request to restart is followed again.
+    next_restart: Instant,
 }
 
 impl Reflector {
@@ -158,12 +183,19 @@ impl Reflector {
             }
             let event = tokio::select! {
                 event = self.events.next() => event?,
-                () = self.liveness.list_refused(), if self.refusals == 0 => {
-                    self.liveness.failed();
-                    self.events = watcher(self.api.clone(), self.config.clone()).boxed();
+                () = self.liveness.source.restart.notified(), if !self.is_listing => {
+                    if Instant::now() >= self.next_restart {
+                        tracing::info!(kind = self.target.kind, "a list does not confirm the watch, restarting it");
+                        self.next_restart = Instant::now() + RESTART_INTERVAL;
+                        self.liveness.failed();
+                        self.events = watcher(self.api.clone(), self.config.clone()).boxed();
+                    }
                     continue;
                 }
             };
+            if let Ok(event) = &event {
+                self.is_listing = matches!(event, watcher::Event::Init | watcher::Event::InitApply(_));
+            }
             // A list that fails has begun, too.
             if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
                 (self.failures, self.refusals) = (0, 0);
@@ -176,7 +208,10 @@ impl Reflector {
                 Ok(watcher::Event::InitApply(object)) => Event::InitApply(self.parse(object)),
                 Ok(watcher::Event::InitDone) => Event::InitDone,
                 Ok(watcher::Event::Apply(object)) => Event::Apply(self.parse(object)),
-                Ok(watcher::Event::Delete(object)) => Event::Delete(key(&object.metadata)),
+                Ok(watcher::Event::Delete(object)) => Event::Delete(
+                    key(&object.metadata),
+                    Some(version_number(object.metadata.resource_version.as_deref())),
+                ),
                 Err(error) => match self.fail(&error) {
                     Some(absence) => Event::Unread(absence),
                     None => continue,
@@ -283,7 +318,7 @@ pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
         }
         Err(NotUnderstood { error, stand_in: None }) => {
             tracing::warn!(kind = target.kind, object = %key, %error, "ignoring malformed object");
-            Parsed::Malformed(key)
+            Parsed::Malformed(key, version_number(metadata.resource_version.as_deref()))
         }
     }
 }

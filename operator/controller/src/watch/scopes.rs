@@ -21,7 +21,7 @@ pub fn join(
 ) -> impl Stream<Item = Event> {
     let (scopes, streams): (Vec<_>, Vec<_>) = watches.into_iter().unzip();
     let parts = scopes.iter().map(|scope| Part { namespace: scope.namespace.clone(), ..Part::default() });
-    let mut whole = Whole { parts: parts.collect(), is_listed: false, reports_refusals: kind != "Secret" };
+    let mut whole = Whole { parts: parts.collect(), is_listed: false, needs_a_part: kind != "Secret" };
     let without_parts = scopes.is_empty().then_some(Event::InitDone);
     let numbered =
         streams.into_iter().enumerate().map(|(index, events)| events.map(move |event| (index, event)));
@@ -50,8 +50,8 @@ struct Whole {
     parts: Vec<Part>,
     /// Whether the first list has ended.
     is_listed: bool,
-    /// Whether the store learns of refusals. Nothing has to wait for Secrets, since what refers to one fails closed without it.
-    reports_refusals: bool,
+    /// Whether the kind is unread while all parts are refused. What refers to a Secret fails closed without it.
+    needs_a_part: bool,
 }
 
 #[derive(Default)]
@@ -72,29 +72,29 @@ impl Whole {
         let mut changes = self.parts[index].apply(event);
         if self.is_listed {
             if was_forbidden != self.parts[index].is_forbidden {
-                changes.extend(self.refusals());
+                changes.push(self.refusals());
             }
             return changes;
         }
         let listed = changes.into_iter().map(|change| match change {
-            Event::Apply(object) => Event::InitApply(object),
+            Event::Apply(object) | Event::Relisted(object) => Event::InitApply(object),
             other => other,
         });
         let mut events = Vec::from_iter(listed);
-        if self.reports_refusals && self.parts.iter().all(|part| part.is_forbidden) {
+        if self.needs_a_part && self.parts.iter().all(|part| part.is_forbidden) {
             // The kind as a whole may not be read.
             events.extend(is_refusal.then_some(Event::Unread(Absence::Forbidden)));
         } else if self.parts.iter().all(|part| part.is_listed || part.is_forbidden) {
             self.is_listed = true;
-            events.extend(self.refusals().into_iter().chain([Event::InitDone]));
+            events.extend([self.refusals(), Event::InitDone]);
         }
         events
     }
 
-    fn refusals(&self) -> Option<Event> {
+    fn refusals(&self) -> Event {
         let namespaces =
             self.parts.iter().filter(|part| part.is_forbidden).map(|part| part.namespace.clone());
-        self.reports_refusals.then(|| Event::Refused(namespaces.collect()))
+        Event::Refused(namespaces.collect())
     }
 }
 
@@ -103,17 +103,18 @@ impl Part {
     fn apply(&mut self, event: Event) -> Vec<Event> {
         match event {
             Event::Init => self.unlisted = self.known.clone(),
-            Event::InitApply(object) | Event::Apply(object) => {
+            Event::InitApply(object) => return self.apply(Event::Relisted(object)),
+            Event::Apply(ref object) | Event::Relisted(ref object) => {
                 self.unlisted.remove(&object.key());
                 self.known.insert(object.key());
-                return vec![Event::Apply(object)];
+                return vec![event];
             }
             Event::InitDone => {
                 (self.is_listed, self.is_forbidden) = (true, false);
                 let gone = std::mem::take(&mut self.unlisted);
-                return gone.into_iter().flat_map(|key| self.apply(Event::Delete(key))).collect();
+                return gone.into_iter().flat_map(|key| self.apply(Event::Delete(key, None))).collect();
             }
-            Event::Delete(ref key) => {
+            Event::Delete(ref key, _) => {
                 self.known.remove(key);
                 return vec![event];
             }
@@ -131,26 +132,24 @@ mod tests {
 
     fn list(names: &[&str]) -> Vec<Event> {
         let objects =
-            names.iter().map(|name| Event::InitApply(Parsed::Malformed(ObjectKey::new("shop", *name))));
+            names.iter().map(|name| Event::InitApply(Parsed::Malformed(ObjectKey::new("shop", *name), 1)));
         [Event::Init].into_iter().chain(objects).chain([Event::InitDone]).collect()
     }
 
     #[test]
     fn namespace_whose_secrets_may_not_be_read_holds_up_no_other() {
-        let mut whole = Whole {
-            parts: vec![Part::default(), Part::default()],
-            is_listed: false,
-            reports_refusals: false,
-        };
+        let mut whole =
+            Whole { parts: vec![Part::default(), Part::default()], is_listed: false, needs_a_part: false };
         let mut tell = |part, events: Vec<Event>| -> String {
             let events = events.into_iter().flat_map(|event| whole.apply(part, event));
             let texts = events.map(|event| match event {
                 Event::Init => "[".into(),
                 Event::InitApply(object) => object.key().name,
                 Event::InitDone => "]".into(),
-                Event::Apply(object) => format!("+{}", object.key().name),
-                Event::Delete(key) => format!("-{}", key.name),
-                Event::Unread(_) | Event::Refused(_) => "unread".into(),
+                Event::Apply(object) | Event::Relisted(object) => format!("+{}", object.key().name),
+                Event::Delete(key, _) => format!("-{}", key.name),
+                Event::Unread(_) => "unread".into(),
+                Event::Refused(_) => String::new(),
             });
             texts.collect()
         };

@@ -168,8 +168,19 @@ async fn kind_that_may_not_be_read_any_more_is_served_as_it_was() {
     cluster.forbid("httproutes", true);
     sleep(Duration::from_secs(60)).await;
     assert!(is_forbidden(&running, "HTTPRoute"));
-    follows_the_gateway(&cluster, &running).await;
+    let service = |cluster: &Cluster| cluster.get("services", "shop", "web-postern");
+    cluster.change("gateways", "shop", "web", |it| {
+        it["spec"]["infrastructure"]["labels"]["team"] = "shop".into()
+    });
+    running.until("the Service follows", |it| service(it)["metadata"]["labels"]["team"] == "shop").await;
     assert_eq!(cluster.get("gateways", "shop", "web")["status"]["listeners"][0]["attachedRoutes"], 1);
+
+    // A new port could expose a route that has been deleted meanwhile.
+    cluster.change("gateways", "shop", "web", |it| it["spec"]["listeners"][0]["port"] = 8080.into());
+    sleep(Duration::from_secs(10)).await;
+    assert_eq!(service(&cluster)["spec"]["ports"][0]["port"], 80);
+    cluster.forbid("httproutes", false);
+    follows_the_gateway(&cluster, &running).await;
 }
 
 #[tokio::test]

@@ -27,7 +27,8 @@ fn rival(expression: &str) -> Value {
     let matches = json!([{ "path": { "type": "RegularExpression", "value": expression } }, { "path": { "value": "/secret" }, "method": "GET" }]);
     json!({
         "apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute", "metadata": { "name": "rival", "namespace": "other" },
-        "spec": { "parentRefs": [{ "name": "web", "namespace": "shop" }], "hostnames": ["a.test"], "rules": [{ "matches": matches }] },
+        "spec": { "parentRefs": [{ "name": "web", "namespace": "shop" }], "hostnames": ["a.test"],
+            "rules": [{ "matches": matches, "backendRefs": [{ "name": "app", "port": 80 }] }] },
     })
 }
 

@@ -135,14 +135,6 @@ impl Referred {
         self.annotations.is_some() && referrer.0 == "Ingress"
     }
 
-    /// Returns whether an object may have gained a guard through the annotations of Ingresses, or through the settings for all of
-    /// them. See [`Self::adds_guard`].
-    pub fn adds_annotation(&self, before: &ObjectSet, after: &ObjectSet, referrer: &Name) -> bool {
-        let both = before.ingresses.get(&referrer.1).zip(after.ingresses.get(&referrer.1));
-        let is_edited = both.is_some_and(|(old, new)| old.metadata.annotations != new.metadata.annotations);
-        referrer.0 == CONFIG_MAP.kind || self.has_annotations(referrer) && is_edited
-    }
-
     fn set_targets(&mut self, referrer: &Name, targets: BTreeSet<Name>, changed: &mut BTreeSet<Name>) {
         let before = self.targets.remove(referrer).unwrap_or_default();
         for target in before.symmetric_difference(&targets) {
@@ -164,13 +156,21 @@ impl Referred {
         self.referrers.get(target).into_iter().flatten()
     }
 
-    /// Returns the Secrets and ConfigMaps that one object names, with or without a ReferenceGrant.
+    /// Returns the Secrets and ConfigMaps that one object names, with or without a ReferenceGrant, also in annotations.
     pub fn named_by(objects: &ObjectSet, referrer: &Name) -> BTreeSet<Name> {
-        named(objects, referrer).into_iter().map(|(kind, key)| (kind.kind, key)).collect()
+        let ingress = objects.ingresses.get(&referrer.1).filter(|_| referrer.0 == "Ingress");
+        let annotated = ingress.into_iter().flat_map(|it| annotated::named(it));
+        let map = objects.config_maps.get(&referrer.1).filter(|_| referrer.0 == CONFIG_MAP.kind);
+        let global = map
+            .into_iter()
+            .flat_map(|it| &it.data)
+            .flat_map(|it| annotated::named_globally(it, &referrer.1.namespace));
+        let annotated = annotated.chain(global.map(|key| (CONFIG_MAP, key)));
+        named(objects, referrer).into_iter().chain(annotated).map(|(kind, key)| (kind.kind, key)).collect()
     }
 
     /// Returns a copy of a set that keeps no Secret or ConfigMap in memory.
-    pub fn without_targets(objects: &ObjectSet) -> ObjectSet {
+    fn without_targets(objects: &ObjectSet) -> ObjectSet {
         ObjectSet { secrets: Default::default(), config_maps: Default::default(), ..objects.clone() }
     }
 
@@ -190,6 +190,8 @@ impl Referred {
                 });
                 after.iter().any(|target| !before.contains(target))
             }
+            // It has the settings for all Ingresses.
+            "ConfigMap" => true,
             "Gateway" => {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
                     return false;
@@ -216,6 +218,10 @@ impl Referred {
                     after.spec.claims.is_some() && before.spec.claims != after.spec.claims
                         || before.spec.backend != after.spec.backend
                 })
+            }
+            "Ingress" => {
+                let both = before.ingresses.get(key).zip(after.ingresses.get(key));
+                both.is_some_and(|(old, new)| old.metadata.annotations != new.metadata.annotations)
             }
             "ListenerSet" => {
                 let both = before.listener_sets.get(key).zip(after.listener_sets.get(key));

@@ -11,7 +11,7 @@ use postern_common::Backoff;
 use postern_translate::kinds::{AnyObject, key};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::AbortHandle;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::sleep;
 
 use crate::object::ObjectRef;
 use crate::watch::WatchTarget;
@@ -20,8 +20,6 @@ use crate::watch::reflector::{Parsed, parse};
 /// Maximum number of requests under way, in all and for one namespace.
 const MAX_REQUESTS: usize = 16;
 const MAX_REQUESTS_PER_NAMESPACE: usize = 4;
-/// Time limit for one request.
-const TIMEOUT: Duration = Duration::from_secs(10);
 /// The pause after a failure.
 const BACKOFF: Backoff =
     Backoff::new(Duration::from_millis(200), Duration::from_secs(5)).with_jitter(0.5..1.0);
@@ -41,10 +39,8 @@ pub struct Fetches {
 
 /// One fetch, which is retried until it succeeds or is dropped.
 pub struct Fetch {
-    /// When it began.
-    pub since: Instant,
-    /// Whether it began after the last state was published.
-    pub is_new: bool,
+    /// Whether it has failed repeatedly.
+    pub is_failing: bool,
     /// Whether the API server has kept refusing it.
     pub is_forbidden: bool,
     task: AbortHandle,
@@ -58,15 +54,13 @@ impl Drop for Fetch {
 
 enum Outcome {
     Fetched(AnyObject),
-    Forbidden,
+    Failing { is_forbidden: bool },
 }
 
 #[derive(Debug, thiserror::Error)]
 enum FetchError {
     #[error(transparent)]
     Api(#[from] kube::Error),
-    #[error("the API server did not respond in time")]
-    Timeout,
     #[error("the object has changed since the last watch event")]
     OtherVersion,
 }
@@ -101,16 +95,16 @@ impl Fetches {
             permits: [own_permits, Arc::clone(&self.permits)],
         };
         let task = tokio::spawn(request.retry(self.outcomes_to.clone())).abort_handle();
-        self.pending
-            .insert(object.clone(), Fetch { since: Instant::now(), is_new: true, is_forbidden: false, task });
+        self.pending.insert(object.clone(), Fetch { is_failing: false, is_forbidden: false, task });
     }
 
-    /// Waits for an object that has been fetched. Returns `None` when a fetch has been marked as forbidden. It is cancel safe.
+    /// Waits for an object that has been fetched. Returns `None` when a fetch has been marked as failing. It is cancel safe.
     pub async fn next(&mut self) -> Option<(ObjectRef, AnyObject)> {
         match self.outcomes.recv().await? {
             (name, Outcome::Fetched(object)) => Some((name, object)),
-            (name, Outcome::Forbidden) => {
-                self.pending.get_mut(&name)?.is_forbidden = true;
+            (name, Outcome::Failing { is_forbidden }) => {
+                let fetch = self.pending.get_mut(&name)?;
+                (fetch.is_failing, fetch.is_forbidden) = (true, is_forbidden);
                 None
             }
         }
@@ -152,8 +146,10 @@ impl Request {
             let is_refusal =
                 matches!(&error, FetchError::Api(kube::Error::Api(status)) if status.code == 403);
             refusals = if is_refusal { refusals + 1 } else { 0 };
-            if refusals == MAX_REFUSALS {
-                let _ = outcomes.send((self.object.clone(), Outcome::Forbidden)).await;
+            // A watch that lags by a moment is no failure yet.
+            if failures >= if matches!(error, FetchError::OtherVersion) { 5 } else { 1 } {
+                let outcome = Outcome::Failing { is_forbidden: refusals >= MAX_REFUSALS };
+                let _ = outcomes.send((self.object.clone(), outcome)).await;
             }
             sleep(BACKOFF.delay(failures)).await;
         }
@@ -168,7 +164,7 @@ impl Request {
         };
         let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &name.namespace, &resource);
         let by_name = ListParams::default().fields(&format!("metadata.name={}", name.name));
-        let list = timeout(TIMEOUT, api.list(&by_name)).await.map_err(|_| FetchError::Timeout)??;
+        let list = api.list(&by_name).await?;
         let is_wanted = |it: &DynamicObject| {
             key(&it.metadata) == *name && it.metadata.resource_version.as_ref() == Some(&self.version)
         };

@@ -5,8 +5,6 @@
 
 mod budget;
 mod fetch;
-mod pause;
-mod publish;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,34 +13,35 @@ use fetch::Fetches;
 use futures::stream::{self, BoxStream, StreamExt};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
-use postern_translate::kinds::{AnyObject, Invalid};
+use postern_translate::kinds::{AnyObject, Invalid, ObjectSet};
 use postern_translate::snapshot::Settings;
 use postern_translate::{AUTHORITY_ENTRY, Referred};
-use publish::Publisher;
 use tokio::sync::{mpsc, watch};
-use tokio::time::{Instant, sleep_until};
 
+use super::WatchTarget;
+use super::lists::Verdict;
 use super::reflector::{Event, Parsed, WatchEvent};
 use super::trim::is_well_known_entry;
-use super::{ClusterState, WatchTarget};
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
 
 /// Maximum number of events in the store's queue when another Secret or ConfigMap is added to it. Each may have 1 MiB.
 const MAX_QUEUED: usize = 32;
 
+/// The kinds that are managed here.
+pub const CONTENT_KINDS: [&str; 2] = ["ConfigMap", "Secret"];
+
 /// Decides which Secrets and ConfigMaps are in the cluster's state.
 pub struct Contents {
     /// All Secrets and ConfigMaps.
     known: BTreeMap<ObjectRef, Known>,
-    /// How many lists of each kind have begun.
-    lists: BTreeMap<&'static str, u64>,
+    /// Those that have changed in the latest state. The store takes them out.
+    pub changed: BTreeSet<ObjectRef>,
     referred: Referred,
     budgets: Budgets,
     fetches: Fetches,
     /// Objects that nothing refers to any more, and that are kept while a published state may.
     unused: BTreeSet<ObjectRef>,
-    publisher: Publisher,
     may_list: watch::Sender<bool>,
     telemetry: Telemetry,
 }
@@ -55,13 +54,11 @@ struct Known {
     created: i64,
     /// The bytes that it takes when it is kept.
     size: usize,
-    /// The latest list at the time of its last event.
-    list: u64,
 }
 
 /// Returns whether the objects of a watch are managed here.
 pub fn is_content(target: WatchTarget) -> bool {
-    !target.managed && matches!(target.kind, "ConfigMap" | "Secret")
+    !target.managed && CONTENT_KINDS.contains(&target.kind)
 }
 
 impl Contents {
@@ -69,12 +66,11 @@ impl Contents {
     pub fn new(client: Client, settings: &Settings, telemetry: Telemetry) -> Self {
         Self {
             known: BTreeMap::new(),
-            lists: BTreeMap::new(),
+            changed: BTreeSet::new(),
             referred: Referred::new(settings),
             budgets: Budgets::new(settings.quotas.secret_bytes, settings.quotas.total_secret_bytes),
             fetches: Fetches::new(client),
             unused: BTreeSet::new(),
-            publisher: Publisher::default(),
             may_list: watch::Sender::new(false),
             telemetry,
         }
@@ -103,111 +99,90 @@ impl Contents {
         paced.boxed()
     }
 
-    /// Takes note of an event. Returns whether the state has changed, or `None` if the store has to apply the event as well.
-    pub fn apply(&mut self, target: WatchTarget, event: &Event, state: &mut ClusterState) -> Option<bool> {
-        if !is_content(target) {
-            return None;
-        }
-        let (kind, revision) = (target.kind, state.revision);
-        let list = self.lists.get(kind).copied().unwrap_or_default();
-        match event {
-            Event::InitApply(Parsed::Input(object)) | Event::Apply(Parsed::Input(object)) => {
-                let (name, object, before) =
-                    ((kind, object.key()), slim(object.clone()), state.objects.clone());
-                let ObjectMeta { resource_version, creation_timestamp, .. } = object.metadata();
-                let created = creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
-                let version = Some(resource_version.clone().unwrap_or_default());
-                let known = Known { version, created, size: size(&object), list };
-                self.update(&name, Some(known), Some(object.clone()), state);
-                if matches!(event, Event::Apply(_)) && state.revision > revision {
-                    self.telemetry.traces.changed(kind, &object, &before, state.revision);
-                }
-            }
-            Event::InitApply(malformed) | Event::Apply(malformed) => {
-                let known = Known { version: None, created: 0, size: 0, list };
-                self.update(&(kind, malformed.key()), Some(known), None, state);
-            }
-            Event::Delete(key) => {
-                self.telemetry.traces.deleted(kind, key, &state.objects, revision + 1);
-                self.update(&(kind, key.clone()), None, None, state);
-            }
-            Event::Init => {
-                self.lists.insert(kind, list + 1);
-                return None;
-            }
-            Event::InitDone => {
-                let gone = self.known.iter().filter(|(name, known)| name.0 == kind && known.list != list);
-                for name in Vec::from_iter(gone.map(|(name, _)| name.clone())) {
-                    self.update(&name, None, None, state);
-                }
-                return None;
-            }
-            _ => return None,
-        }
-        Some(state.revision > revision)
-    }
-
-    /// Waits until a fetch has made progress or has taken too long. [`Self::publish`] is due then. It is cancel safe.
-    pub async fn progress(&mut self, state: &mut ClusterState) {
-        let deadline = self.publisher.deadline;
-        tokio::select! {
-            fetched = self.fetches.next() => {
-                let Some((name, object)) = fetched else { return };
-                // The watch may have delivered a newer version meanwhile.
-                if self.known.get(&name).is_some_and(|it| it.version == object.metadata().resource_version) {
-                    self.settle(&name, Some(slim(object)), state);
-                }
-            }
-            () = sleep_until(deadline.unwrap_or_else(Instant::now)), if deadline.is_some() => {
-                self.publisher.deadline = None;
-            }
+    /// Waits until a fetch has succeeded or failed. It is cancel safe.
+    pub async fn progress(&mut self, latest: &mut ObjectSet) {
+        let Some((name, object)) = self.fetches.next().await else { return };
+        // The watch may have delivered a newer version meanwhile.
+        if self.known.get(&name).is_some_and(|it| it.version == object.metadata().resource_version) {
+            self.settle(&name, Some(slim(object)), latest);
         }
     }
 
     /// Follows the changes of references. `unlisted` are the required kinds that have not been listed yet.
     pub fn follow_references(
         &mut self,
-        state: &mut ClusterState,
+        latest: &mut ObjectSet,
         mut unlisted: impl Iterator<Item = WatchTarget>,
     ) {
-        let changed = self.referred.refresh(&state.objects);
+        let changed = self.referred.refresh(latest);
         // All are counted before any is settled, so that none is dropped for the sake of one that is about to go.
         let moved: Vec<ObjectRef> = changed.iter().flat_map(|name| self.count(name)).collect();
-        changed.iter().chain(&moved).for_each(|name| self.settle(name, None, state));
+        changed.iter().chain(&moved).for_each(|name| self.settle(name, None, latest));
+        self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
         if !*self.may_list.borrow() && !unlisted.any(|target| Referred::KINDS.contains(&target.kind)) {
             self.may_list.send_replace(true);
         }
     }
 
-    /// Returns whether an edited object may be published in its previous version, since it waits for a fetch.
-    pub fn may_hold_edits(&self) -> bool {
-        self.publisher.may_hold(&self.fetches.pending)
+    /// Returns whether an object of the latest state refers to a Secret or ConfigMap.
+    pub fn is_referred_to(&self, name: &ObjectRef) -> bool {
+        self.referred.referrers(name).next().is_some()
     }
 
-    /// Returns the state to publish, with `arrived` as the time of its first change; `None` while it has to wait for fetches.
-    pub fn publish(&mut self, state: &mut ClusterState, arrived: Option<Instant>) -> Option<ClusterState> {
-        self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
-        let mut objects = self.publisher.decide(state, &self.referred, &mut self.fetches.pending);
-        if let Some(objects) = objects.as_mut().filter(|_| !self.unused.is_empty()) {
-            let still_named = self.publisher.still_named();
-            for (kind, key) in self.unused.extract_if(.., |name| !still_named.contains(name)) {
-                objects.remove(kind, &key);
-                state.objects.remove(kind, &key);
-                state.revision += 1;
+    /// Returns whether an object refers to something that is being fetched.
+    pub fn is_awaited_by(&self, referrer: &ObjectRef) -> bool {
+        self.fetches.pending.keys().flat_map(|name| self.referred.referrers(name)).any(|it| it == referrer)
+    }
+
+    /// Returns the kind and the verdict of each fetch that some changed objects wait for. The first state waits for all, because
+    /// data planes may be serving what refers to them.
+    pub fn verdicts(
+        &self,
+        served: &ObjectSet,
+        is_first: bool,
+        is_changed: impl Fn(&ObjectRef) -> bool,
+    ) -> Vec<(&'static str, Verdict)> {
+        let awaited = self.fetches.pending.iter().filter(|(name, fetch)| {
+            // The owner of a namespace can delete the RoleBinding for its Secrets, and must not keep a replica from starting.
+            if is_first {
+                return !fetch.is_forbidden;
             }
+            // A served version that lacks the same Secret is no better than the latest.
+            self.referred
+                .referrers(name)
+                .any(|it| is_changed(it) && !Referred::named_by(served, it).contains(name))
+        });
+        awaited
+            .map(|((kind, _), it)| {
+                (*kind, if it.is_failing { Verdict::Unreadable } else { Verdict::Pending })
+            })
+            .collect()
+    }
+
+    /// Returns whether an object is kept although nothing in the latest state refers to it.
+    pub fn has_unused(&self) -> bool {
+        !self.unused.is_empty()
+    }
+
+    /// Drops such objects, except for those that are `in_use` by older versions.
+    pub fn drop_unused(&mut self, in_use: &BTreeSet<ObjectRef>, latest: &mut ObjectSet) {
+        for name in self.unused.extract_if(.., |name| !in_use.contains(name)) {
+            latest.remove(name.0, &name.1);
+            self.changed.insert(name);
         }
-        state.add_arrival(arrived);
-        Some(ClusterState { objects: objects?, ..state.clone() })
     }
 
     /// Records a new version of an object, or that it is gone.
-    fn update(
-        &mut self,
-        name: &ObjectRef,
-        known: Option<Known>,
-        content: Option<AnyObject>,
-        state: &mut ClusterState,
-    ) {
+    pub fn update(&mut self, name: &ObjectRef, object: Option<Parsed>, latest: &mut ObjectSet) {
+        let (known, content) = match object {
+            Some(Parsed::Input(object)) => {
+                let ObjectMeta { resource_version, creation_timestamp, .. } = object.metadata();
+                let created = creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+                let version = Some(resource_version.clone().unwrap_or_default());
+                (Some(Known { version, created, size: size(&object) }), Some(slim(object)))
+            }
+            malformed => (malformed.map(|_| Known { version: None, created: 0, size: 0 }), None),
+        };
         let created = known.as_ref().map(|known| known.created);
         let before = match known {
             Some(known) => self.known.insert(name.clone(), known),
@@ -218,8 +193,8 @@ impl Contents {
             None => Vec::new(),
         };
         moved.extend(self.count(name));
-        self.settle(name, content, state);
-        moved.iter().for_each(|other| self.settle(other, None, state));
+        self.settle(name, content, latest);
+        moved.iter().for_each(|other| self.settle(other, None, latest));
     }
 
     /// Charges an object to its namespace while it is referred to. Returns the objects that may have crossed the limit.
@@ -230,11 +205,11 @@ impl Contents {
     }
 
     /// Keeps, fetches or drops an object, as references and budget demand. `content` is its latest version, if that is at hand.
-    fn settle(&mut self, name: &ObjectRef, content: Option<AnyObject>, state: &mut ClusterState) {
+    fn settle(&mut self, name: &ObjectRef, content: Option<AnyObject>, latest: &mut ObjectSet) {
         let known = self.known.get(name);
         let admits = known.and_then(|known| self.budgets.admits(&(known.created, name.clone())));
-        let content = content.or_else(|| state.objects.get(name.0, &name.1));
-        let is_kept = state.objects.get(name.0, &name.1).is_some();
+        let content = content.or_else(|| latest.get(name.0, &name.1));
+        let is_kept = latest.get(name.0, &name.1).is_some();
         let (content, invalid) = match (known.map(|known| &known.version), admits) {
             (None, _) => (None, None),
             (Some(None), _) => (None, admits.map(|_| Invalid::InCluster)),
@@ -254,15 +229,14 @@ impl Contents {
             false => self.unused.remove(name),
         };
         // Controllers elect their leaders with ConfigMaps, and write them every few seconds.
-        let is_unchanged = content.as_ref().map_or(!is_kept, |it| state.objects.is_unchanged(it));
-        if is_unchanged && state.objects.invalid.get(name) == invalid.as_ref() {
+        let is_unchanged = content.as_ref().map_or(!is_kept, |it| latest.is_unchanged(it));
+        if is_unchanged && latest.invalid.get(name) == invalid.as_ref() {
             return;
         }
-        state.objects.remove(name.0, &name.1);
-        content.into_iter().for_each(|object| _ = state.objects.insert(object));
-        state.objects.invalid.set(name, invalid);
-        state.revision += 1;
-        state.recent.add(name.0, &name.1);
+        latest.remove(name.0, &name.1);
+        content.into_iter().for_each(|object| _ = latest.insert(object));
+        latest.invalid.set(name, invalid);
+        self.changed.insert(name.clone());
     }
 }
 
@@ -311,11 +285,11 @@ mod tests {
     async fn object_that_nothing_refers_to_is_dropped_before_its_list_ends() {
         let mut contents =
             Contents::new(Cluster::default().client(), &Settings::default(), Telemetry::default());
-        let (mut state, secret) = (ClusterState::default(), Arc::new(Secret::default()));
-        contents.apply(SECRETS, &Event::Init, &mut state);
-        let event = Event::InitApply(Parsed::Input(AnyObject::Secret(Arc::clone(&secret))));
-        assert_eq!(contents.apply(SECRETS, &event, &mut state), Some(false));
-        drop(event);
+        let secret = Arc::new(Secret::default());
+        let object = Parsed::Input(AnyObject::Secret(Arc::clone(&secret)));
+        let mut latest = ObjectSet::default();
+        contents.update(&("Secret", object.key()), Some(object), &mut latest);
+        assert!(contents.changed.is_empty());
         assert_eq!((Arc::strong_count(&secret), contents.known.len()), (1, 1));
     }
 
@@ -327,7 +301,7 @@ mod tests {
         let mut events = contents.pace(SECRETS, stream::repeat_with(|| Event::Init).boxed(), &queue);
         for (kind, queued) in [("Gateway", 0), ("EndpointSlice", MAX_QUEUED + 1)] {
             let unlisted = [WatchTarget { kind, managed: false }];
-            contents.follow_references(&mut ClusterState::default(), unlisted.into_iter());
+            contents.follow_references(&mut ObjectSet::default(), unlisted.into_iter());
             while let Some(Some(event)) = tokio::task::unconstrained(events.next()).now_or_never() {
                 assert!(queue.try_send(WatchEvent { target: SECRETS, epoch: 0, event }).is_ok());
             }

@@ -1,170 +1,170 @@
-//! Keeps a change out of the store while it could overtake an older one, and let requests through by that (decision 94).
-//!
-//! The [`risk`] of a change decides which watches it waits for, in [`rounds`].
+//! The order of changes (decision 94): those of a namespace are served together, once lists have confirmed the collections that
+//! can affect them, and no older change waits in one of those.
 
-mod backlog;
-mod doubt;
-mod risk;
-mod rounds;
+mod batch;
+mod early;
+mod grace;
+mod needs;
+mod overdue;
+mod waits;
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 
-use backlog::{Received, Version};
-pub use doubt::{Continuity, Doubts};
-use postern_translate::kinds::{AnyObject, ObjectSet};
-use risk::serves;
-pub use risk::{Risk, is_route, protects, refers_to};
-pub use rounds::Overdue;
-use rounds::{Changes, Rounds};
+use batch::{Batch, Change};
+use grace::Grace;
+use needs::guards;
+pub use needs::is_route;
+pub use overdue::Overdue;
+use postern_translate::Referred;
+use postern_translate::kinds::ObjectSet;
+use tokio::time::Instant;
+use waits::{Hosts, Waits};
 
-use super::reflector::Parsed;
+use super::contents::Contents;
+use super::references::Collection;
+use super::view::View;
 use crate::object::ObjectRef;
 
 /// The changes that wait.
 #[derive(Default)]
 pub struct Order {
-    /// The watches report here.
-    pub doubts: Doubts,
-    /// Whether all kinds have been listed. Until then, everything waits in the store, which is not published.
-    has_begun: bool,
-    received: Received,
-    /// What waits for the watches of protecting kinds.
-    for_policies: Rounds,
-    /// The deletions of policies, which wait for the watches of routes and their parents.
-    for_routes: Rounds,
+    /// By namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
+    batches: BTreeMap<String, Batch>,
+    graces: BTreeMap<String, Grace>,
+    /// Whether the first state is complete.
+    pub is_serving: bool,
+    /// When [`Self::release`] is due without an event or a list.
+    pub deadline: Option<Instant>,
+    /// Whether the batches have changed since the last report on those that are stuck, and which were stuck then.
+    has_changed: bool,
+    stuck: BTreeMap<String, BTreeSet<&'static str>>,
 }
 
 impl Order {
-    /// Notes what a watch has delivered, whether it has to wait or not. `None` is a deletion.
-    pub fn receive(&mut self, name: &ObjectRef, change: Option<&Parsed>) {
-        if !protects(name.0) && !serves(name.0) {
-            return;
-        }
-        let version = match change {
-            Some(Parsed::Input(object)) => Some(Version::of(name.0, object.metadata())),
-            _ => None,
-        };
-        let before = match change {
-            Some(_) => self.received.insert(name.clone(), version.clone()),
-            None => self.received.remove(name),
-        };
-        if let Some(Some(Version { uid, .. })) = before
-            && version.is_none_or(|version| version.uid != uid)
-        {
-            self.forget(name);
-            self.for_policies.note_deleted(&uid);
-            self.for_routes.note_deleted(&uid);
-        }
+    /// Begins to confirm the first state, whose kinds were listed at different times.
+    pub fn begin(&mut self, view: &mut View) {
+        let tick = Some(view.lists.tick());
+        let all = view.index.collections().flat_map(|it| guards(it).chain([it.clone()]));
+        self.batches.entry(String::new()).or_default().first_needs = Some(all.map(|it| (it, tick)).collect());
     }
 
-    /// Returns whether a change has to wait. [`Self::release`] returns it later.
-    pub fn holds(&mut self, name: &ObjectRef, new: Option<&AnyObject>, risk: Risk) -> bool {
-        if !self.has_begun {
-            return false;
-        }
-        let needs_round = match risk {
-            Risk::NewTarget => true,
-            Risk::Tuning => self.for_policies.is_late || self.doubts.any(),
-            _ => false,
-        };
-        // An earlier version keeps its turn, so that frequent edits cannot hold an object back for ever.
-        if !needs_round {
-            self.forget(name);
-        }
-        let rounds = &mut self.for_policies;
-        let queue = match risk {
-            _ if needs_round => &mut rounds.later,
-            Risk::PolicyDeletion => &mut self.for_routes.later,
-            _ if risk == Risk::None || rounds.names().next().is_none() => return false,
-            // It may be older than the routes of this round, and younger than those of the next.
-            Risk::PolicyEdit => {
-                rounds.is_entangled |= !rounds.later.is_empty();
-                &mut rounds.covered
-            }
-            // The others only keep their place behind what waits.
-            _ if rounds.later.is_empty() => &mut rounds.covered,
-            _ => &mut rounds.later,
-        };
-        queue.insert(name.clone(), new.cloned());
-        true
-    }
-
-    /// Takes the deletions and the edits of policies out of a queue that does not move. Those stay that would take protection
-    /// from the previous version of a waiting object.
-    fn overtake(&mut self, stored: &ObjectSet) -> Changes {
-        let Rounds { covered, later, .. } = &self.for_policies;
-        let (mut outdated, mut candidates) = (BTreeSet::new(), Vec::new());
-        for (name, new) in covered.iter().chain(later) {
-            let previous = stored.get(name.0, &name.1);
-            if new.is_none() || protects(name.0) {
-                candidates.push((name, new, Risk::of(name.0, previous.as_ref(), new.as_ref())));
-            } else if previous.is_some() || covered.contains_key(name) && later.contains_key(name) {
-                outdated.insert(&name.1.namespace);
-            }
-        }
-        candidates.retain(|(name, _, risk)| match risk {
-            Risk::Removal => true,
-            Risk::PolicyEdit => !outdated.contains(&name.1.namespace),
-            Risk::PolicyDeletion => outdated.is_empty(),
-            _ => false,
-        });
-        let passing =
-            Changes::from_iter(candidates.into_iter().map(|(name, new, _)| (name.clone(), new.clone())));
-        passing.keys().for_each(|name| self.for_policies.forget(name));
-        passing
+    fn batch_name(&self, name: &ObjectRef) -> String {
+        if self.is_serving { Collection::of(name).namespace } else { String::new() }
     }
 
     /// Returns whether a change of an object waits.
     pub fn has(&self, name: &ObjectRef) -> bool {
-        self.for_policies.has(name) || self.for_routes.has(name)
+        self.batches.get(&self.batch_name(name)).is_some_and(|batch| batch.has(name))
     }
 
-    /// Returns the objects of which a change waits.
-    pub fn names(&self) -> impl Iterator<Item = &ObjectRef> {
-        self.for_policies.names().chain(self.for_routes.names())
+    /// Returns the Secrets and ConfigMaps that the served and the next versions of waiting objects refer to.
+    pub fn contents_in_use(&self, view: &View) -> BTreeSet<ObjectRef> {
+        let all = self.batches.values().flat_map(|batch| batch.names().map(move |name| (batch, name)));
+        all.flat_map(|(batch, name)| {
+            [&view.served.objects, &batch.objects].map(|it| Referred::named_by(it, name))
+        })
+        .flatten()
+        .collect()
     }
 
-    /// Drops the waiting changes of an object.
-    pub fn forget(&mut self, name: &ObjectRef) {
-        self.for_policies.forget(name);
-        self.for_routes.forget(name);
-    }
-
-    /// Returns whether the store has the policies for the routes of its first lists, and so may be published.
-    pub fn may_publish(&self) -> bool {
-        self.has_begun && !self.for_policies.is_requested
-    }
-
-    /// Returns the number of routes and Ingresses that wait.
-    pub fn waiting_routes(&self) -> usize {
-        self.for_policies.names().filter(|(kind, _)| is_route(kind)).count()
-    }
-
-    /// Returns what has waited for the watches of policies in vain.
-    pub fn overdue(&self) -> Option<Arc<Overdue>> {
-        self.for_policies.overdue.clone()
-    }
-
-    /// Waits until [`Self::release`] is due although the store has not changed. It is cancel safe.
-    pub async fn progress(&mut self) {
-        tokio::select! {
-            () = self.for_policies.progress() => {}
-            () = self.for_routes.progress() => {}
+    /// Takes the change of an object from `before` to the latest state. It has a `version` if it has arrived in order.
+    pub fn receive(&mut self, view: &mut View, before: &ObjectSet, name: ObjectRef, version: Option<u64>) {
+        if early::is_unordered(view, &name) {
+            view.serve_latest(&name);
+            if !self.has(&name) {
+                return;
+            }
         }
+        let namespace = self.batch_name(&name);
+        let (served, latest) = (view.served.objects.get(name.0, &name.1), view.latest.get(name.0, &name.1));
+        // Kubernetes deletes the workload with its Gateway, and the operator must not create it again meanwhile.
+        if name.0 == "Gateway" && !early::is_same_object(served.as_ref(), latest.as_ref()) {
+            early::serve(view, &name, None);
+        }
+        let (tick, versions) = (view.lists.tick(), version.map(|version| [version; 2]));
+        let hosts = Hosts::of(&[&view.served.objects, &view.latest], &name);
+        let change = Change {
+            since: Instant::now(),
+            first: tick,
+            last: tick,
+            versions,
+            was_served: served.is_some(),
+            hosts,
+        };
+        let batch = self.batches.entry(namespace.clone()).or_default();
+        let loses_guard =
+            self.is_serving && self.graces.entry(namespace).or_default().note(before, &view.latest, &name);
+        if loses_guard && !batch.is_after_cut(&change) {
+            batch.reopen(&view.latest, 0);
+        }
+        batch.add(&view.latest, name, change);
+        self.has_changed = true;
     }
 
-    /// Returns the changes that need not wait any longer, and begins rounds for the others.
-    pub fn release(&mut self, stored: &ObjectSet) -> Changes {
-        self.for_policies.is_requested |= !std::mem::replace(&mut self.has_begun, true);
-        let mut released = self.for_routes.release(&self.received, || self.doubts.watches(serves));
-        if self.for_policies.names().next().is_some() {
-            self.for_policies.later.append(&mut released);
+    /// Serves the batches that need not wait any longer, and starts the lists for the others.
+    pub fn release(&mut self, view: &mut View, contents: &Contents) {
+        loop {
+            for (namespace, batch) in &mut self.batches {
+                batch.advance(namespace, view, contents, self.graces.entry(namespace.clone()).or_default());
+            }
+            if !self.serve_confirmed(view) {
+                break;
+            }
         }
-        released.append(&mut self.for_policies.release(&self.received, || self.doubts.watches(protects)));
-        if self.for_policies.is_late {
-            released.append(&mut self.overtake(stored));
+        self.graces.retain(|namespace, grace| {
+            self.batches.get(namespace).is_some_and(|it| !it.is_isolated) || grace.expire()
+        });
+        self.deadline =
+            self.batches.values().filter_map(|batch| batch.deadline).chain(view.lists.start()).min();
+        self.handle_stuck(view, contents);
+    }
+
+    /// Serves each confirmed batch together with those that it waits for. Returns whether any batch has changed.
+    fn serve_confirmed(&mut self, view: &mut View) -> bool {
+        if self.batches.values().all(|batch| batch.confirmed.is_none()) {
+            return false;
         }
-        released
+        let (namespaces, mut batches): (Vec<_>, Vec<_>) = self.batches.iter_mut().unzip();
+        let (waits, all) = (Waits::new(&batches), 0..batches.len());
+        for kind in BTreeSet::from_iter(batches.iter().flat_map(|batch| batch.unreadable.clone())) {
+            for position in waits.behind(all.clone().filter(|it| batches[*it].unreadable.contains(kind))) {
+                batches[position].unreadable.insert(kind);
+            }
+        }
+        let blocked = waits.behind(all.clone().filter(|it| batches[*it].confirmed.is_none()));
+        let entangled = &waits.behind(waits.beyond_cut.iter().copied()) - &blocked;
+        let ready = all.filter(|it| !blocked.contains(it) && !entangled.contains(it));
+        let ready = Vec::from_iter(ready.map(|position| namespaces[position].clone()));
+        if ready.is_empty() {
+            // Each needs a change beyond the cut of another, so they get one cut.
+            let Some(cut) = entangled.iter().map(|it| batches[*it].newest()).max() else { return false };
+            entangled.into_iter().for_each(|position| batches[position].cut_at(&view.latest, cut));
+        }
+        ready.iter().for_each(|namespace| self.serve(view, namespace));
+        true
+    }
+
+    fn serve(&mut self, view: &mut View, namespace: &str) {
+        let Some(batch) = self.batches.remove(namespace) else { return };
+        let latest = view.latest.clone();
+        for name in batch.changes.keys() {
+            // The latest version may have a newer status.
+            view.serve(if batch.later.contains_key(name) { &batch.objects } else { &latest }, name);
+            early::serve(view, &early::edit_of(name), None);
+        }
+        self.has_changed = true;
+        // A part of a frozen namespace is not safe to serve without the rest.
+        if !std::mem::replace(&mut self.is_serving, true) {
+            for (info, key) in view.served.objects.names() {
+                if !view.freezing_kinds(&key.namespace).is_empty() {
+                    view.serve(&ObjectSet::default(), &(info.kind, key.clone()));
+                    self.receive(view, &latest, (info.kind, key), None);
+                }
+            }
+        }
+        for (name, change) in batch.later {
+            let change = Change { was_served: view.served.objects.get(name.0, &name.1).is_some(), ..change };
+            self.batches.entry(self.batch_name(&name)).or_default().add(&latest, name, change);
+        }
     }
 }

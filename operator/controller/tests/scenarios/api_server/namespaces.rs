@@ -8,6 +8,7 @@ use postern_controller_support::shop::route;
 use postern_translate::snapshot::Hosts;
 
 use super::access_policies::{POLICY, protection};
+use super::order::open_route;
 use super::{Fault, Unreliable, is_discovery, pass};
 use crate::{Running, SHOP, condition, has_workload, parents, start_adjusted};
 
@@ -140,7 +141,7 @@ async fn routes_of_a_kind_that_is_installed_later_wait_for_forbidden_policies() 
 #[tokio::test(start_paused = true)]
 async fn route_that_is_created_again_in_a_frozen_namespace_is_not_served_in_its_deleted_version() {
     let server = three_shops();
-    server.cluster.put(&route(1));
+    server.cluster.put(&open_route(1));
     let running = start(&server);
     assert_eq!(served(&running).await, "shop/app shop/r1 stall/app");
     forbid(&server, "/namespaces/shop/");

@@ -8,7 +8,7 @@ use http::StatusCode;
 use postern_config::ObjectKey;
 use postern_controller::DesiredState;
 use postern_controller_support::Cluster;
-use postern_controller_support::shop::route;
+use postern_controller_support::shop::{route, route_in};
 use postern_translate::kinds::ObjectSet;
 use serde_json::json;
 use tokio::time::{sleep, timeout};
@@ -52,6 +52,11 @@ pub async fn is_in_order(
     };
     let state = timeout(time, desired.wait_for(has_route)).await.ok()?.ok()?.clone()?;
     Some(state.cluster.objects.get(kind, &ObjectKey::new("shop", "older")).is_some())
+}
+
+/// Returns a route with a backend. One without any refuses its requests, and so counts as a guard.
+pub fn open_route(number: usize) -> String {
+    route(number).replace("[{}]", "[{backendRefs: [{name: app, port: 80}]}]")
 }
 
 async fn steady(can_resume: bool) -> (Unreliable, Running) {
@@ -133,7 +138,7 @@ async fn edits_wait_and_say_why_while_endpoints_and_deletions_pass() {
     for can_resume in [true, false] {
         let (server, running) = steady(can_resume).await;
         let cluster = &server.cluster;
-        cluster.put(&route(2));
+        cluster.put(&open_route(2));
         pass(1).await;
         cluster.hide("accesspolicies", Some(StatusCode::INTERNAL_SERVER_ERROR));
         cluster.close_watches();
@@ -194,7 +199,9 @@ async fn ordinary_edit_costs_no_list_and_no_time() {
     });
     // Watches are renewed meanwhile.
     pass(20).await;
-    edit(&server.cluster);
+    server.cluster.change("httproutes", "shop", "app", |route| {
+        route["spec"]["rules"][0]["backendRefs"][0]["weight"] = 7.into()
+    });
     sleep(Duration::from_millis(3)).await;
     assert_eq!((served_generation(&running), lists.load(Relaxed)), (Some(2), 0));
 }
@@ -233,7 +240,8 @@ async fn no_new_target_overtakes_a_policy_whose_watch_has_gone_silent() {
     server
         .cluster
         .change("httproutes", "shop", "app", |route| route["spec"]["rules"][0]["name"] = "new".into());
-    pass(10).await;
+    // The watch is restarted after the second list that it does not catch up with.
+    pass(4).await;
     assert_eq!(versions(), [0, 0, 0, 0, 1, 1]);
     let events = server.cluster.all("events");
     assert!(
@@ -241,8 +249,33 @@ async fn no_new_target_overtakes_a_policy_whose_watch_has_gone_silent() {
             .iter()
             .any(|event| event["reason"] == "WaitingForPolicies" && event["regarding"]["name"] == "web")
     );
-    pass(30).await;
+    pass(3).await;
     assert_eq!(versions(), [1, 1, 1, 1, 2, 2]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn new_match_does_not_overtake_a_policy_whose_watch_has_gone_silent() {
+    let ((server, running), (_, plural, policy)) = (steady(true).await, POLICIES[0]);
+    silence(&server, plural).await;
+    server.cluster.put(&policy.replace("r1", "app"));
+    edit(&server.cluster);
+    for expected in [(Some(1), None), (Some(2), Some(1))] {
+        pass(4).await;
+        assert_eq!((served_generation(&running), policy_generation(&running)), expected);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn replica_whose_lists_fail_reports_the_age_of_its_waiting_change() {
+    let (server, running) = steady(true).await;
+    server.fail(|line| line.contains("limit=").then_some(Fault::Refused(StatusCode::INTERNAL_SERVER_ERROR)));
+    server.cluster.put(&route(1));
+    pass(70).await;
+    let age = || metric(&running, "postern_waiting_change_age_seconds");
+    assert!(age() >= Some(69.0), "{:?}", age());
+    server.recover();
+    pass(3).await;
+    assert_eq!(age(), Some(0.0));
 }
 
 fn policy_generation(running: &Running) -> Option<i64> {
@@ -263,7 +296,7 @@ async fn policy_outlasts_the_route_that_was_deleted_before_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn policy_stays_as_it_is_only_while_the_edit_of_a_route_waits() {
+async fn policy_stays_as_it_is_only_while_a_route_of_its_namespace_waits() {
     for (is_route_edited, changed) in [(true, None), (true, Some(2)), (false, None), (false, Some(2))] {
         let ((server, running), (_, plural, policy)) = (steady(true).await, POLICIES[0]);
         let cluster = &server.cluster;
@@ -273,7 +306,7 @@ async fn policy_stays_as_it_is_only_while_the_edit_of_a_route_waits() {
         cluster.close_watches();
         match is_route_edited {
             true => edit(cluster),
-            false => cluster.put(&route(2)),
+            false => cluster.put(&route_in("other", 2)),
         }
         pass(1).await;
         match changed {
@@ -311,7 +344,8 @@ async fn changes_keep_their_order_behind_a_new_route() {
     edit(cluster);
     cluster.change(plural, "shop", "older", |policy| policy["spec"]["targetRefs"][0]["name"] = "r3".into());
     let mut states = Vec::new();
-    for _ in 0..100 {
+    // The deleted route has had a guard.
+    for _ in 0..600 {
         sleep(Duration::from_millis(10)).await;
         states.push(state());
     }

@@ -8,7 +8,6 @@ use kube::Client;
 use kube::client::Body;
 use postern_config::{Config, ObjectKey};
 use postern_controller::{DataPlanes, DesiredState, Operator, Telemetry};
-use postern_controller_support::shop::route;
 use postern_controller_support::{Cluster, failure};
 use postern_translate::snapshot::{Hosts, Settings};
 use serde_json::{Value, json};
@@ -56,7 +55,7 @@ impl Shop {
         let service = tower::service_fn(move |request: Request<Body>| {
             let (server, fetches, uri) = (server.clone(), Arc::clone(&shared), request.uri().to_string());
             async move {
-                if uri.contains("metadata.name") && !uri.contains("type") {
+                if uri.contains("metadata.name") && !uri.contains("type") && !uri.contains("/namespaces?") {
                     sleep(Duration::from_millis(100)).await;
                     let mut fetches = fetches.lock().expect("no panic");
                     fetches.seen.push(uri);
@@ -217,14 +216,17 @@ async fn route_that_follows_a_policy_is_never_served_without_it() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn failing_fetch_removes_nothing_and_holds_up_no_other_change() {
+async fn failing_fetch_removes_nothing_and_holds_up_no_other_namespace() {
     let cluster = cluster();
     let shop = Shop::start(&cluster, |_| {}).await;
     shop.fail_fetches(Some(StatusCode::INTERNAL_SERVER_ERROR));
     refer_to(&cluster, &["two"]);
     let began = Instant::now();
-    cluster.put(&route(0));
-    shop.until("the route is served", |it| config(it).routes.len() == 2).await;
+    cluster.put(&SHOP.replace("shop", "stall"));
+    shop.until("the route is served", |it| {
+        it.translation.plans.values().flat_map(|plan| plan.config.routes.keys()).count() == 2
+    })
+    .await;
     assert!(began.elapsed() < Duration::from_secs(1));
     sleep(Duration::from_secs(60)).await;
     let chain = put_secret(&cluster, "shop", "one", 2021);

@@ -1,0 +1,231 @@
+//! Confirms by consistent lists of metadata that watches have delivered everything up to some moment.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{BoxFuture, FutureExt};
+use futures::stream::{FuturesUnordered, StreamExt};
+use postern_common::Backoff;
+use postern_config::ObjectKey;
+use tokio::time::Instant;
+
+use super::references::Collection;
+use super::source::{Listed, Source, Versions};
+use crate::object::ObjectRef;
+
+/// How long a watch that is behind a list may deliver nothing that the list has.
+const MAX_SILENCE: Duration = Duration::from_secs(2);
+/// Time after which a kind counts as unreadable while its list is still awaited.
+const SLOW_LIST: Duration = Duration::from_secs(15);
+/// The pause after a list that has failed, or that the watch has not caught up with.
+const BACKOFF: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
+/// How many lists of one kind run at a time. One list of the whole cluster replaces more than that, where it is watched.
+const LISTS_PER_KIND: usize = 8;
+
+/// A position in the sequence of arrivals and lists. A clock can show the same time for two of them.
+pub type Tick = u64;
+
+/// What is known of a collection as of some [`Tick`].
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub enum Verdict {
+    /// Its watch has delivered all older changes.
+    Current,
+    /// A list is awaited, or the changes that it has shown.
+    Pending,
+    /// Its lists fail, or its watch does not deliver.
+    Unreadable,
+}
+
+/// What the watches have delivered, and the lists that it is compared with.
+#[derive(Default)]
+pub struct Lists {
+    /// The watches of the kinds that have been listed once. Nothing waits for any other kind.
+    pub sources: BTreeMap<&'static str, Vec<Arc<Source>>>,
+    delivered: BTreeMap<Collection, Versions>,
+    checks: BTreeMap<Collection, Check>,
+    requests: FuturesUnordered<BoxFuture<'static, (Vec<Collection>, kube::Result<Listed>)>>,
+    running: BTreeMap<&'static str, usize>,
+    tick: Tick,
+}
+
+/// The comparison of one collection with its lists.
+#[derive(Default)]
+struct Check {
+    /// The latest tick that was asked about since [`Lists::start`].
+    wanted: Option<Tick>,
+    /// When the last list began, and the last that the watch has caught up with.
+    began: Tick,
+    confirmed: Tick,
+    phase: Phase,
+    /// When the phase ends or becomes overdue.
+    until: Option<Instant>,
+    /// The versions of the events since the last list began, by name.
+    events: BTreeMap<String, u64>,
+    failures: u32,
+    is_unreadable: bool,
+}
+
+#[derive(Default)]
+enum Phase {
+    #[default]
+    Idle,
+    Listing,
+    CatchingUp(Versions),
+}
+
+impl Lists {
+    /// Returns a tick that is later than all before.
+    pub fn tick(&mut self) -> Tick {
+        self.tick += 1;
+        self.tick
+    }
+
+    /// Returns the names of the objects in a collection.
+    pub fn names(&self, collection: &Collection) -> impl Iterator<Item = &String> + use<'_> {
+        self.delivered.get(collection).into_iter().flat_map(|versions| versions.by_name.keys())
+    }
+
+    /// Returns the objects of a kind.
+    pub fn keys(&self, kind: &str) -> impl Iterator<Item = ObjectKey> {
+        self.delivered.keys().filter(move |it| it.kind == kind).flat_map(|collection| {
+            let namespace = if collection.kind == "Namespace" { "" } else { &collection.namespace };
+            self.names(collection).map(move |name| ObjectKey::new(namespace, name))
+        })
+    }
+
+    /// Notes an event. Returns whether it is newer than all that was known of the collection. A deletion that a list has
+    /// revealed has no `version`.
+    pub fn deliver(&mut self, name: &ObjectRef, version: Option<u64>, exists: bool) -> bool {
+        let collection = Collection::of(name);
+        let of_kind = self.checks.range_mut(Collection::default().with(name.0)..);
+        for (checked, check) in of_kind.take_while(|(checked, _)| checked.kind == name.0) {
+            if *checked == collection {
+                check.events.insert(name.1.name.clone(), version.unwrap_or(u64::MAX));
+            }
+            // The watch is working through a backlog, possibly that of other namespaces.
+            if matches!(&check.phase, Phase::CatchingUp(listed) if version <= Some(listed.newest)) {
+                check.until = Some(Instant::now() + MAX_SILENCE);
+            }
+        }
+        let (known, version) = (self.delivered.entry(collection).or_default(), version.unwrap_or(0));
+        let is_newest = version > known.newest;
+        known.newest = known.newest.max(version);
+        if exists {
+            known.by_name.insert(name.1.name.clone(), version);
+        } else if known.by_name.remove(&name.1.name).is_some() && name.0 == "Namespace" {
+            self.delivered.retain(|_, versions| !versions.by_name.is_empty());
+        }
+        is_newest
+    }
+
+    /// Returns whether a list of an object's collection has shown changes that are still awaited.
+    pub fn is_catching_up(&self, name: &ObjectRef) -> bool {
+        self.checks.get(&Collection::of(name)).is_some_and(|it| matches!(it.phase, Phase::CatchingUp(_)))
+    }
+
+    /// Returns the watches that deliver a collection.
+    pub fn sources_of(&self, collection: &Collection) -> impl Iterator<Item = &Arc<Source>> {
+        self.sources.get(collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
+    }
+
+    /// Returns whether a collection is known as of a tick. If not, the next [`Self::start`] lists it.
+    pub fn verdict(&mut self, collection: &Collection, tick: Tick) -> Verdict {
+        let sources = Vec::from_iter(self.sources_of(collection).cloned());
+        if sources.is_empty() {
+            return Verdict::Current;
+        }
+        let check = self.checks.entry(collection.clone()).or_default();
+        let is_overdue = check.until.take_if(|until| *until <= Instant::now()).is_some();
+        let is_first_question = check.wanted.is_none();
+        check.wanted = check.wanted.max(Some(tick));
+        if let Phase::CatchingUp(listed) = &check.phase
+            && (is_first_question || is_overdue)
+        {
+            let known = self.delivered.entry(collection.clone()).or_default();
+            if check.has_caught_up(known, listed) {
+                known.newest = known.by_name.values().copied().fold(listed.newest, u64::max);
+                *check = Check { wanted: check.wanted, confirmed: check.began, ..Check::default() };
+            } else if is_overdue {
+                sources.iter().filter(|_| check.failures > 0).for_each(|source| source.restart());
+                check.fail();
+                check.is_unreadable = true;
+            }
+        }
+        check.is_unreadable |= is_overdue && matches!(check.phase, Phase::Listing);
+        if check.confirmed > tick {
+            return Verdict::Current;
+        }
+        if check.is_unreadable { Verdict::Unreadable } else { Verdict::Pending }
+    }
+
+    /// Starts the lists that verdicts have needed since the last call, and forgets the other collections. Returns when a verdict
+    /// can change without an event or a response.
+    pub fn start(&mut self) -> Option<Instant> {
+        let (mut due, mut deadlines) = (BTreeMap::<_, BTreeSet<_>>::new(), Vec::new());
+        self.checks.retain(|collection, check| {
+            let Some(wanted) = check.wanted.take() else { return matches!(check.phase, Phase::Listing) };
+            if matches!(check.phase, Phase::Idle) && check.until.is_none() && check.confirmed <= wanted {
+                due.entry(collection.kind).or_default().insert((wanted, collection.clone()));
+            }
+            deadlines.extend(check.until);
+            true
+        });
+        for (kind, oldest_first) in due {
+            let all = Vec::from_iter(oldest_first.into_iter().map(|(_, collection)| collection));
+            let is_whole = all.len() > LISTS_PER_KIND && self.sources[kind].iter().all(|it| it.covers(""));
+            let free = LISTS_PER_KIND - self.running.get(kind).unwrap_or(&0);
+            for collections in all.chunks(if is_whole { all.len() } else { 1 }).take(free) {
+                let (began, until) = (self.tick(), Some(Instant::now() + SLOW_LIST));
+                for collection in collections {
+                    let check = self.checks.entry(collection.clone()).or_default();
+                    (check.phase, check.began, check.until) = (Phase::Listing, began, until);
+                    check.events.clear();
+                }
+                deadlines.extend(until);
+                *self.running.entry(kind).or_default() += 1;
+                let sources = Vec::from_iter(self.sources_of(&collections[0]).cloned());
+                let namespace = if is_whole { String::new() } else { collections[0].namespace.clone() };
+                let collections = collections.to_vec();
+                self.requests.push(Source::list(sources, namespace).map(|it| (collections, it)).boxed());
+            }
+        }
+        deadlines.into_iter().min()
+    }
+
+    /// Waits for the end of a list. Returns whether it was the last one under way. It is cancel safe.
+    pub async fn progress(&mut self) -> bool {
+        let Some((collections, mut listed)) = self.requests.next().await else {
+            return std::future::pending().await;
+        };
+        *self.running.entry(collections[0].kind).or_default() -= 1;
+        for collection in collections {
+            let check = self.checks.entry(collection.clone()).or_default();
+            match &mut listed {
+                Ok(listed) => {
+                    check.phase = Phase::CatchingUp(listed.take(&collection));
+                    check.until = Some(Instant::now() + MAX_SILENCE);
+                }
+                Err(_) => check.fail(),
+            }
+        }
+        self.requests.is_empty()
+    }
+}
+
+impl Check {
+    /// An object may differ from the list only by an event that is newer. One that was newer before the list began, as after a
+    /// restore of etcd, shows that the watch is wrong.
+    fn has_caught_up(&self, known: &Versions, listed: &Versions) -> bool {
+        known.by_name.keys().chain(listed.by_name.keys()).all(|name| {
+            let version = listed.by_name.get(name);
+            known.by_name.get(name) == version || self.events.get(name) > version.or(Some(&listed.newest))
+        })
+    }
+
+    fn fail(&mut self) {
+        (self.phase, self.until) = (Phase::Idle, Some(Instant::now() + BACKOFF.delay(self.failures)));
+        self.is_unreadable |= self.failures > 0;
+        self.failures = self.failures.saturating_add(1);
+    }
+}

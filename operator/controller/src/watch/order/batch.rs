@@ -1,0 +1,220 @@
+//! The waiting changes of one namespace, and whether lists have confirmed them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
+use std::time::Duration;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::ObjectSet;
+use tokio::time::Instant;
+
+use super::grace::Grace;
+use super::needs::needs;
+use super::waits::Hosts;
+use crate::object::ObjectRef;
+use crate::watch::contents::{CONTENT_KINDS, Contents};
+use crate::watch::lists::{Tick, Verdict};
+use crate::watch::references::{Collection, references};
+use crate::watch::view::{View, copy};
+
+/// How often a batch takes in the changes that have arrived during its lists. A namespace that never pauses is then cut.
+const MAX_ROUNDS: u32 = 3;
+/// The sum of grace periods after which deleted targets prolong the wait no more, and after which nothing else waits for it.
+const MAX_GRACE_OF_DELETED: Duration = Duration::from_secs(10);
+const MAX_SHARED_GRACE: Duration = Duration::from_secs(30);
+/// How long edits, and batches of only new objects, wait for Secrets and ConfigMaps that cannot be read (decision 59).
+const CONTENTS_WAIT: Duration = Duration::from_secs(120);
+const CONTENTS_WAIT_OF_NEW: Duration = Duration::from_secs(5);
+
+/// The changes of one object.
+#[derive(Clone)]
+pub struct Change {
+    /// When the first one arrived.
+    pub since: Instant,
+    /// The same as a tick, and when the last one did.
+    pub first: Tick,
+    pub last: Tick,
+    /// The resource versions of the first and the last one; `None` if one has arrived out of order, or with a list.
+    pub versions: Option<[u64; 2]>,
+    /// Whether the object was served before them.
+    pub was_served: bool,
+    /// The hosts of a route's served and last version.
+    pub hosts: Hosts,
+}
+
+/// Changes that are served together.
+#[derive(Default)]
+pub struct Batch {
+    /// The changes up to the cut, and their objects.
+    pub changes: BTreeMap<ObjectRef, Change>,
+    pub objects: ObjectSet,
+    /// The resource version at which the batch ends while its lists are under way, and the changes after that.
+    pub cut: Option<u64>,
+    pub later: BTreeMap<ObjectRef, Change>,
+    /// The collections that can affect the changes, and as of when lists have to confirm them.
+    pub needs: BTreeMap<Collection, Option<Tick>>,
+    /// More of them, if it completes the first state.
+    pub first_needs: Option<BTreeMap<Collection, Option<Tick>>>,
+    /// Since when it waits only for other batches.
+    pub confirmed: Option<Tick>,
+    /// The kinds that keep it from being confirmed, or the batches that it waits for.
+    pub unreadable: BTreeSet<&'static str>,
+    /// All kinds that it has been stuck on. What was served early remains until the rest is.
+    pub stuck_on: BTreeSet<&'static str>,
+    /// Whether its tenant holds it up, so that other namespaces do not wait for it.
+    pub is_isolated: bool,
+    /// When it can advance without an event or a list.
+    pub deadline: Option<Instant>,
+    has_needs: bool,
+    rounds: u32,
+    /// The sum of its grace periods, when the last one ends, and the tick after that.
+    grace_time: Duration,
+    grace_end: Option<Instant>,
+    after_grace: Tick,
+    lacks_contents_since: Option<Instant>,
+}
+
+impl Batch {
+    /// Returns each object that waits.
+    pub fn names(&self) -> impl Iterator<Item = &ObjectRef> {
+        self.changes.keys().chain(self.later.keys().filter(|name| !self.changes.contains_key(name)))
+    }
+
+    /// Returns whether an object waits.
+    pub fn has(&self, name: &ObjectRef) -> bool {
+        self.changes.contains_key(name) || self.later.contains_key(name)
+    }
+
+    /// Returns whether an object was served before it began to wait.
+    pub fn was_served(&self, name: &ObjectRef) -> bool {
+        self.changes.get(name).or(self.later.get(name)).is_some_and(|change| change.was_served)
+    }
+
+    /// Returns whether a change is known to be newer than the cut.
+    pub fn is_after_cut(&self, change: &Change) -> bool {
+        change.versions.zip(self.cut).is_some_and(|([first, _], cut)| first > cut)
+    }
+
+    /// Adds the latest version of an object.
+    pub fn add(&mut self, latest: &ObjectSet, name: ObjectRef, change: Change) {
+        if change.versions.is_none() {
+            self.reopen(latest, 0);
+        }
+        let changes = if self.is_after_cut(&change) || self.later.contains_key(&name) {
+            &mut self.later
+        } else {
+            copy(latest, &mut self.objects, &name);
+            (self.has_needs, self.confirmed) = (false, None);
+            &mut self.changes
+        };
+        let all = changes.entry(name).or_insert_with(|| change.clone());
+        all.last = change.last;
+        all.versions = all.versions.zip(change.versions).map(|(old, new)| [old[0], old[1].max(new[1])]);
+        all.hosts = change.hosts;
+    }
+
+    /// Takes in the changes after the cut.
+    pub fn reopen(&mut self, latest: &ObjectSet, rounds: u32) {
+        (self.cut, self.rounds, self.confirmed) = (None, rounds, None);
+        take(&mut self.later).into_iter().for_each(|(name, change)| self.add(latest, name, change));
+    }
+
+    /// Returns the newest resource version among its changes.
+    pub fn newest(&self) -> u64 {
+        self.changes
+            .values()
+            .chain(self.later.values())
+            .filter_map(|it| Some(it.versions?[1]))
+            .max()
+            .unwrap_or(0)
+    }
+
+    /// Moves the cut to a resource version that is no older than [`Self::newest`], and leaves it there.
+    pub fn cut_at(&mut self, latest: &ObjectSet, version: u64) {
+        self.reopen(latest, MAX_ROUNDS);
+        self.cut = Some(version);
+    }
+
+    /// Finds out what it is waiting for.
+    pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents, grace: &mut Grace) {
+        let own = ("Namespace", ObjectKey::new("", namespace));
+        let is_deleted = self.has(&own) && !view.latest.namespaces.contains_key(&own.1);
+        self.unreadable = if is_deleted { BTreeSet::new() } else { view.freezing_kinds(namespace) };
+        (self.is_isolated, self.deadline) = (!self.unreadable.is_empty(), None);
+        if self.is_isolated || self.later.is_empty() && self.is_in_grace(view, grace) {
+            self.is_isolated |= self.grace_time > MAX_SHARED_GRACE;
+            return self.reopen(&view.latest, 0);
+        }
+        self.cut = self.cut.or_else(|| Some(self.newest()));
+        if !std::mem::replace(&mut self.has_needs, true) {
+            self.find_needs(view);
+        }
+        let is_confirmed = self.is_confirmed(view, contents);
+        self.is_isolated =
+            self.unreadable.contains("Secret") && view.is_refused(&Collection::of(&own).with("Secret"));
+        let must_reopen = if is_confirmed { !self.may_be_cut(view) } else { !self.unreadable.is_empty() };
+        if must_reopen && !self.later.is_empty() {
+            self.reopen(&view.latest, if is_confirmed { self.rounds + 1 } else { 0 });
+            return self.advance(namespace, view, contents, grace);
+        }
+        self.confirmed = is_confirmed.then(|| self.confirmed.unwrap_or_else(|| view.lists.tick()));
+    }
+
+    fn is_in_grace(&mut self, view: &mut View, grace: &mut Grace) -> bool {
+        let now = Instant::now();
+        let remaining = self.grace_end.take().map_or(Duration::ZERO, |end| end - now);
+        self.grace_time -= remaining;
+        let Some(end) = grace.end(&view.latest, self.grace_time < MAX_GRACE_OF_DELETED) else { return false };
+        // Only a list from after the period shows all that was written during it.
+        (self.after_grace, self.has_needs, self.rounds) = (view.lists.tick(), false, 0);
+        self.grace_time += end - now;
+        (self.grace_end, self.deadline) = (Some(end), Some(end).filter(|end| *end > now));
+        end > now
+    }
+
+    fn find_needs(&mut self, view: &View) {
+        self.needs = self.first_needs.clone().unwrap_or_default();
+        for (name, change) in &self.changes {
+            let mut all = needs(view, &self.objects, name);
+            all.extend((change.versions.is_none() && !all.is_empty()).then(|| (Collection::of(name), true)));
+            for (collection, is_listed) in all {
+                let tick = self.needs.entry(collection).or_default();
+                *tick = is_listed.then_some(change.last.max(self.after_grace)).max(*tick);
+            }
+        }
+    }
+
+    fn is_confirmed(&mut self, view: &mut View, contents: &Contents) -> bool {
+        let is_first = self.first_needs.is_some();
+        let mut verdicts =
+            contents.verdicts(&view.served.objects, is_first, |it| self.changes.contains_key(it));
+        for (collection, tick) in &self.needs {
+            if let Some(tick) = tick.filter(|_| !view.is_refused(collection)) {
+                verdicts.push((collection.kind, view.lists.verdict(collection, tick)));
+            }
+        }
+        self.unreadable
+            .extend(verdicts.iter().filter(|(_, it)| *it == Verdict::Unreadable).map(|(kind, _)| kind));
+        if !is_first && self.unreadable.iter().any(|kind| CONTENT_KINDS.contains(kind)) {
+            let has_edit = self.changes.values().any(|change| change.was_served);
+            let end = *self.lacks_contents_since.get_or_insert_with(Instant::now)
+                + if has_edit { CONTENTS_WAIT } else { CONTENTS_WAIT_OF_NEW };
+            self.deadline = Some(end).filter(|end| *end > Instant::now());
+            verdicts.retain(|(kind, _)| self.deadline.is_some() || !CONTENT_KINDS.contains(kind));
+        }
+        verdicts.iter().all(|(_, verdict)| *verdict == Verdict::Current)
+    }
+
+    /// What only a version before the cut refers to may be gone, or may never have been fetched.
+    fn may_be_cut(&self, view: &View) -> bool {
+        let is_missing = |(kind, key): &ObjectRef| {
+            !key.name.is_empty()
+                && [&view.served.objects, &self.objects].iter().all(|it| it.get(kind, key).is_none())
+        };
+        let is_incomplete = |name: &ObjectRef| {
+            let latest = references(&view.latest, name);
+            references(&self.objects, name).iter().any(|it| !latest.contains(it) && is_missing(&it.target))
+        };
+        self.rounds >= 3 * MAX_ROUNDS || self.rounds >= MAX_ROUNDS && !self.later.keys().any(is_incomplete)
+    }
+}

@@ -1,0 +1,151 @@
+//! Serves the changes that must not wait for their batch. None of them takes a guard from a request.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use postern_config::ObjectKey;
+use postern_translate::api::{AccessPolicy, EndpointSlice};
+use postern_translate::credential::TLS_SECRET_TYPE;
+use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::unread::may_be_guard_annotation;
+use postern_translate::{AUTHORITY_ENTRY, REVOCATION_ENTRY, Referred};
+
+use super::batch::Batch;
+use super::grace::{attachments, guards_of};
+use super::needs::{GUARD_KINDS, is_route};
+use super::waits::Hosts;
+use crate::object::ObjectRef;
+use crate::watch::contents::{CONTENT_KINDS, Contents};
+use crate::watch::references::{backends_of, references};
+use crate::watch::view::View;
+
+/// Returns whether a change needs no batch: it is one of addresses, or brings or drops contents that no served object refers to.
+pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
+    match (view.served.objects.get(kind, key), view.latest.get(kind, key)) {
+        (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
+            let ports =
+                |it: &EndpointSlice| BTreeSet::from_iter(it.ports.iter().flatten().map(|it| it.name.clone()));
+            let is_empty = new.endpoints.is_empty();
+            backends_of(&old).eq(backends_of(&new)) && (is_empty || ports(&old).is_subset(&ports(&new)))
+        }
+        // Other slices have endpoints for the same ports.
+        (Some(AnyObject::EndpointSlice(_)), None) => {
+            references(&view.served.objects, name).iter().all(|it| view.index.times(&it.target, name) > 1)
+        }
+        (Some(_), None) if CONTENT_KINDS.contains(kind) => {
+            view.index.referrers(name).chain(view.latest_index.referrers(name)).next().is_none()
+        }
+        (None, _) if CONTENT_KINDS.contains(kind) => view.index.referrers(name).next().is_none(),
+        (old, _) => old.is_none() && *kind == "EndpointSlice",
+    }
+}
+
+/// Returns the name under which the waiting edit of a guard is enforced. No object of a cluster can have it.
+pub fn edit_of((kind, key): &ObjectRef) -> ObjectRef {
+    (kind, ObjectKey::new(&key.namespace, format!("{}(edited)", key.name)))
+}
+
+/// Serves what cannot wait of a batch that is stuck. `new_hosts` are those of all waiting routes that may replace another.
+pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hosts: &BTreeSet<String>) {
+    let (served, latest) = (view.served.objects.clone(), view.latest.clone());
+    // The guards that a deleted route still has may have been deleted too.
+    let loses_guard = |name: &ObjectRef| !attachments(&served, name).is_subset(&attachments(&latest, name));
+    let keeps_routes = batch.names().any(loses_guard)
+        || batch.unreadable.is_empty()
+        || batch.unreadable.iter().any(|kind| is_route(kind));
+    let keeps_grants = batch.names().any(|it| it.0 == "ReferenceGrant" && latest.get(it.0, &it.1).is_some());
+    let lacks_only_contents =
+        !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| CONTENT_KINDS.contains(kind));
+    for name @ (kind, key) in batch.names() {
+        let (old, new) = (served.get(kind, key), latest.get(kind, key));
+        let is_urgent = match (&old, &new) {
+            (_, Some(AnyObject::AccessPolicy(new))) => {
+                let is_edit = batch.was_served(name);
+                let policy = restriction(served.access_policies.get(key).filter(|_| is_edit), new);
+                serve(view, &if is_edit { edit_of(name) } else { name.clone() }, policy);
+                continue;
+            }
+            (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
+                let slice = EndpointSlice { endpoints: new.endpoints.clone(), ..EndpointSlice::clone(old) };
+                serve(view, name, Some(AnyObject::EndpointSlice(slice.into())));
+                continue;
+            }
+            (Some(_), _) if is_route(kind) && !is_same_object(old.as_ref(), new.as_ref()) => {
+                let is_replaced = new.is_none() && !Hosts::of(&[&served], name).own.is_disjoint(new_hosts);
+                if !keeps_routes && !is_replaced && guards_of(&served, name).is_empty() {
+                    serve(view, name, None);
+                }
+                continue;
+            }
+            (_, Some(AnyObject::Secret(_) | AnyObject::ClusterTrustBundle(_))) => true,
+            (_, Some(AnyObject::ConfigMap(new))) => new
+                .data
+                .iter()
+                .flatten()
+                .any(|(entry, _)| entry == AUTHORITY_ENTRY || entry == REVOCATION_ENTRY),
+            (Some(AnyObject::Secret(old)), None) => {
+                old.type_.as_deref() != Some(TLS_SECRET_TYPE) && contents.is_referred_to(name)
+            }
+            (Some(AnyObject::ReferenceGrant(_)), None) => !keeps_grants,
+            _ if GUARD_KINDS.contains(kind) && !batch.was_served(name) => true,
+            // The served version keeps the targets that it has.
+            (_, Some(_)) if *kind == "BackendTLSPolicy" || loses_guard(name) => {
+                serve(view, &edit_of(name), new);
+                continue;
+            }
+            (_, Some(_)) if GUARD_KINDS.contains(kind) => true,
+            _ if lacks_only_contents && contents.is_awaited_by(name) => {
+                Referred::adds_guard(&served, &latest, name)
+            }
+            (Some(AnyObject::Ingress(old)), Some(AnyObject::Ingress(new))) => {
+                let [before, after] =
+                    [old, new].map(|it| BTreeSet::from_iter(it.metadata.annotations.iter().flatten()));
+                let adds_guard = after.difference(&before).any(|(name, _)| may_be_guard_annotation(name));
+                old.spec == new.spec && before.is_subset(&after) && adds_guard
+            }
+            _ => false,
+        };
+        if is_urgent {
+            serve(view, name, new);
+        }
+    }
+}
+
+/// Returns whether both exist, and the object was not deleted in between.
+pub fn is_same_object(old: Option<&AnyObject>, new: Option<&AnyObject>) -> bool {
+    old.zip(new).is_some_and(|(old, new)| old.metadata().uid == new.metadata().uid)
+}
+
+/// Serves a version of an object under a name, unless it is served already.
+pub fn serve(view: &mut View, name: &ObjectRef, mut object: Option<AnyObject>) {
+    if let Some(metadata) = object.as_mut().filter(|it| it.key() != name.1).map(AnyObject::metadata_mut) {
+        (metadata.name, metadata.uid, metadata.resource_version) = (Some(name.1.name.clone()), None, None);
+    }
+    if view.served.objects.get(name.0, &name.1) != object {
+        let mut objects = ObjectSet::default();
+        object.into_iter().for_each(|object| _ = objects.insert(object));
+        view.serve(&objects, name);
+    }
+}
+
+/// Returns a policy that refuses what `new` refuses while `old` stays in force, and replaces no other; `None` if `old` suffices.
+fn restriction(old: Option<&Arc<AccessPolicy>>, new: &AccessPolicy) -> Option<AnyObject> {
+    let mut policy = new.clone();
+    let spec = &mut policy.spec;
+    // A client cannot be expected to pass the same login twice.
+    if let Some(old) = old.map(|old| &old.spec) {
+        let (mut retargeted, mut with_new_rules) = (old.clone(), old.clone());
+        retargeted.target_refs.clone_from(&spec.target_refs);
+        (with_new_rules.addresses, with_new_rules.authorization) =
+            (spec.addresses.clone(), spec.authorization.clone());
+        if retargeted == *spec {
+            spec.target_refs.retain(|target| !old.target_refs.contains(target));
+            spec.target_selectors.clear();
+            spec.target_refs.first()?;
+        } else if with_new_rules == *spec {
+            (spec.authentication, spec.external, spec.trusted_addresses) = (None, None, Vec::new());
+        }
+    }
+    spec.additive = Some(true);
+    Some(AnyObject::AccessPolicy(policy.into()))
+}

@@ -1,0 +1,194 @@
+//! Finds the collections that can affect a change: what the object refers to, what refers to it, and the policies of all these.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering::Relaxed;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Role};
+use serde_json::Value;
+
+use crate::object::ObjectRef;
+use crate::watch::contents::CONTENT_KINDS;
+use crate::watch::references::{Collection, PARENT_KINDS, Reference, backends_of, references, spec};
+use crate::watch::view::View;
+
+/// The policies that can refuse or encrypt requests: three for routes and their parents, and two for backends.
+pub const GUARD_KINDS: [&str; 5] =
+    ["AccessPolicy", "RateLimitPolicy", "TrafficPolicy", "BackendPolicy", "BackendTLSPolicy"];
+/// The kinds that workloads are made from.
+const WORKLOAD_KINDS: [&str; 4] = ["Gateway", "GatewayClass", "ListenerSet", "PosternParameters"];
+/// Groups of kinds whose objects can replace each other.
+const PEERS: [&[&str]; 3] = [
+    &["GRPCRoute", "HTTPRoute", "Ingress"],
+    &["Gateway", "ListenerSet"],
+    &["BackendPolicy", "BackendTLSPolicy"],
+];
+/// The fields of a route or its parent that change neither which requests it takes nor where they can go.
+const TUNING_FIELDS: [&str; 8] = [
+    "certificateRefs",
+    "infrastructure",
+    "requestHeaderModifier",
+    "responseHeaderModifier",
+    "retry",
+    "sessionPersistence",
+    "timeouts",
+    "weight",
+];
+
+/// Returns whether a kind is a route or an Ingress.
+pub fn is_route(kind: &str) -> bool {
+    KindInfo::find(kind).is_some_and(|info| matches!(info.role, Role::Route | Role::Ingress))
+}
+
+/// Returns the collections of the guards that apply to the requests of a collection.
+pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
+    let kinds = match collection.kind {
+        "Gateway" | "ListenerSet" => &GUARD_KINDS[..3],
+        "Service" | "ServiceImport" | "XBackend" => &GUARD_KINDS[3..],
+        kind if is_route(kind) => &GUARD_KINDS,
+        _ => &[],
+    };
+    kinds.iter().map(|kind| collection.with(kind))
+}
+
+/// Returns the targets of a policy. A selector yields an empty name.
+pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
+    let Some(policy) = objects.descendant(kind, key) else { return Vec::new() };
+    let named = policy.target_refs.iter().map(|it| (&it.kind, it.name.as_str()));
+    let all = named.chain(policy.target_selectors.iter().map(|it| (&it.kind, "")));
+    all.filter_map(|(kind, name)| Some((KindInfo::find(kind)?.kind, ObjectKey::new(&key.namespace, name))))
+        .collect()
+}
+
+/// Returns the collections that can affect the change of an object from the served version to that in `next`, each with whether
+/// it has to be listed.
+pub fn needs(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
+    let (served, own) = (&view.served.objects, Collection::of(name));
+    let (old, new) = (served.get(kind, key), next.get(kind, key));
+    let mut subjects = [targets(served, name), targets(next, name)].concat();
+    let is_policy = !subjects.is_empty();
+    match new.as_ref().or(old.as_ref()) {
+        Some(AnyObject::EndpointSlice(slice)) => subjects.extend(backends_of(slice)),
+        Some(AnyObject::ReferenceGrant(_) | AnyObject::IngressClass(_)) => subjects.push(any_in(&own)),
+        _ => subjects.push(name.clone()),
+    }
+    let mut all = BTreeSet::from_iter(subjects.iter().flat_map(|it| view.index.referrers(it)).cloned());
+    // What only a waiting object refers to must not go before that object's next edit arrives.
+    all.extend(
+        subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
+    );
+    if all.is_empty() && !is_policy && !is_route(kind) && !PARENT_KINDS.contains(kind) {
+        return BTreeMap::new();
+    }
+    // Parents and classes only stand between the object and what uses it.
+    let is_data = CONTENT_KINDS.contains(kind) || *kind == "EndpointSlice";
+    close(&mut all, |it| {
+        let is_link =
+            matches!(it.kind, "GatewayClass" | "IngressClass") || it.kind == "ListenerSet" && !is_data;
+        view.index.referrers(&any_in(it)).take_while(|_| is_link).cloned().collect()
+    });
+    // Listeners select namespaces by their labels.
+    let tenants = all.iter().filter(|it| PARENT_KINDS.contains(kind) && !it.namespace.is_empty());
+    all.extend(Vec::from_iter(tenants.map(|it| it.with("Namespace"))));
+    all.extend(subjects.iter().filter(|subject| *subject != name).map(Collection::of));
+
+    // A namespace can have thousands of Services and Secrets, so a route lists them only if one that it names is missing.
+    let (mut resolved, mut missing) = (BTreeSet::new(), BTreeSet::new());
+    for reference in references(next, name).iter().filter(|it| it.target.0 != "EndpointSlice") {
+        let collection = Collection::of(&reference.target);
+        let slices = collection.kind.starts_with("Service").then(|| collection.with("EndpointSlice"));
+        match is_resolved(view, reference) {
+            Some(true) if is_route(kind) => &mut resolved,
+            Some(false) => &mut missing,
+            _ => &mut all,
+        }
+        .extend(slices.into_iter().chain([collection]));
+    }
+    let parents = references(served, name).into_iter().map(|it| Collection::of(&it.target));
+    all.extend(parents.filter(|it| PARENT_KINDS.contains(&it.kind)).chain(missing.iter().cloned()));
+    all.extend(kind.starts_with("Service").then(|| own.with("EndpointSlice")));
+    close(&mut all, |from| {
+        let is_followed = |to: &&Collection| {
+            PARENT_KINDS.contains(&to.kind) && !is_data
+                || from.kind == "IngressClass"
+                || WORKLOAD_KINDS.contains(kind) && WORKLOAD_KINDS.contains(&to.kind)
+        };
+        // ListenerSets add ports to the Service that parameters describe.
+        let referrers = view
+            .index
+            .referrers(&any_in(from))
+            .take_while(|_| *kind == "PosternParameters" || *kind == "GatewayClass");
+        let sets = referrers.filter(|it| it.kind == "ListenerSet");
+        view.index.targets(from).filter(is_followed).chain(sets).cloned().collect()
+    });
+    let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
+    let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
+    all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
+    let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
+    all.extend(peers.map(|peer| own.with(peer)));
+    // An Ingress replaces a route only once its class exists.
+    all.extend(
+        (old.is_some() && PEERS[0].contains(kind)).then(|| Collection::default().with("IngressClass")),
+    );
+
+    // A watch delivers its own changes in order. But an edit that names something missing may be outdated by now.
+    all.remove(&own);
+    all.extend((old.is_some() && !missing.is_empty()).then_some(own));
+    if !is_data && old.zip(new).is_some_and(|(old, new)| essence(kind, &old) == essence(kind, &new)) {
+        let is_failing = |it: &Collection| view.lists.sources_of(it).any(|it| it.is_failing.load(Relaxed));
+        let is_of_traffic =
+            |it: &Collection| is_route(it.kind) || GUARD_KINDS.contains(&it.kind) || it.kind == "Namespace";
+        all.retain(|it| {
+            if PARENT_KINDS.contains(kind) {
+                !is_of_traffic(it)
+            } else {
+                GUARD_KINDS.contains(&it.kind) && is_failing(it)
+            }
+        });
+    }
+    resolved.into_iter().map(|it| (it, false)).chain(all.into_iter().map(|it| (it, true))).collect()
+}
+
+fn any_in(collection: &Collection) -> ObjectRef {
+    (collection.kind, ObjectKey::new(&collection.namespace, ""))
+}
+
+/// Adds all that can be reached from a set.
+pub fn close<T: Clone + Ord>(all: &mut BTreeSet<T>, mut neighbors: impl FnMut(&T) -> Vec<T>) {
+    let mut open = Vec::from_iter(all.iter().cloned());
+    while let Some(next) = open.pop() {
+        open.extend(neighbors(&next).into_iter().filter(|neighbor| all.insert(neighbor.clone())));
+    }
+}
+
+/// Returns whether a Secret or ConfigMap exists, or a Service with that port and a ready endpoint; `None` for other kinds.
+fn is_resolved(view: &View, Reference { target: name @ (kind, key), port }: &Reference) -> Option<bool> {
+    if *kind != "Service" {
+        let exists = view.latest.get(kind, key).is_some() || view.latest.invalid.contains_key(name);
+        return CONTENT_KINDS.contains(kind).then_some(exists);
+    }
+    let mut ports =
+        view.latest.services.get(key).and_then(|it| it.spec.as_ref()?.ports.as_ref()).into_iter().flatten();
+    let has_port = ports.any(|it| *port == it.port || it.name.as_ref().is_some_and(|name| port == name));
+    Some(has_port && view.index.referrers(&("EndpointSlice", key.clone())).next().is_some())
+}
+
+/// Returns the parts of an object that can decide whether a request is served.
+fn essence<'a>(kind: &str, object: &'a AnyObject) -> impl PartialEq + use<'a> {
+    fn remove_tuning(value: &mut Value) {
+        match value {
+            Value::Array(items) => items.iter_mut().for_each(remove_tuning),
+            Value::Object(fields) => {
+                // A backend with the weight 0 has had no requests.
+                fields.retain(|name, value| !TUNING_FIELDS.contains(&name.as_str()) || *value == 0);
+                fields.values_mut().for_each(remove_tuning);
+            }
+            _ => {}
+        }
+    }
+    let (mut spec, metadata) = (spec(object), object.metadata());
+    if is_route(kind) || PARENT_KINDS.contains(&kind) {
+        remove_tuning(&mut spec);
+    }
+    (spec, &metadata.uid, &metadata.labels, &metadata.annotations)
+}

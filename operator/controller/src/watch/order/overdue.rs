@@ -1,0 +1,115 @@
+//! Reports the changes that wait, and has the urgent ones of stuck batches served.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::ObjectKey;
+use postern_translate::kinds::ObjectSet;
+use postern_translate::selects;
+
+use super::Order;
+use super::early::serve_urgent;
+use super::needs::{is_route, targets};
+use super::waits::Hosts;
+use crate::object::ObjectRef;
+use crate::telemetry::Telemetry;
+use crate::watch::contents::Contents;
+use crate::watch::references::Collection;
+use crate::watch::view::View;
+
+/// The changes that wait for unreadable kinds.
+#[derive(Debug, Default)]
+pub struct Overdue {
+    /// The versions that are not served.
+    pub objects: ObjectSet,
+    /// The served objects that keep an outdated version or policy, or that a waiting guard applies to.
+    pub affected: BTreeSet<ObjectRef>,
+    /// The kinds that they wait for.
+    pub kinds: BTreeSet<&'static str>,
+}
+
+impl Order {
+    /// Exports how many routes wait, and since when anything does. No tenant can raise the alert on that age.
+    pub fn export(&self, latest: &ObjectSet, telemetry: &Telemetry) {
+        let routes = self
+            .batches
+            .values()
+            .flat_map(|batch| batch.names())
+            .filter(|(kind, key)| is_route(kind) && latest.get(kind, key).is_some());
+        telemetry.waiting_routes.set(routes.count().try_into().unwrap_or(i64::MAX));
+        let shared = self.batches.values().filter(|batch| !batch.is_isolated);
+        telemetry
+            .watch_ages
+            .set_waiting_since(shared.flat_map(|it| it.changes.values()).map(|it| it.since).min());
+    }
+
+    pub(super) fn handle_stuck(&mut self, view: &mut View, contents: &Contents) {
+        let mut stuck = BTreeMap::new();
+        for (namespace, batch) in &mut self.batches {
+            batch.stuck_on.extend(&batch.unreadable);
+            if batch.is_isolated || !batch.stuck_on.is_empty() {
+                stuck.insert(namespace.clone(), batch.unreadable.clone());
+            }
+        }
+        if stuck == self.stuck && (stuck.is_empty() || !self.has_changed) {
+            return;
+        }
+        let names = self.batches.values().flat_map(|batch| batch.names());
+        let new_hosts = names.flat_map(|name| Hosts::of(&[&view.latest], name).own).collect();
+        let mut overdue = Overdue::default();
+        for (namespace, batch) in self.batches.iter_mut().filter(|(it, _)| stuck.contains_key(*it)) {
+            let kinds = batch.stuck_on.clone();
+            if !kinds.is_empty() && !self.stuck.contains_key(namespace) {
+                let changes = batch.names().count();
+                tracing::warn!(
+                    ?kinds,
+                    changes,
+                    namespace,
+                    "changes wait until the watches of these kinds have caught up"
+                );
+            }
+            for name in batch.names().filter(|_| !kinds.is_empty()) {
+                overdue.objects.copy_from(&view.latest, name.0, &name.1);
+                let of_policy = [&view.served.objects, &view.latest].map(|it| served_targets(view, it, name));
+                overdue.affected.extend(
+                    of_policy.into_iter().flatten().chain(batch.was_served(name).then(|| name.clone())),
+                );
+            }
+            overdue.kinds.extend(kinds);
+            let is_moving_again = batch.unreadable.is_empty() && batch.cut.is_some();
+            if is_moving_again {
+                continue;
+            }
+            // A version from before the cut must not replace a newer one that is served early.
+            if !batch.later.is_empty() {
+                batch.reopen(&view.latest, 0);
+                self.deadline = Some(tokio::time::Instant::now());
+            }
+            serve_urgent(view, contents, batch, &new_hosts);
+            // Objects that came and went must not pile up.
+            let exists = |it: &ObjectSet, name: &ObjectRef| {
+                it.get(name.0, &name.1).is_some() || it.invalid.contains_key(name)
+            };
+            batch.changes.retain(|name, it| {
+                it.was_served || exists(&view.served.objects, name) || exists(&view.latest, name)
+            });
+        }
+        view.served.waiting = (!overdue.kinds.is_empty()).then(|| Arc::new(overdue));
+        (self.stuck, self.has_changed) = (stuck, false);
+    }
+}
+
+/// Returns the served objects that a policy in `objects` names or selects.
+fn served_targets(view: &View, objects: &ObjectSet, policy: &ObjectRef) -> Vec<ObjectRef> {
+    let selectors = objects.descendant(policy.0, &policy.1).map_or(&[][..], |it| it.target_selectors);
+    let mut all = Vec::new();
+    for target @ (kind, key) in &targets(objects, policy) {
+        let candidates = view.lists.names(&Collection::of(target)).take_while(|_| key.name.is_empty());
+        let candidates = candidates
+            .filter_map(|name| view.served.objects.get(kind, &ObjectKey::new(&key.namespace, name)));
+        let selected =
+            candidates.filter(|object| selectors.iter().any(|it| selects(it, kind, object.metadata())));
+        all.extend(selected.chain(view.served.objects.get(kind, key)).map(|object| (*kind, object.key())));
+    }
+    all
+}

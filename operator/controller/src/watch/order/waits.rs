@@ -1,0 +1,114 @@
+//! Finds the batches that wait for those of other namespaces.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::{ObjectKey, RouteName};
+use postern_translate::ingress::fields;
+use postern_translate::kinds::ObjectSet;
+
+use super::batch::{Batch, Change};
+use super::needs::close;
+use crate::object::ObjectRef;
+use crate::watch::references::Collection;
+
+/// The hosts of a route or an Ingress. The name of a parent or of its listener stands for all hosts of that.
+#[derive(Clone, Default)]
+pub struct Hosts {
+    /// Those that it asks for.
+    pub own: BTreeSet<String>,
+    /// The wildcards and parents whose routes would get its requests without it.
+    pub wider: BTreeSet<String>,
+}
+
+impl Hosts {
+    /// Returns those of an object in all of these states.
+    pub fn of(states: &[&ObjectSet], (kind, key): &ObjectRef) -> Self {
+        let (mut own, mut wider) = (BTreeSet::new(), BTreeSet::new());
+        for objects in states {
+            if let Some(ingress) = objects.ingresses.get(key).filter(|_| *kind == "Ingress") {
+                own.extend(fields::hosts(ingress));
+                wider.insert(String::new());
+            }
+            let route =
+                kind.parse().ok().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
+            let Some(route) = route else { continue };
+            own.extend(route.hostnames.iter().cloned());
+            for parent in route.parent_refs {
+                let name = ObjectKey::new(parent.namespace.as_ref().unwrap_or(&key.namespace), &parent.name);
+                let listener = format!("{name}/{}", parent.section_name.as_deref().unwrap_or_default());
+                own.extend(route.hostnames.is_empty().then(|| listener.clone()));
+                wider.extend([listener, format!("{name}/")]);
+            }
+        }
+        wider.extend(
+            own.iter().flat_map(|host| host.match_indices('.').map(|(at, _)| format!("*{}", &host[at..]))),
+        );
+        Self { own, wider }
+    }
+}
+
+/// Which batches wait for which. A batch is known by its position.
+pub struct Waits {
+    /// For each batch, the confirmed ones that an older change in it can affect.
+    waiters: Vec<Vec<usize>>,
+    /// Those that wait for a change after the cut of another.
+    pub beyond_cut: BTreeSet<usize>,
+}
+
+#[derive(Clone, Copy)]
+struct Entry<'a> {
+    batch: usize,
+    change: &'a Change,
+    is_later: bool,
+}
+
+impl Waits {
+    /// Compares what the confirmed batches need with the changes of all others.
+    pub fn new(batches: &[&mut Batch]) -> Self {
+        let mut by_collection = BTreeMap::<Collection, Vec<Entry<'_>>>::new();
+        let mut by_host = BTreeMap::<&String, Vec<Entry<'_>>>::new();
+        for (position, batch) in batches.iter().enumerate().filter(|(_, batch)| !batch.is_isolated) {
+            for (changes, is_later) in [(&batch.changes, false), (&batch.later, true)] {
+                for (name, change) in changes {
+                    let entry = Entry { batch: position, change, is_later };
+                    by_collection.entry(Collection::of(name)).or_default().push(entry);
+                    change
+                        .hosts
+                        .own
+                        .union(&change.hosts.wider)
+                        .for_each(|it| by_host.entry(it).or_default().push(entry));
+                }
+            }
+        }
+        let mut waits = Self { waiters: vec![Vec::new(); batches.len()], beyond_cut: BTreeSet::new() };
+        for (position, batch) in batches.iter().enumerate() {
+            let Some(confirmed) = batch.confirmed else { continue };
+            // An edit that needs no list moves no request to or from another route.
+            let is_listed = batch.needs.values().any(Option::is_some);
+            let hosts = BTreeSet::from_iter(
+                batch.changes.values().filter(|_| is_listed).flat_map(|it| &it.hosts.own),
+            );
+            let of_hosts = hosts.into_iter().filter_map(|host| by_host.get(host));
+            for other in batch.needs.keys().filter_map(|it| by_collection.get(it)).chain(of_hosts).flatten() {
+                let is_cut_off = other.is_later
+                    && batches[other.batch].confirmed.is_some()
+                    && batch.is_after_cut(other.change);
+                if other.batch == position || other.change.first > confirmed || is_cut_off {
+                    continue;
+                }
+                waits.beyond_cut.extend(other.is_later.then_some(position));
+                if waits.waiters[other.batch].last() != Some(&position) {
+                    waits.waiters[other.batch].push(position);
+                }
+            }
+        }
+        waits
+    }
+
+    /// Returns these batches, and all that wait for one of them, also indirectly.
+    pub fn behind(&self, batches: impl Iterator<Item = usize>) -> BTreeSet<usize> {
+        let mut all = batches.collect();
+        close(&mut all, |batch| self.waiters[*batch].clone());
+        all
+    }
+}

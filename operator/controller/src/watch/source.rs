@@ -1,0 +1,130 @@
+//! What one watch reads, for listing the same objects and for restarting it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use kube::Client;
+use kube::api::{ApiResource, DynamicObject, ListMeta, ListParams};
+use kube::core::{Request, Resource};
+use postern_config::ObjectKey;
+use serde::Deserialize;
+use tokio::sync::Notify;
+
+use super::contents::CONTENT_KINDS;
+use super::references::Collection;
+
+/// The objects of one watch.
+pub struct Source {
+    pub(super) client: Client,
+    pub(super) kind: &'static str,
+    pub(super) resource: ApiResource,
+    /// `None` is the whole cluster.
+    pub(super) namespace: Option<String>,
+    pub(super) field_selector: Option<String>,
+    /// Whether the last request of the watch has failed.
+    pub(super) is_failing: AtomicBool,
+    pub(super) restart: Notify,
+}
+
+/// The resource versions in one collection.
+#[derive(Default)]
+pub struct Versions {
+    /// Those of its objects.
+    pub by_name: BTreeMap<String, u64>,
+    /// That of the collection as a whole.
+    pub newest: u64,
+}
+
+/// The result of a list.
+#[derive(Default)]
+pub struct Listed {
+    collections: BTreeMap<Collection, BTreeMap<String, u64>>,
+    version: u64,
+}
+
+/// A page with only the fields that the API server itself validates, so that no object can keep it from being decoded.
+#[derive(Deserialize)]
+struct Page {
+    metadata: ListMeta,
+    items: Option<Vec<Item>>,
+}
+
+#[derive(Deserialize)]
+struct Item {
+    metadata: Identity,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Identity {
+    name: String,
+    namespace: String,
+    resource_version: Option<String>,
+}
+
+/// Returns a resource version as a number; 0 if it is none.
+pub fn version_number(version: Option<&str>) -> u64 {
+    version.and_then(|version| version.parse().ok()).unwrap_or(0)
+}
+
+impl Listed {
+    /// Takes out the part for one collection.
+    pub fn take(&mut self, collection: &Collection) -> Versions {
+        Versions { by_name: self.collections.remove(collection).unwrap_or_default(), newest: self.version }
+    }
+}
+
+impl Source {
+    /// Returns whether it watches a namespace, or the whole cluster if that is empty.
+    pub fn covers(&self, namespace: &str) -> bool {
+        // A tenant can write any text into a reference, and a list for it would fail for ever.
+        let is_name = namespace.len() <= 63
+            && namespace.bytes().all(|it| matches!(it, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        is_name && self.namespace.as_ref().is_none_or(|watched| watched == namespace)
+    }
+
+    /// Asks the watch to begin again with a list.
+    pub fn restart(&self) {
+        self.restart.notify_waiters();
+    }
+
+    /// Lists what some watches read of a namespace, or of all if that is empty. The result has every write that was complete before.
+    pub async fn list(sources: Vec<Arc<Self>>, namespace: String) -> kube::Result<Listed> {
+        let mut listed = Listed::default();
+        for source in sources {
+            source.add_to(&mut listed, &namespace).await.inspect_err(|error| {
+                tracing::debug!(kind = source.kind, namespace, %error, "cannot confirm that a watch is current");
+                // The watch would not notice the loss of this permission, since it is resumed without a list.
+                if matches!(error, kube::Error::Api(status) if status.code == 403) {
+                    source.restart();
+                }
+            })?;
+        }
+        Ok(listed)
+    }
+
+    async fn add_to(&self, listed: &mut Listed, namespace: &str) -> kube::Result<()> {
+        // `kubectl apply` copies the contents of an object into its metadata.
+        let mut params =
+            ListParams::default().limit(if CONTENT_KINDS.contains(&self.kind) { 100 } else { 500 });
+        let mut namespace = Some(namespace).filter(|namespace| !namespace.is_empty());
+        let by_name = namespace.take_if(|_| self.kind == "Namespace").map(|it| format!("metadata.name={it}"));
+        params.field_selector = by_name.or_else(|| self.field_selector.clone());
+        let request = Request::new(DynamicObject::url_path(&self.resource, namespace));
+        loop {
+            let request = request.list_metadata(&params).map_err(kube::Error::BuildRequest)?;
+            let page: Page = self.client.request(request).await?;
+            for Item { metadata } in page.items.into_iter().flatten() {
+                let name = (self.kind, ObjectKey::new(metadata.namespace, metadata.name));
+                let version = version_number(metadata.resource_version.as_deref());
+                listed.collections.entry(Collection::of(&name)).or_default().insert(name.1.name, version);
+            }
+            listed.version = version_number(page.metadata.resource_version.as_deref());
+            params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
+            if params.continue_token.is_none() {
+                return Ok(());
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+//! The two states of the cluster that the operator has: the latest that the watches have delivered, and the one that it serves.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_translate::kinds::{KindInfo, ObjectSet, Role};
+
+use super::lists::Lists;
+use super::references::{Collection, Index};
+use super::{ClusterState, WatchTarget};
+use crate::object::ObjectRef;
+use crate::telemetry::Telemetry;
+
+/// What the operator knows of the cluster.
+#[derive(Default)]
+pub struct View {
+    /// The objects as the watches have delivered them. Watches lag, so the cluster may never have had this combination.
+    pub latest: ObjectSet,
+    /// The state that is published.
+    pub served: ClusterState,
+    /// The references of the served objects.
+    pub index: Index,
+    /// Those of the latest objects, except for ConfigMaps and EndpointSlices.
+    pub latest_index: Index,
+    /// Tells how current `latest` is.
+    pub lists: Lists,
+    /// The watched namespaces that do not permit to read a kind.
+    pub refused: BTreeMap<WatchTarget, BTreeSet<String>>,
+    /// Gets a trace of each served change, once the operator has started.
+    pub telemetry: Option<Telemetry>,
+}
+
+impl View {
+    /// Serves an object as it is in `objects`, or no more if it is not there.
+    pub fn serve(&mut self, objects: &ObjectSet, name @ (kind, key): &ObjectRef) {
+        let served = &mut self.served;
+        served.revision += 1;
+        served.recent.add(kind, key);
+        if let Some(Telemetry { traces, .. }) = &self.telemetry {
+            match objects.get(kind, key) {
+                Some(object) => traces.changed(kind, &object, &served.objects, served.revision),
+                None => traces.deleted(kind, key, &served.objects, served.revision),
+            }
+        }
+        self.index.count(&served.objects, name, -1);
+        self.index.count(objects, name, 1);
+        copy(objects, &mut served.objects, name);
+    }
+
+    /// Serves the latest version of an object.
+    pub fn serve_latest(&mut self, name: &ObjectRef) {
+        self.serve(&self.latest.clone(), name);
+    }
+
+    /// Returns whether a watched namespace does not permit to read a collection.
+    pub fn is_refused(&self, collection: &Collection) -> bool {
+        let namespaces = self.refused.get(&WatchTarget { kind: collection.kind, managed: false });
+        namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
+    }
+
+    /// Returns the refused kinds that freeze a namespace (decision 95). What refers to any other kind fails closed without it.
+    pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<&'static str> {
+        let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
+        let freezes = |target: &WatchTarget| {
+            !target.is_optional() && target.kind != "Secret"
+                || KindInfo::find(target.kind).is_some_and(|info| info.role == Role::Descendant)
+        };
+        refused.map(|(target, _)| *target).filter(freezes).map(|target| target.kind).collect()
+    }
+}
+
+/// Makes one object of a set equal to that of another, including the reason for which it is left out.
+pub fn copy(from: &ObjectSet, to: &mut ObjectSet, name: &ObjectRef) {
+    to.copy_from(from, name.0, &name.1);
+    to.invalid.set(name, from.invalid.get(name).cloned());
+}
