@@ -12,6 +12,7 @@ mod convergence;
 mod election;
 mod generated;
 mod ingresses;
+mod law;
 mod memory;
 mod outages;
 mod own_policies;

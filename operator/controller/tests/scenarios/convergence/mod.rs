@@ -112,7 +112,7 @@ fn stop_after_each_write(prepare: fn(&Cluster), edit: fn(&Cluster)) {
 }
 
 /// Runs with a clock that stands still while anybody works, so that a minute takes no time.
-fn block_on<T>(run: impl Future<Output = T>) -> T {
+pub fn block_on<T>(run: impl Future<Output = T>) -> T {
     let runtime = runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
     runtime.expect("a runtime").block_on(run)
 }
