@@ -147,10 +147,10 @@ impl Contents {
             if is_first {
                 return !fetch.is_forbidden;
             }
-            // A served version that lacks the same Secret is no better than the latest.
-            self.referred
-                .referrers(name)
-                .any(|it| is_changed(it) && !Referred::named_by(served, it).contains(name))
+            // A served version that lacks the same forbidden Secret is no better than the latest.
+            self.referred.referrers(name).any(|it| {
+                is_changed(it) && !(fetch.is_forbidden && Referred::named_by(served, it).contains(name))
+            })
         });
         awaited
             .map(|((kind, _), it)| {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{AccessPolicy, EndpointSlice};
+use postern_translate::api::{AccessPolicy, AccessPolicySpec, EndpointSlice};
 use postern_translate::credential::TLS_SECRET_TYPE;
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use postern_translate::unread::may_be_guard_annotation;
@@ -16,8 +16,11 @@ use super::needs::{GUARD_KINDS, is_route};
 use super::waits::Hosts;
 use crate::object::ObjectRef;
 use crate::watch::contents::{CONTENT_KINDS, Contents};
-use crate::watch::references::{backends_of, references};
+use crate::watch::references::{backends_of, references, spec};
 use crate::watch::view::View;
+
+/// How many waiting versions of one guard are enforced, and how many guards that came and went while one batch has waited.
+const MAX_VERSIONS: usize = 8;
 
 /// Returns whether a change needs no batch: it is one of addresses, or brings or drops contents that no served object refers to.
 pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
@@ -40,9 +43,18 @@ pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
     }
 }
 
-/// Returns the name under which the waiting edit of a guard is enforced. No object of a cluster can have it.
-pub fn edit_of((kind, key): &ObjectRef) -> ObjectRef {
-    (kind, ObjectKey::new(&key.namespace, format!("{}(edited)", key.name)))
+/// Returns the names under which the waiting versions of a guard are enforced. No object of a cluster can have them.
+pub fn version_names((kind, key): &ObjectRef) -> impl Iterator<Item = ObjectRef> {
+    let numbers = (1..=MAX_VERSIONS).filter(|_| GUARD_KINDS.contains(kind));
+    numbers.map(|number| (*kind, ObjectKey::new(&key.namespace, format!("{}(edit-{number})", key.name))))
+}
+
+/// Enforces a version of a guard in addition to the earlier ones, which outdated routes may still need.
+fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
+    let Some(wanted) = version.as_ref().map(spec) else { return };
+    let names = Vec::from_iter([name.clone()].into_iter().chain(version_names(name)));
+    let fits = |it: &&ObjectRef| view.served.objects.get(it.0, &it.1).is_none_or(|it| spec(&it) == wanted);
+    serve(view, names.iter().find(fits).unwrap_or(&names[MAX_VERSIONS]), version);
 }
 
 /// Serves what cannot wait of a batch that is stuck. `new_hosts` are those of all waiting routes that may replace another.
@@ -56,13 +68,12 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     let keeps_grants = batch.names().any(|it| it.0 == "ReferenceGrant" && latest.get(it.0, &it.1).is_some());
     let lacks_only_contents =
         !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| CONTENT_KINDS.contains(kind));
+    let mut abandoned = 0;
     for name @ (kind, key) in batch.names() {
         let (old, new) = (served.get(kind, key), latest.get(kind, key));
         let is_urgent = match (&old, &new) {
             (_, Some(AnyObject::AccessPolicy(new))) => {
-                let is_edit = batch.was_served(name);
-                let policy = restriction(served.access_policies.get(key).filter(|_| is_edit), new);
-                serve(view, &if is_edit { edit_of(name) } else { name.clone() }, policy);
+                add_version(view, name, restriction(served.access_policies.get(key), new));
                 continue;
             }
             (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
@@ -87,10 +98,15 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
                 old.type_.as_deref() != Some(TLS_SECRET_TYPE) && contents.is_referred_to(name)
             }
             (Some(AnyObject::ReferenceGrant(_)), None) => !keeps_grants,
-            _ if GUARD_KINDS.contains(kind) && !batch.was_served(name) => true,
-            // The served version keeps the targets that it has.
+            (Some(_), None) if GUARD_KINDS.contains(kind) && !batch.was_served(name) => {
+                abandoned += 1;
+                version_names(name)
+                    .filter(|_| abandoned > MAX_VERSIONS)
+                    .for_each(|it| serve(view, &it, None));
+                abandoned > MAX_VERSIONS
+            }
             (_, Some(_)) if *kind == "BackendTLSPolicy" || loses_guard(name) => {
-                serve(view, &edit_of(name), new);
+                add_version(view, name, new);
                 continue;
             }
             (_, Some(_)) if GUARD_KINDS.contains(kind) => true,
@@ -132,8 +148,9 @@ pub fn serve(view: &mut View, name: &ObjectRef, mut object: Option<AnyObject>) {
 fn restriction(old: Option<&Arc<AccessPolicy>>, new: &AccessPolicy) -> Option<AnyObject> {
     let mut policy = new.clone();
     let spec = &mut policy.spec;
+    spec.additive = Some(true);
     // A client cannot be expected to pass the same login twice.
-    if let Some(old) = old.map(|old| &old.spec) {
+    if let Some(old) = old.map(|old| AccessPolicySpec { additive: Some(true), ..old.spec.clone() }) {
         let (mut retargeted, mut with_new_rules) = (old.clone(), old.clone());
         retargeted.target_refs.clone_from(&spec.target_refs);
         (with_new_rules.addresses, with_new_rules.authorization) =
@@ -146,6 +163,5 @@ fn restriction(old: Option<&Arc<AccessPolicy>>, new: &AccessPolicy) -> Option<An
             (spec.authentication, spec.external, spec.trusted_addresses) = (None, None, Vec::new());
         }
     }
-    spec.additive = Some(true);
     Some(AnyObject::AccessPolicy(policy.into()))
 }

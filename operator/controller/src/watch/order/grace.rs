@@ -2,6 +2,7 @@
 //! the cluster itself passes through an open state, which is then never served.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use postern_config::{ObjectKey, RouteName};
@@ -35,7 +36,11 @@ struct Balance {
 
 /// The recent changes of guards in one namespace.
 #[derive(Default)]
-pub struct Grace(BTreeMap<Attachment, Balance>);
+pub struct Grace {
+    balances: BTreeMap<Attachment, Balance>,
+    /// The deleted routes that have a guarded successor, and until when that is remembered.
+    renamed: BTreeMap<ObjectRef, Instant>,
+}
 
 impl Grace {
     /// Notes the change of an object from `before` to the latest state. Returns whether a guard was lost.
@@ -46,8 +51,19 @@ impl Grace {
         };
         let [old, new] =
             [before, latest].map(|it| if is_target { guards_of(it, name) } else { attachments(it, name) });
+        // Waiting would only keep the other routes of a release on backends that it is removing.
+        let is_guarded = !old.is_empty() || !self.balances.is_empty();
+        if is_target
+            && is_guarded
+            && latest.get(name.0, &name.1).is_none()
+            && is_renamed(before, latest, name)
+        {
+            self.renamed.insert(name.clone(), Instant::now() + GRACE);
+        } else {
+            self.renamed.remove(name);
+        }
         for entry @ (attachment, guard) in old.symmetric_difference(&new) {
-            let balance = self.0.entry(attachment.clone()).or_default();
+            let balance = self.balances.entry(attachment.clone()).or_default();
             balance.until = Some(Instant::now() + GRACE);
             if old.contains(entry) {
                 // Guards that came together do not replace each other.
@@ -67,10 +83,11 @@ impl Grace {
     pub fn end(&mut self, latest: &ObjectSet, with_deleted: bool) -> Option<Instant> {
         let counts =
             |(kind, key): &ObjectRef| with_deleted || key.name.is_empty() || latest.get(kind, key).is_some();
-        let losses = self
-            .0
-            .iter()
-            .filter(|(it, balance)| balance.lost.len() > balance.gained.len() && counts(&it.target));
+        let losses = self.balances.iter().filter(|(it, balance)| {
+            balance.lost.len() > balance.gained.len()
+                && counts(&it.target)
+                && !self.renamed.contains_key(&it.target)
+        });
         let end = losses.filter_map(|(_, balance)| balance.until).max();
         self.expire();
         end
@@ -78,9 +95,36 @@ impl Grace {
 
     /// Forgets the changes that are older than the grace period. Returns whether any is left.
     pub fn expire(&mut self) -> bool {
-        self.0.retain(|_, balance| balance.until > Some(Instant::now()));
-        !self.0.is_empty()
+        self.balances.retain(|_, balance| balance.until > Some(Instant::now()));
+        self.renamed.retain(|_, until| *until > Instant::now());
+        !self.balances.is_empty()
     }
+}
+
+/// Returns whether a guarded route of the same namespace has exactly the requests of a deleted HTTPRoute or Ingress.
+fn is_renamed(before: &ObjectSet, latest: &ObjectSet, (kind, key): &ObjectRef) -> bool {
+    let is_guarded = |key: &ObjectKey| !guards_of(latest, &(kind, key.clone())).is_empty();
+    match before.get(kind, key) {
+        Some(AnyObject::HttpRoute(old)) => neighbors(&latest.http_routes, key).any(|(key, new)| {
+            let [old_matches, new_matches] =
+                [&old, new].map(|it| it.spec.rules.iter().map(|rule| &rule.matches));
+            (&old.spec.hostnames, &old.spec.parent_refs) == (&new.spec.hostnames, &new.spec.parent_refs)
+                && old_matches.eq(new_matches)
+                && is_guarded(key)
+        }),
+        Some(AnyObject::Ingress(old)) => {
+            neighbors(&latest.ingresses, key).any(|(key, new)| old.spec == new.spec && is_guarded(key))
+        }
+        _ => false,
+    }
+}
+
+/// Returns the objects in the namespace of another.
+fn neighbors<'a, T>(
+    objects: &'a Objects<T>,
+    of: &ObjectKey,
+) -> impl Iterator<Item = (&'a ObjectKey, &'a Arc<T>)> {
+    objects.range(ObjectKey::new(&of.namespace, "")..).take_while(|(key, _)| key.namespace == of.namespace)
 }
 
 /// Returns what a guard is attached to, each with the name of the guard.
@@ -115,10 +159,7 @@ fn attached<S: DescendantSpec>(
     (kind, key): &ObjectRef,
     object: &AnyObject,
 ) -> impl Iterator<Item = ObjectRef> {
-    let local = policies
-        .range(ObjectKey::new(&key.namespace, "")..)
-        .take_while(|(it, _)| it.namespace == key.namespace);
-    let attached = local.filter(|(_, policy)| {
+    let attached = neighbors(policies, key).filter(|(_, policy)| {
         policy.spec.target_refs().iter().any(|it| it.kind == *kind && it.name == key.name)
             || policy.spec.target_selectors().iter().any(|it| selects(it, kind, object.metadata()))
     });

@@ -150,7 +150,7 @@ impl Order {
         for name in batch.changes.keys() {
             // The latest version may have a newer status.
             view.serve(if batch.later.contains_key(name) { &batch.objects } else { &latest }, name);
-            early::serve(view, &early::edit_of(name), None);
+            early::version_names(name).for_each(|version| early::serve(view, &version, None));
         }
         self.has_changed = true;
         // A part of a frozen namespace is not safe to serve without the rest.

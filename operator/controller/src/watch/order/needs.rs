@@ -134,7 +134,11 @@ pub fn needs(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> B
     // A watch delivers its own changes in order. But an edit that names something missing may be outdated by now.
     all.remove(&own);
     all.extend((old.is_some() && !missing.is_empty()).then_some(own));
-    if !is_data && old.zip(new).is_some_and(|(old, new)| essence(kind, &old) == essence(kind, &new)) {
+    // A policy is equal to its served version if it was served early, and still needs its lists.
+    if !is_data
+        && !is_policy
+        && old.zip(new).is_some_and(|(old, new)| essence(kind, &old) == essence(kind, &new))
+    {
         let is_failing = |it: &Collection| view.lists.sources_of(it).any(|it| it.is_failing.load(Relaxed));
         let is_of_traffic =
             |it: &Collection| is_route(it.kind) || GUARD_KINDS.contains(&it.kind) || it.kind == "Namespace";

@@ -9,7 +9,7 @@ use postern_translate::selects;
 
 use super::Order;
 use super::early::serve_urgent;
-use super::needs::{is_route, targets};
+use super::needs::{GUARD_KINDS, is_route, targets};
 use super::waits::Hosts;
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
@@ -61,7 +61,9 @@ impl Order {
             let kinds = batch.stuck_on.clone();
             if !kinds.is_empty() && !self.stuck.contains_key(namespace) {
                 let changes = batch.names().count();
+                // Log filters may name the released target.
                 tracing::warn!(
+                    target: "postern_controller::watch::order::rounds",
                     ?kinds,
                     changes,
                     namespace,
@@ -69,7 +71,9 @@ impl Order {
                 );
             }
             for name in batch.names().filter(|_| !kinds.is_empty()) {
-                overdue.objects.copy_from(&view.latest, name.0, &name.1);
+                if batch.was_served(name) || !GUARD_KINDS.contains(&name.0) {
+                    overdue.objects.copy_from(&view.latest, name.0, &name.1);
+                }
                 let of_policy = [&view.served.objects, &view.latest].map(|it| served_targets(view, it, name));
                 overdue.affected.extend(
                     of_policy.into_iter().flatten().chain(batch.was_served(name).then(|| name.clone())),

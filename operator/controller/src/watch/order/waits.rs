@@ -11,7 +11,7 @@ use super::needs::close;
 use crate::object::ObjectRef;
 use crate::watch::references::Collection;
 
-/// The hosts of a route or an Ingress. The name of a parent or of its listener stands for all hosts of that.
+/// The hosts of a route, an Ingress or their parent. The name of a parent or of its listener stands for all hosts of that.
 #[derive(Clone, Default)]
 pub struct Hosts {
     /// Those that it asks for.
@@ -28,6 +28,12 @@ impl Hosts {
             if let Some(ingress) = objects.ingresses.get(key).filter(|_| *kind == "Ingress") {
                 own.extend(fields::hosts(ingress));
                 wider.insert(String::new());
+            }
+            let of_class = objects.ingresses.values().take_while(|_| *kind == "IngressClass");
+            let of_class = of_class.filter(|it| fields::class(it).is_none_or(|class| class == key.name));
+            own.extend(of_class.flat_map(|ingress| fields::hosts(ingress)));
+            if let Some(set) = objects.listener_sets.get(key).filter(|_| *kind == "ListenerSet") {
+                own.extend(set.spec.listeners.iter().filter_map(|listener| listener.hostname.clone()));
             }
             let route =
                 kind.parse().ok().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));

@@ -82,8 +82,6 @@ pub struct Network {
     seed: u64,
     began: Instant,
     state: Arc<Mutex<State>>,
-    /// Each list under way holds a clone.
-    listing: Arc<Arc<()>>,
 }
 
 struct State {
@@ -94,19 +92,21 @@ struct State {
     /// The version up to which the watch of each collection has delivered.
     delivered: BTreeMap<Scope, u64>,
     lists: Vec<Scope>,
+    /// Each list under way holds a clone.
+    listing: Arc<()>,
 }
 
 impl Network {
     pub fn new(cluster: Cluster, seed: u64, pace: Pace) -> Self {
-        let state =
-            State { pace, faults: vec![], watches: vec![], delivered: BTreeMap::new(), lists: vec![] };
-        Self {
-            cluster,
-            seed,
-            began: Instant::now(),
-            state: Arc::new(Mutex::new(state)),
+        let state = State {
+            pace,
+            faults: vec![],
+            watches: vec![],
+            delivered: BTreeMap::new(),
+            lists: vec![],
             listing: Arc::default(),
-        }
+        };
+        Self { cluster, seed, began: Instant::now(), state: Arc::new(Mutex::new(state)) }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -140,7 +140,7 @@ impl Network {
 
     /// Returns whether a list is under way.
     pub fn is_listing(&self) -> bool {
-        Arc::strong_count(&*self.listing) > 1
+        Arc::strong_count(&self.state().listing) > 1
     }
 
     /// Returns whether a watch has delivered a version, or the operator has not begun to read the collection.
@@ -218,7 +218,7 @@ impl Network {
 
     /// Lists the objects as of some moment between the request and the response.
     async fn list(&self, scope: Scope, request: Request<Body>) -> Result<Answer, Infallible> {
-        let _under_way = Arc::clone(&*self.listing);
+        let _under_way = Arc::clone(&self.state().listing);
         let mut rng = self.rng((&scope, self.began.elapsed().as_secs()));
         let time = rng.u64(self.state().pace.lists.clone());
         let before = rng.u64(..=time);

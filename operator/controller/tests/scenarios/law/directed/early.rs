@@ -5,7 +5,7 @@ use postern_translate::kinds::ObjectSet;
 use super::{
     ADMIN, ALL, BROKEN, Client, Effect, FORBIDDEN, HOME, MEMBERS, NEIGHBOR, Object, Outcome, Probe, REPORTS,
     StatusCode, World, admin, app, certificate, gateway, guard, home, listeners, pass, policy, reports,
-    route, rule, secret, serving, slice, web,
+    route, rule, secret, serving, shared_guard, slice, web,
 };
 
 const MEMBER: Probe = Probe(ADMIN.0, Client::Member);
@@ -116,7 +116,7 @@ async fn tenant_that_keeps_losing_guards_or_refuses_the_operator_stops_no_other(
         world.put(&route("a", "squatter", "b.test", &[rule("/other", &app("a"))]));
         world.put(&web(1, "").with_metadata("labels: {release: two}"));
         world.put(&home("b"));
-        for _ in 0..35 {
+        for _ in 0..22 {
             world.put(&guard(1));
             world.delete(&guard(1));
             pass(1_000).await;
@@ -150,13 +150,17 @@ async fn wildcard_does_not_overtake_the_protected_route_of_another_namespace() {
 #[tokio::test(start_paused = true)]
 async fn guards_and_secrets_that_come_and_go_do_not_pile_up() {
     let world = stuck(&[]).await;
-    for name in ["one", "two", "three"] {
+    for number in 1..=12 {
+        let name = &format!("keys{number}");
         let keys = Object::new("Secret", "a", name, "stringData: {member: key}");
         let settings = format!("authentication: {{anyOf: [{{apiKey: {{secretRefs: [{{name: {name}}}]}}}}]}}");
         let guard = policy("AccessPolicy", name, &[&admin(1)], &settings);
         world.release(&[keys, guard.clone()], &[]).await;
         pass(500).await;
-        assert_eq!((served(&world).access_policies.len(), served(&world).secrets.len()), (1, 2));
+        assert_eq!(
+            (served(&world).access_policies.len(), served(&world).secrets.len()),
+            (number.min(9), number.min(9) + 1)
+        );
         world.delete(&guard);
     }
 }
@@ -173,4 +177,33 @@ async fn moved_backend_tls_applies_to_both_targets() {
     pass(500).await;
     assert_eq!(outcomes(&world, [Probe(HOME.0, Client::Cleartext)]), [Outcome::Refused("encrypted")]);
     assert_eq!(served(&world).backend_tls_policies.len(), 2);
+}
+
+#[tokio::test(start_paused = true)]
+async fn guard_that_applies_early_stays_while_its_deleted_route_is_served() {
+    let world = stuck(&[]).await;
+    let [old, new] = [1, 2].map(admin);
+    for (applied, deleted) in [
+        (vec![shared_guard(&[&old])], vec![]),
+        (vec![shared_guard(&[&old, &new]), new.clone()], vec![old.clone()]),
+        (vec![shared_guard(&[&new])], vec![]),
+        (vec![guard(2)], vec![shared_guard(&[&new])]),
+    ] {
+        world.release(&applied, &deleted).await;
+        pass(7_000).await;
+        assert_eq!(outcomes(&world, [ADMIN, MEMBER]), [FORBIDDEN, Outcome::Admitted]);
+    }
+    pass(40_000).await;
+    assert!(world.judge().is_current());
+}
+
+#[tokio::test(start_paused = true)]
+async fn completed_rename_of_a_protected_route_delays_nothing() {
+    for deleted in [[guard(1), admin(1)], [admin(1), guard(1)]] {
+        let world = serving(ALL, 20, &[home("a"), admin(1), guard(1)]).await;
+        world.release(&[guard(2), admin(2), reports()], &deleted).await;
+        pass(500).await;
+        assert!(world.judge().is_current());
+        assert_eq!(world.judge().breaches, [].into());
+    }
 }
