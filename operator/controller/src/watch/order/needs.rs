@@ -113,13 +113,16 @@ pub fn needs(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> B
                 || from.kind == "IngressClass"
                 || WORKLOAD_KINDS.contains(kind) && WORKLOAD_KINDS.contains(&to.kind)
         };
-        // ListenerSets add ports to the Service that parameters describe.
-        let referrers = view
-            .index
-            .referrers(&any_in(from))
-            .take_while(|_| *kind == "PosternParameters" || *kind == "GatewayClass");
-        let sets = referrers.filter(|it| it.kind == "ListenerSet");
-        view.index.targets(from).filter(is_followed).chain(sets).cloned().collect()
+        let siblings =
+            view.index.referrers(&any_in(from)).take_while(|_| from.kind == "Gateway" && !is_route(kind));
+        let siblings = siblings.filter(|it| match *kind {
+            // They add ports to the Service that parameters describe.
+            "GatewayClass" | "PosternParameters" => it.kind == "ListenerSet",
+            // They may have taken over the hosts of its Ingresses.
+            "IngressClass" => old.is_some() && PEERS[0].contains(&it.kind),
+            _ => false,
+        });
+        view.index.targets(from).filter(is_followed).chain(siblings).cloned().collect()
     });
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
     let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
