@@ -17,7 +17,7 @@ use super::write_buffer::WriteBuffer;
 
 /// A stream with buffers. Everything that is written goes behind `out`.
 pub(crate) struct Buffered {
-    transport: Transport,
+    pub(super) transport: Transport,
     /// Bytes that were read ahead, to be read again.
     pub(super) unread: BytesMut,
     /// Bytes to be written to the transport.

@@ -16,6 +16,7 @@ pub(crate) mod postgresql;
 pub(crate) mod quic;
 mod socket;
 mod spare;
+mod splice;
 mod stream;
 mod task;
 mod write_buffer;

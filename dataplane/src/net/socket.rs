@@ -1,8 +1,9 @@
 //! A TCP socket that counts what it sends: beneath TLS, nothing else tells a slow receiver from a silent one.
 
 use std::io::{self, IoSlice};
-use std::pin::Pin;
-use std::task::{Context, Poll, ready};
+use std::os::fd::{AsFd, BorrowedFd};
+use std::pin::{Pin, pin};
+use std::task::{Context, Poll, Waker, ready};
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
@@ -138,6 +139,49 @@ impl Socket {
                 written => return Poll::Ready(written),
             }
         }
+    }
+
+    /// Moves up to `size` bytes that have arrived into a pipe, and returns their number. Leaves the socket's readiness alone.
+    pub(super) fn splice_into(&mut self, pipe: BorrowedFd<'_>, size: usize) -> io::Result<usize> {
+        let count = platform::splice(self.tcp.as_fd(), pipe, size)?;
+        if let Reader::Answered(before) = &mut self.reader {
+            *before = self.sent;
+        }
+        Ok(count)
+    }
+
+    /// Sends `size` bytes from a pipe. Fails if it would have to wait. [`Self::sent`] counts those that have left by then.
+    pub(super) fn splice_from(&mut self, pipe: BorrowedFd<'_>, size: usize) -> io::Result<()> {
+        let mut left = size;
+        while left > 0 {
+            match self.tcp.try_io(Interest::WRITABLE, || platform::splice(pipe, self.tcp.as_fd(), left)) {
+                Ok(0) => return Err(io::ErrorKind::WriteZero.into()),
+                Ok(count) => {
+                    left -= count;
+                    let _ = self.count(Poll::Ready(Ok(count)));
+                }
+                Err(error) => {
+                    let is_reset = match error.kind() {
+                        io::ErrorKind::WouldBlock
+                        | io::ErrorKind::Unsupported
+                        | io::ErrorKind::OutOfMemory => false,
+                        // A call that has sent a part returns its size, and loses the only report of a reset.
+                        io::ErrorKind::BrokenPipe => left < size && !self.has_peer_closed(),
+                        _ => true,
+                    };
+                    self.is_reset |= is_reset;
+                    return Err(error);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns whether the runtime has seen the end of the stream, however much is unread before it.
+    pub(super) fn has_peer_closed(&self) -> bool {
+        let readiness = pin!(self.tcp.ready(Interest::READABLE));
+        let readiness = readiness.poll(&mut Context::from_waker(Waker::noop()));
+        matches!(readiness, Poll::Ready(Ok(ready)) if ready.is_read_closed())
     }
 
     /// Returns whether a write has learned that the peer has reset the connection without closing it first.

@@ -5,7 +5,7 @@ use std::fmt;
 use std::future::poll_fn;
 use std::io::{self, IoSlice};
 use std::os::fd::{AsRawFd, RawFd};
-use std::pin::{Pin, pin};
+use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll, Waker, ready};
@@ -14,7 +14,7 @@ use std::time::Duration;
 use bytes::BytesMut;
 use postern_common::lock;
 use socket2::SockRef;
-use tokio::io::{AsyncRead, AsyncWrite, Interest, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::net::TcpStream;
 use tokio_rustls::{client, server};
 
@@ -137,7 +137,7 @@ impl Conn {
         self.0.attachment.clone()
     }
 
-    fn io(&self) -> MutexGuard<'_, Buffered> {
+    pub(super) fn io(&self) -> MutexGuard<'_, Buffered> {
         lock(&self.0.io)
     }
 
@@ -280,10 +280,7 @@ impl Conn {
 
     /// Returns whether the end of the stream has arrived, however much is unread before it. Costs no system call.
     pub(crate) fn has_peer_closed(&self) -> bool {
-        let io = self.io();
-        let readiness = pin!(io.socket().tcp().ready(Interest::READABLE));
-        let readiness = readiness.poll(&mut Context::from_waker(Waker::noop()));
-        matches!(readiness, Poll::Ready(Ok(ready)) if ready.is_read_closed())
+        self.io().socket().has_peer_closed()
     }
 
     /// Waits like [`Self::closed`], but also notices within a second that the peer has closed behind data that nothing reads.

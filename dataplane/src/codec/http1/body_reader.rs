@@ -1,12 +1,13 @@
 //! Reads the bodies of HTTP/1 messages.
 
 use std::io;
+use std::task::Context;
 
 use bytes::{Bytes, BytesMut};
 use http::HeaderMap;
 
 use super::chunked::{ChunkedDecoder, take_data};
-use crate::codec::body::Framing;
+use crate::codec::body::{BodyWriter, Framing};
 use crate::net::Conn;
 
 /// A body that is being read.
@@ -17,6 +18,14 @@ pub(crate) struct BodyReader {
     /// What is left of it.
     framing: Framing,
     chunks: ChunkedDecoder,
+}
+
+/// The rest of a body of known length. It has no framing, so it can pass from one connection to another unseen.
+pub(crate) struct RawBody<'a> {
+    /// In bytes, with those in the buffer. Never 0.
+    left: &'a mut u64,
+    buffer: &'a mut BytesMut,
+    conn: &'a Conn,
 }
 
 /// Why a body cannot be read to its end.
@@ -57,6 +66,15 @@ impl BodyReader {
     /// Returns the lines of the trailers as they were received.
     pub(crate) fn received_trailers(&self) -> &[u8] {
         self.chunks.received_trailers()
+    }
+
+    /// Returns the rest of the body, if there is any and its length is known.
+    #[inline]
+    pub(crate) fn raw<'a>(&'a mut self, buffer: &'a mut BytesMut, conn: &'a Conn) -> Option<RawBody<'a>> {
+        match &mut self.framing {
+            Framing::Length(left) if *left > 0 => Some(RawBody { left, buffer, conn }),
+            _ => None,
+        }
     }
 
     /// Reads more of the body; `None` at its end. Cancel safe.
@@ -103,5 +121,29 @@ impl BodyReader {
             }
             Framing::None | Framing::Chunked | Framing::UntilClose => READ_SIZE,
         }
+    }
+}
+
+impl RawBody<'_> {
+    /// Returns its length in bytes.
+    #[inline]
+    pub(crate) fn left(&self) -> u64 {
+        *self.left
+    }
+
+    /// Returns whether a writer expects exactly these bytes, and both connections are in cleartext.
+    pub(crate) fn can_splice(&self, writer: &BodyWriter) -> bool {
+        let BodyWriter::H1 { conn, framing: Framing::Length(left), .. } = writer else { return false };
+        *left == *self.left && conn.is_cleartext() && self.conn.is_cleartext()
+    }
+
+    /// Passes on what can be spliced without waiting, and returns the number of bytes. After 0, the caller has to read and write
+    /// as usual. Fails if the sender's connection has.
+    pub(crate) fn splice(self, writer: &mut BodyWriter, cx: &mut Context<'_>) -> io::Result<usize> {
+        let BodyWriter::H1 { conn, framing: Framing::Length(left), .. } = writer else { return Ok(0) };
+        let count = self.conn.splice(conn, u64::min(*self.left, *left), self.buffer, cx)?;
+        *self.left -= count as u64;
+        *left -= count as u64;
+        Ok(count)
     }
 }

@@ -11,6 +11,7 @@ use http::{HeaderMap, Method, StatusCode, header};
 use postern_config::Timeouts;
 
 use super::source::ResponseSource;
+use super::spliced;
 use super::transformed::{self, OpenBody};
 use super::tunnel;
 use super::upload::Upload;
@@ -257,6 +258,10 @@ pub(super) async fn copy_response_body(
         return Box::pin(transformed::copy(source, body, options, deadlines, progress)).await;
     }
     let writer = &mut writer;
+    if spliced::suits_response(source, writer) {
+        // Boxed for the same reason.
+        Box::pin(spliced::pass_response(source, writer, deadlines, progress)).await?;
+    }
     let trailers = loop {
         // Checked before flushing, so that the last chunk and the end of the body leave in one write.
         if writer.is_complete() || source.is_done() {

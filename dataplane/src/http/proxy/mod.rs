@@ -20,6 +20,7 @@ mod received;
 mod record;
 mod retry;
 mod source;
+mod spliced;
 mod traffic;
 mod transformed;
 mod tunnel;

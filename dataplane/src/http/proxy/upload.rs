@@ -13,6 +13,7 @@ use tokio::time::timeout;
 use super::body_limit::BodyLimit;
 use super::kept_body::KeptBody;
 use super::mirror::MirrorBody;
+use super::spliced;
 use crate::codec::body::{BodyError, BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -254,7 +255,11 @@ impl Upload {
                 }
                 return std::future::pending().await;
             };
-            if self.is_read || kept.has_unsent() || writer.is_full() {
+            let splices = self.bytes > spliced::MAX_COPIED
+                && self.mirrors.is_empty()
+                && !kept.is_replayable()
+                && spliced::suits_upload(downstream, writer, self.limit.as_deref());
+            if self.is_read || kept.has_unsent() || writer.is_full() || splices {
                 let flushed = tokio::select! {
                     biased;
                     flushed = writer.flush(deadlines) => flushed,
@@ -280,7 +285,14 @@ impl Upload {
             }
             kept.taken(matches!(writer, BodyWriter::H2 { .. }));
             let is_client_next = is_due(self.bytes, downstream);
-            let chunk = {
+            let mut passed = 0;
+            let chunk = if splices {
+                poll_fn(|cx| match spliced::poll_upload(downstream, writer, &mut passed, cx) {
+                    Poll::Ready(chunk) => Poll::Ready(Some(chunk)),
+                    Poll::Pending => poll_refusal(writer, is_client_next, deadlines, cx).map(|()| None),
+                })
+                .await
+            } else {
                 let mut read = pin!(downstream.read_body());
                 poll_fn(|cx| match read.as_mut().poll(cx) {
                     Poll::Ready(chunk) => Poll::Ready(Some(chunk)),
@@ -288,10 +300,19 @@ impl Upload {
                 })
                 .await
             };
+            self.bytes += passed as u64;
+            if passed > 0 && writer.is_complete() {
+                // At once: if the response came first, the connection to the endpoint would not be used again.
+                deadlines.record_activity();
+                deadlines.restart_attempt();
+                (self.is_read, self.is_sent) = (true, true);
+                kept.sent();
+                return Ok(());
+            }
             match &chunk {
                 // Once there is a response, both sides may talk, as slowly as they like, while the client takes it.
                 Some(Ok(Some(chunk))) if !self.is_answered || deadlines.awaits_reader() => {
-                    deadlines.record_bytes(chunk.len() as u64)
+                    deadlines.record_bytes((passed + chunk.len()) as u64)
                 }
                 _ => deadlines.record_activity(),
             }

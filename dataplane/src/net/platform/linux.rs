@@ -4,16 +4,19 @@
 //! expands to a call of `setsockopt` that the lint does not see. It is sound: nix passes the address and the size of its own C `int`,
 //! and the kernel only reads it. `.ci/run hygiene` refuses such macros in other files.
 
-use std::io::{self, IoSlice};
+use std::io::{self, IoSlice, PipeReader, PipeWriter};
 use std::net::UdpSocket;
+use std::os::fd::BorrowedFd;
 use std::time::Duration;
 
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::Ipv6DontFrag;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::io::{Errno, retry_on_intr};
 use rustix::net::sockopt::{
     Ipv4PathMtuDiscovery, Ipv6PathMtuDiscovery, set_ip_mtu_discover, set_ipv6_mtu_discover,
 };
+use rustix::pipe::{PipeFlags, SpliceFlags, fcntl_setpipe_size, pipe_with};
 use socket2::{SockAddr, Socket};
 
 mod options {
@@ -97,4 +100,27 @@ pub(crate) fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
         setsockopt(socket, Ipv6DontFrag, &false)?;
     }
     Ok(())
+}
+
+/// Opens a pipe for [`splice`] that does not block, with room for `size` bytes.
+///
+/// Fails if there is no file descriptor left, or the pipes of our user have used up `fs.pipe-user-pages-soft`. The kernel then
+/// grants only tiny pipes, which are slower than copying.
+pub(crate) fn pipe(size: usize) -> io::Result<(PipeReader, PipeWriter)> {
+    let (reader, writer) = pipe_with(PipeFlags::CLOEXEC | PipeFlags::NONBLOCK)?;
+    fcntl_setpipe_size(&writer, size)?;
+    Ok((reader.into(), writer.into()))
+}
+
+/// Moves up to `size` bytes between a socket and a pipe without copying them, and returns their number. Fails with
+/// [`io::ErrorKind::Unsupported`] if a sandbox refuses the call.
+///
+/// It has no flag against SIGPIPE, which Rust programs ignore from their start.
+pub(crate) fn splice(from: BorrowedFd<'_>, to: BorrowedFd<'_>, size: usize) -> io::Result<usize> {
+    match retry_on_intr(|| rustix::pipe::splice(from, None, to, None, size, SpliceFlags::NONBLOCK)) {
+        Err(Errno::NOSYS | Errno::PERM | Errno::INVAL | Errno::OPNOTSUPP) => {
+            Err(io::ErrorKind::Unsupported.into())
+        }
+        moved => Ok(moved?),
+    }
 }

@@ -9,11 +9,11 @@ mod other;
 
 #[cfg(target_os = "linux")]
 pub(crate) use self::linux::{
-    accept, clamp_window, freeze_receive_buffer, permit_fragments, send_corked, set_max_unsent,
-    set_quick_ack, set_user_timeout,
+    accept, clamp_window, freeze_receive_buffer, permit_fragments, pipe, send_corked, set_max_unsent,
+    set_quick_ack, set_user_timeout, splice,
 };
 #[cfg(not(target_os = "linux"))]
 pub(crate) use self::other::{
-    accept, clamp_window, freeze_receive_buffer, permit_fragments, send_corked, set_max_unsent,
-    set_quick_ack, set_user_timeout,
+    accept, clamp_window, freeze_receive_buffer, permit_fragments, pipe, send_corked, set_max_unsent,
+    set_quick_ack, set_user_timeout, splice,
 };

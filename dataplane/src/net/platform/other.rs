@@ -1,7 +1,8 @@
 //! What macOS and other systems do in place of the calls in `linux.rs`. Connections work without the options that they lack.
 
-use std::io::{self, IoSlice};
+use std::io::{self, IoSlice, PipeReader, PipeWriter};
 use std::net::UdpSocket;
+use std::os::fd::BorrowedFd;
 use std::time::Duration;
 
 use socket2::{SockAddr, Socket};
@@ -58,4 +59,14 @@ pub(crate) fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
         };
     }
     Ok(())
+}
+
+/// Fails, so that all bytes are copied.
+pub(crate) fn pipe(_: usize) -> io::Result<(PipeReader, PipeWriter)> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
+/// Fails, and is never reached without a [`pipe`].
+pub(crate) fn splice(_: BorrowedFd<'_>, _: BorrowedFd<'_>, _: usize) -> io::Result<usize> {
+    Err(io::ErrorKind::Unsupported.into())
 }

@@ -11,7 +11,7 @@ use crate::backend::connections::pool;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::{Fault, is_handshake_refused};
 use crate::codec::headers::{RequestHead, ResponseHead, ResponseHeaders};
-use crate::codec::http1::body_reader::BodyReader;
+use crate::codec::http1::body_reader::{BodyReader, RawBody};
 use crate::codec::http1::response_head::{self, ReceivedHead};
 use crate::net::{Conn, recycle};
 use crate::settings::Limits;
@@ -151,6 +151,12 @@ impl Http1Upstream {
     pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
         let read = self.body.read(&mut self.buffer, &self.conn).await;
         read.map_err(|error| Fault::Upstream(error.to_string()))
+    }
+
+    /// Returns the rest of the response body, if its length is known.
+    #[inline]
+    pub(crate) fn raw_body(&mut self) -> Option<RawBody<'_>> {
+        self.body.raw(&mut self.buffer, &self.conn)
     }
 
     /// Takes the trailers, once the body was read.
