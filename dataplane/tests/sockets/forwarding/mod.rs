@@ -2,5 +2,6 @@
 
 mod certificates;
 mod closing;
+mod spliced;
 mod tls_options;
 mod udp_sessions;
