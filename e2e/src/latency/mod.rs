@@ -6,6 +6,7 @@ pub mod fleet;
 mod foreign;
 mod gateway;
 mod ingresses;
+pub mod peak;
 mod percentiles;
 mod usage;
 mod watched;
@@ -19,10 +20,11 @@ use tokio::time::sleep;
 use crate::cluster::{Cluster, Error};
 use crate::manifests::{self, CLASS, echo};
 use crate::report::{Report, print_line};
-pub use change::{Change, Changes};
+pub use change::{Change, Changes, Times};
 pub use client::{Expected, PollingClient, REVISION};
+use fleet::Fleet;
 pub use percentiles::{Percentiles, print_header};
-pub use usage::Usage;
+pub use usage::{OPERATOR_LABELS, Usage};
 
 /// What is measured, and how often.
 #[derive(Args)]
@@ -54,6 +56,15 @@ pub struct Options {
     /// Measure beside so many other Gateways with two certificates each, whose data planes are simulated
     #[arg(long)]
     fleet: Option<usize>,
+    /// The routes of those Gateways together. Each has one at least
+    #[arg(long, default_value_t = 0, requires = "fleet")]
+    fleet_routes: usize,
+    /// The policies for those routes
+    #[arg(long, default_value_t = 0, requires = "fleet")]
+    fleet_policies: usize,
+    /// Restart the operator after the changes, and fail if a replica has had more MiB resident before or after that
+    #[arg(long)]
+    max_operator: Option<f64>,
     /// Also measure what `postern watch-request` costs a data plane under full load, in so many rounds
     #[arg(long)]
     watched: Option<usize>,
@@ -103,8 +114,10 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     if let Some(rounds) = options.watched {
         watched::measure(cluster, report, rounds).await?;
     }
-    if let Some(count) = options.fleet {
-        fleet::start(cluster, count).await?;
+    let fleet =
+        options.fleet.and_then(|count| Fleet::new(count, options.fleet_routes, options.fleet_policies));
+    if let Some(fleet) = &fleet {
+        fleet.start(cluster, report).await?;
     }
     print_header();
     if let Some(count) = options.ingresses {
@@ -154,6 +167,16 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 LOADED_ANONYMOUS_MIB,
             );
         }
+    }
+    if let Some(limit) = options.max_operator {
+        peak::check(cluster, report, "before a restart", limit).await?;
+        peak::restart_operator(cluster).await?;
+        if let Some(fleet) = &fleet {
+            fleet.subscribe(cluster, report).await?;
+        }
+        // These end only when the data plane has found a new replica, and one of them leads.
+        changes.measure(Change::Edit).await?.served.print("edit after a restart: served", present);
+        peak::check(cluster, report, "after the restart", limit).await?;
     }
 
     let created = gateway::measure(cluster, NAMESPACE, options.gateways).await?;

@@ -11,6 +11,9 @@ use kube::api::ListParams;
 
 use crate::cluster::{Cluster, Error};
 
+/// The labels of the operator's pods.
+pub const OPERATOR_LABELS: &str = "app.kubernetes.io/name=postern,app.kubernetes.io/component=operator";
+
 /// The memory and CPU time of some pods, their pause processes included.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Usage {
@@ -19,6 +22,8 @@ pub struct Usage {
     resident: u64,
     /// Its anonymous part, in KiB.
     anonymous: u64,
+    /// The most that any of the pods has had resident since its processes started, in KiB.
+    peak: u64,
     /// CPU time of all pods in our code and in the kernel, in hundredths of a second.
     user: u64,
     system: u64,
@@ -33,8 +38,7 @@ impl Usage {
 
     /// Reads the usage of the replicas of the operator.
     pub async fn of_operator(cluster: &Cluster) -> Result<Self, Error> {
-        let label = "app.kubernetes.io/name=postern,app.kubernetes.io/component=operator";
-        Self::of_pods(&Api::all(cluster.client.clone()), label).await
+        Self::of_pods(&Api::all(cluster.client.clone()), OPERATOR_LABELS).await
     }
 
     /// Reads the usage of the processes of this machine that have one of these words in their command line.
@@ -42,7 +46,8 @@ impl Usage {
         of_processes(|process| read(process, "cmdline").split('\0').any(|word| words.contains(&word)))
     }
 
-    async fn of_pods(pods: &Api<Pod>, labels: &str) -> Result<Self, Error> {
+    /// Reads the usage of the pods with these labels.
+    pub async fn of_pods(pods: &Api<Pod>, labels: &str) -> Result<Self, Error> {
         let mut all = Self::default();
         for pod in pods.list(&ListParams::default().labels(labels)).await? {
             let uid = pod.metadata.uid.unwrap_or_default();
@@ -50,6 +55,7 @@ impl Usage {
             all.pods += usize::from(one.resident > 0);
             all.user += one.user;
             all.system += one.system;
+            all.peak = all.peak.max(one.peak);
             if one.resident > all.resident {
                 (all.resident, all.anonymous) = (one.resident, one.anonymous);
             }
@@ -67,6 +73,12 @@ impl Usage {
     #[expect(clippy::cast_precision_loss, reason = "far below 2^52 KiB")]
     pub fn anonymous_mib(&self) -> Option<f64> {
         (self.pods > 0).then_some(self.anonymous as f64 / 1024.0)
+    }
+
+    /// Returns the most MiB that any of the pods has had resident since its processes started.
+    #[expect(clippy::cast_precision_loss, reason = "far below 2^52 KiB")]
+    pub fn peak_mib(&self) -> Option<f64> {
+        (self.pods > 0).then_some(self.peak as f64 / 1024.0)
     }
 
     /// Returns the CPU time since an earlier reading. That of pods which have ended meanwhile is missing.
@@ -111,6 +123,7 @@ fn of_processes(is_wanted: impl Fn(&Path) -> bool) -> Usage {
     for process in processes.map(|entry| entry.path()).filter(|process| is_wanted(process)) {
         sum.resident += kib(&process, "VmRSS:");
         sum.anonymous += kib(&process, "RssAnon:");
+        sum.peak += kib(&process, "VmHWM:");
         let [user, system] = ticks(&process);
         sum.user += user;
         sum.system += system;
