@@ -10,7 +10,7 @@ use tokio::time::Instant;
 
 use crate::cluster::{Cluster, Error};
 use crate::convergence::operator;
-use crate::latency::{self, Change, Changes, Percentiles, Usage, print_header};
+use crate::latency::{self, Change, Changes, Percentiles, Times, Usage, print_header};
 use crate::report::{Report, print_line};
 use attack::Attack;
 use tenant::{NAMESPACE, Tenant};
@@ -28,7 +28,8 @@ pub struct Options {
     attacks: Vec<Attack>,
 }
 
-/// An edit may take twice as long beside the other tenant.
+/// Beside the other tenant, an edit may take twice as long as a plain watch then takes to see it, which is the API server's own
+/// delay, or twice as long as without that tenant.
 const FACTOR: u32 = 2;
 /// No edit that is served within this time is late: two processors that are shared with a busy API server explain it.
 const FLOOR: Duration = Duration::from_millis(100);
@@ -80,9 +81,13 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     drop(storm);
     print_line(format_args!("the operator: {}", Usage::of_operator(cluster).await?));
 
-    let limit = (quiet * FACTOR).max(FLOOR);
+    let [quiet, watched, beside] =
+        [quiet.served, beside.watched, beside.served].map(|times| times.quantile(0.99));
+    let limit = (quiet.max(watched) * FACTOR).max(FLOOR);
     report.check(
-        format_args!("an edit beside the other tenant: p99 of {beside:.0?}, limit {limit:.0?}"),
+        format_args!(
+            "an edit beside the other tenant: p99 of {beside:.0?}, {watched:.0?} for a plain watch, limit {limit:.0?}"
+        ),
         beside <= limit,
         "it is over the limit",
     );
@@ -90,14 +95,14 @@ async fn measure(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     Ok(())
 }
 
-/// Measures edits and prints their times; returns the time within which 99 % of them were served.
-async fn edits(changes: &mut Changes, when: &str, objects: usize) -> Result<Duration, Error> {
+/// Measures edits and prints their times.
+async fn edits(changes: &mut Changes, when: &str, objects: usize) -> Result<Times, Error> {
     let times = changes.measure(Change::Edit).await?;
     let print = |times: &Percentiles, what: &str| times.print(&format!("{when}: {what}"), objects);
     print(&times.watched, "seen by a watch");
     print(&times.served, "served");
     print(&times.reported, "status written");
-    Ok(times.served.quantile(0.99))
+    Ok(times)
 }
 
 /// Waits until the last route of the other tenant is refused, since the older ones have all rules of the quota.
