@@ -1,22 +1,20 @@
 //! `route-changes`: the requests that are lost while their route is changed.
 
-use std::net::SocketAddr;
 use std::time::Duration;
 
 use clap::Args;
 use serde_json::Value;
 use tokio::time::{Instant, sleep};
 
-use super::fixture::{BACKEND, Fixture, NAMESPACE, route};
-use super::table::{Meter, Row};
+use super::fixture::{BACKEND, Fixture, NAMESPACE, backend, route};
+use super::meter::Meter;
+use super::results::Results;
+use super::table::{Row, Traffic};
 use crate::cluster::Error;
 use crate::latency::{Expected, Percentiles};
-use crate::load::{Load, Target};
-use crate::manifests::echo;
-use crate::report::{Report, print_line};
 
 /// The size of the test.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub struct Options {
     /// Changes of the route
     #[arg(long, default_value_t = 100)]
@@ -31,8 +29,8 @@ const ALTERNATIVE: &str = "alternative";
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// Changes the backend and a filter of the route under traffic. None of the requests may be lost.
-pub async fn run(fixture: &Fixture, report: &mut Report, options: &Options) -> Result<(), Error> {
-    fixture.cluster.apply(NAMESPACE, &echo(ALTERNATIVE, 8080, 1)).await?;
+pub async fn run(fixture: &Fixture, results: &mut Results<'_>, options: &Options) -> Result<(), Error> {
+    fixture.cluster.apply(NAMESPACE, &backend(ALTERNATIVE, 8080, 1)).await?;
     let mut client = fixture.client()?;
     // Both backends answer before the traffic begins, so that only changes of the route can lose a request.
     for revision in [1, 0] {
@@ -41,9 +39,7 @@ pub async fn run(fixture: &Fixture, report: &mut Report, options: &Options) -> R
     }
 
     let meter = Meter::start(fixture).await?;
-    let address = SocketAddr::new(fixture.address.parse()?, 80);
-    let target = Target::new(address, "changed.example.com", NAMESPACE);
-    let load = Load::start(target, options.rate);
+    let load = fixture.load("changed", options.rate)?;
     let measured = async {
         let mut times = Vec::with_capacity(options.iterations);
         for revision in 1..=options.iterations {
@@ -59,23 +55,19 @@ pub async fn run(fixture: &Fixture, report: &mut Report, options: &Options) -> R
         Ok::<_, Error>(times)
     };
     let times = measured.await;
-    let outcome = load.stop(1).await?;
-    print_line(format_args!("        {outcome}"));
-    for ((cause, mode), lost) in outcome.causes() {
-        print_line(format_args!("        lost: {} of {mode:?}: {cause}", lost.len()));
-    }
-    report.equal("route changes lose no request", outcome.lost.len(), 0);
+    let traffic = Traffic::report(&load.stop(1).await?);
+    results.equal("route changes lose no request", traffic.lost, 0);
     let row = Row {
         test: "route changes under traffic".into(),
-        size: format!("{} changes, {} requests", options.iterations, outcome.sent()),
-        time: None,
-        errors: Some(outcome.lost.len()),
-        propagation: Some(Percentiles::new(times?)),
+        size: format!("{} changes, {} requests a second", options.iterations, options.rate),
+        propagation: Some(Percentiles::new(times?).into()),
+        traffic: Some(traffic),
+        ..Row::default()
     };
-    meter.finish(report, row).await
+    meter.finish(results, row).await
 }
 
 fn changed(revision: usize) -> Value {
-    let (backend, port) = if revision.is_multiple_of(2) { (BACKEND, 80) } else { (ALTERNATIVE, 8080) };
-    route("changed", &revision.to_string(), backend, port)
+    let (service, port) = if revision.is_multiple_of(2) { (BACKEND, 80) } else { (ALTERNATIVE, 8080) };
+    route("changed", &revision.to_string(), service, port)
 }

@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Duration;
 
 use bytes::Bytes;
 use http_body_util::Full;
@@ -12,11 +13,13 @@ use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
+use serde_json::Value;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
 
-use super::fixture::NAMESPACE;
+use super::fixture::{Fixture, NAMESPACE, POD_PORT, endpoint_slice};
 use crate::cluster::Error;
 
 /// How the endpoint fails, while its EndpointSlice says that it is ready.
@@ -30,7 +33,7 @@ pub enum Fault {
 
 /// The endpoint, which ends when it is dropped.
 pub struct Endpoint {
-    pub address: SocketAddr,
+    address: SocketAddr,
     state: Arc<State>,
     server: JoinSet<()>,
 }
@@ -40,9 +43,27 @@ struct State {
     requests: AtomicUsize,
 }
 
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// The pause after a connection could not be accepted, as when all files are open.
+const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
+
 impl Endpoint {
+    /// Starts it at the address from which this program reaches the pods, where they can reach it.
+    pub async fn beside_pods(fixture: &Fixture) -> Result<Self, Error> {
+        let pod = fixture.pods.first().ok_or("the backend has no pod")?;
+        let connecting = TcpStream::connect(SocketAddr::new(pod.parse()?, POD_PORT));
+        let connected = timeout(CONNECT_TIMEOUT, connecting).await;
+        let connected = connected.map_err(|_| format!("this program cannot reach the pod at {pod}"))??;
+        Self::start(connected.local_addr()?.ip()).await
+    }
+
+    /// Returns an EndpointSlice that adds it to a Service beside the Gateway.
+    pub fn slice(&self, service: &str, name: &str) -> Value {
+        endpoint_slice(NAMESPACE, service, name, &[self.address.ip().to_string()], self.address.port())
+    }
+
     /// Listens at a free port of this address.
-    pub async fn start(ip: IpAddr) -> Result<Self, Error> {
+    async fn start(ip: IpAddr) -> Result<Self, Error> {
         let listener = TcpListener::bind((ip, 0)).await?;
         let state = State { hangs: watch::Sender::new(false), requests: AtomicUsize::new(0) };
         let mut endpoint =
@@ -80,7 +101,10 @@ async fn accept(listener: TcpListener, state: Arc<State>) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {
-            Ok((stream, _)) = listener.accept() => drop(connections.spawn(serve(stream, Arc::clone(&state)))),
+            accepted = listener.accept() => match accepted {
+                Ok((stream, _)) => drop(connections.spawn(serve(stream, Arc::clone(&state)))),
+                Err(_) => sleep(ACCEPT_PAUSE).await,
+            },
             Some(_) = connections.join_next() => {}
         }
     }
@@ -102,10 +126,6 @@ async fn answer(request: Request<Incoming>, state: &State) -> Result<Response<Fu
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
-    use tokio::time::timeout;
-
     use super::*;
     use crate::load::{Target, request_once};
 

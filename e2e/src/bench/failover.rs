@@ -1,23 +1,23 @@
 //! `backend-failover`: the requests that are lost while one of several endpoints fails, though Kubernetes holds it for ready.
 
-use std::net::SocketAddr;
 use std::time::Duration;
 
 use clap::Args;
 use serde_json::json;
-use tokio::net::TcpStream;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::endpoint::{Endpoint, Fault};
 use super::fixture::{Fixture, NAMESPACE, POD_PORT, endpoint_slice, route, service};
-use super::table::{Meter, Row};
+use super::meter::Meter;
+use super::results::Results;
+use super::table::{Row, Traffic};
 use crate::cluster::{Error, poll};
 use crate::latency::Expected;
-use crate::load::{Load, Target};
-use crate::report::{Report, print_line};
+use crate::load::Load;
+use crate::report::print_line;
 
 /// The size of the test.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub struct Options {
     /// How often the endpoint fails in each way
     #[arg(long, default_value_t = 5)]
@@ -35,16 +35,14 @@ pub struct Options {
 
 /// The Service, and its route.
 const NAME: &str = "failover";
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Lets the endpoint die and recover, and then hang and recover.
-pub async fn run(fixture: &Fixture, report: &mut Report, options: &Options) -> Result<(), Error> {
-    let mut endpoint = start_endpoint(fixture).await?;
-    let own = [endpoint.address.ip().to_string()];
+pub async fn run(fixture: &Fixture, results: &mut Results<'_>, options: &Options) -> Result<(), Error> {
+    let mut endpoint = Endpoint::beside_pods(fixture).await?;
     let objects = [
         service(NAMESPACE, NAME),
         endpoint_slice(NAMESPACE, NAME, "healthy", &fixture.pods, POD_PORT),
-        endpoint_slice(NAMESPACE, NAME, "failing", &own, endpoint.address.port()),
+        endpoint.slice(NAME, "failing"),
     ];
     fixture.cluster.create_all(objects.into_iter()).await?;
     let mut route = route(NAME, "0", NAME, 80);
@@ -55,52 +53,40 @@ pub async fn run(fixture: &Fixture, report: &mut Report, options: &Options) -> R
     fixture.apply_route(&route).await?;
     fixture.client()?.wait_for(NAME, Expected::Revision("0")).await?;
     for fault in [Fault::Dies, Fault::Hangs] {
-        measure(fixture, report, options, &mut endpoint, fault).await?;
+        measure(fixture, results, options, &mut endpoint, fault).await?;
     }
     Ok(())
 }
 
-/// Starts the endpoint at the address from which this program reaches the pods, where they can reach it.
-async fn start_endpoint(fixture: &Fixture) -> Result<Endpoint, Error> {
-    let pod = fixture.pods.first().ok_or("the backend has no pod")?;
-    let connecting = TcpStream::connect(SocketAddr::new(pod.parse()?, POD_PORT));
-    let connected = timeout(CONNECT_TIMEOUT, connecting).await;
-    let connected = connected.map_err(|_| format!("this program cannot reach the pod at {pod}"))??;
-    Endpoint::start(connected.local_addr()?.ip()).await
-}
-
 async fn measure(
     fixture: &Fixture,
-    report: &mut Report,
+    results: &mut Results<'_>,
     options: &Options,
     endpoint: &mut Endpoint,
     fault: Fault,
 ) -> Result<(), Error> {
     let meter = Meter::start(fixture).await?;
-    let address = SocketAddr::new(fixture.address.parse()?, 80);
-    let target = Target::new(address, &format!("{NAME}.example.com"), NAMESPACE);
-    let load = Load::start(target, options.rate);
-    let failures = fail_and_recover(report, options, endpoint, fault, &load).await;
+    let load = fixture.load(NAME, options.rate)?;
+    let failures = fail_and_recover(results, options, endpoint, fault, &load).await;
     let outcome = load.stop(1).await?;
     let (faults, back) = failures?;
     let lost: Vec<Duration> = outcome.lost.iter().map(|loss| loss.sent).collect();
-    print_line(format_args!("        {outcome}; the endpoint got requests again after {back:.1?}"));
-    for ((cause, mode), lost) in outcome.causes() {
-        print_line(format_args!("        lost: {} of {mode:?}: {cause}", lost.len()));
-    }
+    // The requests that wait for the failing endpoint are lost, so a p99 of the others would reward losing them.
+    let traffic = Traffic { p99_ms: None, ..Traffic::report(&outcome) };
+    print_line(format_args!("        the endpoint got requests again after {back:.1?}"));
     let row = Row {
         test: format!("backend failover, an endpoint {}: until the last error", name(fault)),
-        size: format!("{} failures, {} requests", options.rounds, outcome.sent()),
-        time: Some(longest_outage(&faults, &lost)),
-        errors: Some(lost.len()),
-        propagation: None,
+        size: format!("{} failures, {} requests a second", options.rounds, options.rate),
+        seconds: Some(longest_outage(&faults, &lost).as_secs_f64()),
+        traffic: Some(traffic),
+        ..Row::default()
     };
-    meter.finish(report, row).await
+    meter.finish(results, row).await
 }
 
 /// Lets the endpoint fail and recover under a load; returns when it failed, and after how long it got requests again.
 async fn fail_and_recover(
-    report: &mut Report,
+    results: &mut Results<'_>,
     options: &Options,
     endpoint: &mut Endpoint,
     fault: Fault,
@@ -116,7 +102,7 @@ async fn fail_and_recover(
         endpoint.recover().await?;
         let (recovered, before) = (load.elapsed(), endpoint.requests());
         let is_used = poll(pause, async || Ok(endpoint.requests() > before)).await?;
-        report.equal(format_args!("an endpoint that {} gets requests again", name(fault)), is_used, true);
+        results.equal(format_args!("an endpoint that {} gets requests again", name(fault)), is_used, true);
         back.push(load.elapsed() - recovered);
     }
     Ok((faults, back))

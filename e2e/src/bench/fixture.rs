@@ -1,5 +1,6 @@
 //! A Gateway with a backend, namespaces to fill, and the objects to fill them with.
 
+use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures::{StreamExt, TryStreamExt, stream};
@@ -10,9 +11,11 @@ use kube::api::{Api, DeleteParams, ListParams, Patch, PatchParams};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use crate::cluster::{Cluster, Error, FIELD_MANAGER, observe};
+use super::implementation::Implementation;
+use crate::cluster::{Cluster, Error, FIELD_MANAGER, is_programmed, observe, wait_for};
 use crate::latency::{PollingClient, REVISION};
-use crate::manifests::{CLASS, echo};
+use crate::load::{Load, Target};
+use crate::manifests::{cpu_request, echo, with_parameters};
 use crate::objects::WRITERS;
 
 /// The namespace of the Gateway, its data plane and the backend's pods.
@@ -22,20 +25,28 @@ pub const BACKEND: &str = "backend";
 /// The port on which the backend's pods listen.
 pub const POD_PORT: u16 = 3000;
 const PODS: usize = 3;
+/// The limit for the Gateway to be programmed, while it has no routes.
+const START_TIMEOUT: Duration = Duration::from_secs(180);
 
 /// The Gateway `web`.
 pub struct Fixture {
     pub cluster: Cluster,
+    pub implementation: Implementation,
     /// The limit of every wait.
     pub limit: Duration,
-    pub address: String,
+    address: String,
     /// The addresses of the backend's pods.
     pub pods: Vec<String>,
 }
 
 impl Fixture {
     /// Creates everything anew, with this number of other namespaces.
-    pub async fn create(cluster: &Cluster, namespaces: usize, limit: Duration) -> Result<Self, Error> {
+    pub async fn create(
+        cluster: &Cluster,
+        implementation: &Implementation,
+        namespaces: usize,
+        limit: Duration,
+    ) -> Result<Self, Error> {
         clean(cluster, limit).await?;
         cluster.recreate_namespace(NAMESPACE).await?;
         for number in 0..namespaces {
@@ -45,19 +56,30 @@ impl Fixture {
         let listener = json!({ "name": "http", "port": 80, "protocol": "HTTP", "allowedRoutes": all });
         let gateway = json!({
             "apiVersion": "gateway.networking.k8s.io/v1", "kind": "Gateway", "metadata": { "name": "web" },
-            "spec": { "gatewayClassName": CLASS, "listeners": [listener], "allowedListeners": all },
+            "spec": { "gatewayClassName": implementation.class, "listeners": [listener], "allowedListeners": all },
         });
-        // The published figures are those of one data plane.
-        let gateway = crate::manifests::with_parameters(gateway, &json!({ "replicas": 1 }));
-        cluster.apply(NAMESPACE, &(gateway + &echo(BACKEND, 80, PODS as u32))).await?;
+        // The published figures are those of one data plane. Other implementations have to be installed so.
+        let gateway = if implementation.is_postern() {
+            with_parameters(gateway, &json!({ "replicas": 1 }))
+        } else {
+            gateway.to_string()
+        };
+        cluster.apply(NAMESPACE, &(gateway + &backend(BACKEND, 80, PODS as u32))).await?;
+        wait_for(START_TIMEOUT, &cluster.gateway_api("Gateway", NAMESPACE), "web", is_programmed).await?;
         let address = cluster.address(NAMESPACE, "web").await?;
         let pods = wait_for_pods(cluster, limit).await?;
-        Ok(Self { cluster: cluster.clone(), limit, address, pods })
+        Ok(Self { cluster: cluster.clone(), implementation: implementation.clone(), limit, address, pods })
     }
 
     /// Returns a client of the Gateway.
     pub fn client(&self) -> Result<PollingClient, Error> {
         Ok(PollingClient::new(&self.address)?.with_limit(self.limit))
+    }
+
+    /// Starts to send `rate` requests a second to the route with this name.
+    pub fn load(&self, route: &str, rate: f64) -> Result<Load, Error> {
+        let address = SocketAddr::new(self.address.parse()?, 80);
+        Ok(Load::start(Target::new(address, &format!("{route}.example.com"), NAMESPACE), rate))
     }
 
     /// Applies an HTTPRoute in the namespace of the Gateway.
@@ -80,13 +102,18 @@ impl Fixture {
     }
 }
 
+/// Returns a Service and its pods as YAML. They request CPU time, so that a busy control plane does not starve them.
+pub fn backend(name: &str, port: u16, replicas: u32) -> String {
+    echo(name, port, replicas) + &cpu_request(50)
+}
+
 /// Returns the name of a namespace to fill.
 pub fn namespace(number: usize) -> String {
     format!("{NAMESPACE}-{number}")
 }
 
 /// Returns an HTTPRoute whose responses carry a revision. Its parent is the Gateway, and its hostname is made of its name.
-pub fn route(name: &str, revision: &str, backend: &str, port: u16) -> Value {
+pub fn route(name: &str, revision: &str, service: &str, port: u16) -> Value {
     let revision = json!({ "set": [{ "name": REVISION, "value": revision }] });
     json!({
         "apiVersion": "gateway.networking.k8s.io/v1", "kind": "HTTPRoute",
@@ -96,7 +123,7 @@ pub fn route(name: &str, revision: &str, backend: &str, port: u16) -> Value {
             "hostnames": [format!("{name}.example.com")],
             "rules": [{
                 "filters": [{ "type": "ResponseHeaderModifier", "responseHeaderModifier": revision }],
-                "backendRefs": [{ "name": backend, "port": port }],
+                "backendRefs": [{ "name": service, "port": port }],
             }],
         },
     })

@@ -1,143 +1,134 @@
-//! The table of all tests, and what its rows need: CPU time, memory and status writes from the start of a test to its end.
+//! The rows of all tests, as a table and as JSON. e2e/rivals/table reads the JSON.
 
-use std::collections::BTreeMap;
-use std::time::Duration;
+use std::fmt;
 
-use tokio::time::{Instant, sleep};
+use serde::Serialize;
 
-use super::fixture::{Fixture, NAMESPACE};
-use crate::cluster::Error;
-use crate::convergence::operator;
-use crate::latency::{Percentiles, Usage};
-use crate::report::{Report, print_line};
+use crate::latency::Percentiles;
+use crate::load::Outcome;
+use crate::report::print_line;
 
-/// A test that is being measured.
-pub struct Meter<'a> {
-    fixture: &'a Fixture,
-    before: Reading,
-}
-
-/// What a test found. The rest of its row is measured around it.
-#[derive(Default)]
+/// What one part of a test found. What it does not measure is `None`.
+#[derive(Default, Serialize)]
 pub struct Row {
     /// The test, and what its time counts to.
     pub test: String,
-    /// What was created or changed, and how often.
+    /// What was created or changed, and how often. It is the same for every implementation.
     pub size: String,
-    pub time: Option<Duration>,
+    pub seconds: Option<f64>,
+    /// Wrong responses to the requests that wait for a change.
     pub errors: Option<usize>,
     /// From each write until it was served.
-    pub propagation: Option<Percentiles>,
+    pub propagation: Option<Propagation>,
+    pub traffic: Option<Traffic>,
+    /// The meter fills them in.
+    pub costs: Costs,
 }
 
-struct Reading {
-    operator: Usage,
-    data_plane: Usage,
-    writes: StatusWrites,
-    /// Of the operator's and the data plane's pods, by name.
-    restarts: BTreeMap<String, i32>,
+/// The times of changes.
+#[derive(Serialize)]
+pub struct Propagation {
+    p50_ms: f64,
+    p99_ms: f64,
+    max_ms: f64,
 }
 
-/// The status writes that all replicas of the operator have attempted since they started.
-#[derive(Debug, Default, PartialEq)]
-struct StatusWrites {
-    gateways: f64,
-    all: f64,
+/// The requests of a steady load.
+#[derive(Default, Serialize)]
+pub struct Traffic {
+    pub sent: usize,
+    pub lost: usize,
+    pub per_second: Option<f64>,
+    pub p99_ms: Option<f64>,
+    /// CPU time of both planes for each request, in microseconds.
+    pub cpu_us: Option<f64>,
 }
 
-const DATA_PLANE: &str = "gateway.networking.k8s.io/gateway-name=web";
-/// A test ends when the operator has written nothing for this time.
-const QUIET: Duration = Duration::from_secs(3);
+/// What an implementation has spent. One whose pod is both planes has only `together`.
+#[derive(Default, Serialize)]
+pub struct Costs {
+    /// Attempts to write the status of the Gateway, and that of any object.
+    pub gateway_writes: f64,
+    pub status_writes: f64,
+    pub restarts: i32,
+    pub control_plane: Option<Cost>,
+    pub data_plane: Option<Cost>,
+    pub together: Option<Cost>,
+}
+
+/// The CPU time of a plane's pods, and the resident memory of the largest one.
+#[derive(Clone, Copy, Serialize)]
+pub struct Cost {
+    /// `None` after a restart, which loses a part of it.
+    pub cpu_seconds: Option<f64>,
+    pub mib: f64,
+    /// Since the pod started.
+    pub peak_mib: f64,
+}
 
 /// Prints the header of the table. Its rows follow among other lines; `grep '^|'` has the table alone.
 pub fn print_header() {
     print_line(
-        "| test | size | time, s | errors | propagation ms: p50; p99; max | status writes: Gateway; all \
-         | operator: CPU s; MiB | data plane: CPU s; MiB |",
+        "| test | size | time, s | errors | propagation ms: p50; p99; max \
+         | requests: lost; per second; p99 ms; CPU µs | status writes: Gateway; all \
+         | control plane: CPU s; MiB; peak | data plane | together |",
     );
-    print_line("|---|---|---|---|---|---|---|---|");
+    print_line("|---|---|---|---|---|---|---|---|---|---|");
 }
 
-impl<'a> Meter<'a> {
-    /// Waits until the operator is at rest, and begins to measure.
-    pub async fn start(fixture: &'a Fixture) -> Result<Self, Error> {
-        wait_for_rest(fixture).await?;
-        Ok(Self { fixture, before: Reading::take(fixture).await? })
-    }
-
-    /// Waits until the operator has written every status, and prints the row.
-    pub async fn finish(self, report: &mut Report, row: Row) -> Result<(), Error> {
-        wait_for_rest(self.fixture).await?;
-        let after = Reading::take(self.fixture).await?;
-        print_line(row.format(&self.before, &after));
-        report.equal("no pod of Postern has restarted", after.restarts, self.before.restarts);
-        Ok(())
+impl From<Percentiles> for Propagation {
+    fn from(times: Percentiles) -> Self {
+        let [p50_ms, p99_ms, max_ms] =
+            [0.5, 0.99, 1.0].map(|share| times.quantile(share).as_secs_f64() * 1e3);
+        Self { p50_ms, p99_ms, max_ms }
     }
 }
 
-async fn wait_for_rest(fixture: &Fixture) -> Result<(), Error> {
-    let (start, limit) = (Instant::now(), fixture.limit);
-    loop {
-        match operator::becomes_quiet(&fixture.cluster, QUIET, limit).await {
-            Ok(true) => return Ok(()),
-            Ok(false) => {
-                return Err(format!("the operator still writes after {limit:?}: raise --limit").into());
-            }
-            // A busy operator may answer late.
-            Err(_) if start.elapsed() < limit => sleep(QUIET).await,
-            Err(error) => return Err(format!("cannot read the operator's metrics: {error}").into()),
+impl Traffic {
+    /// Prints the causes of the lost requests of a load, and returns its figures.
+    pub fn report(outcome: &Outcome) -> Self {
+        print_line(format_args!("        {outcome}"));
+        for ((cause, mode), lost) in outcome.causes() {
+            print_line(format_args!("        lost: {} of {mode:?}: {cause}", lost.len()));
+        }
+        let (sent, lost) = (outcome.sent(), outcome.lost.len());
+        let p99_ms = (lost < sent).then(|| outcome.quantile(0.99).0.as_secs_f64() * 1e3);
+        Self { sent, lost, p99_ms, ..Self::default() }
+    }
+}
+
+impl Cost {
+    /// Returns the cost of two planes.
+    pub fn plus(self, other: Self) -> Self {
+        Self {
+            cpu_seconds: self.cpu_seconds.zip(other.cpu_seconds).map(|(one, other)| one + other),
+            mib: self.mib + other.mib,
+            peak_mib: self.peak_mib + other.peak_mib,
         }
     }
 }
 
-impl Reading {
-    async fn take(fixture: &Fixture) -> Result<Self, Error> {
-        let mut restarts = operator::own_restarts(&fixture.cluster).await?;
-        restarts.extend(operator::restarts(&fixture.cluster, NAMESPACE, DATA_PLANE).await?);
-        Ok(Self {
-            restarts,
-            operator: Usage::of_operator(&fixture.cluster).await?,
-            data_plane: Usage::of_gateway(&fixture.cluster, NAMESPACE, "web").await?,
-            writes: StatusWrites::sum(operator::metrics(&fixture.cluster).await?),
-        })
-    }
-}
-
-impl StatusWrites {
-    fn sum(metrics: impl IntoIterator<Item = (String, f64)>) -> Self {
-        let mut sum = Self::default();
-        for (name, value) in metrics {
-            let Some(labels) = name.strip_prefix("postern_status_writes_total{") else { continue };
-            sum.all += value;
-            if labels.contains("kind=\"Gateway\"") {
-                sum.gateways += value;
-            }
-        }
-        sum
-    }
-}
-
-impl Row {
-    fn format(&self, before: &Reading, after: &Reading) -> String {
-        let Self { test, size, time, errors, propagation } = self;
-        let time = time.map_or(String::new(), |time| format!("{:.1}", time.as_secs_f64()));
-        let errors = errors.map_or(String::new(), |errors| errors.to_string());
-        let propagation = propagation.as_ref().map_or(String::new(), |times| {
-            let [p50, p99, max] = [0.5, 0.99, 1.0].map(|share| times.quantile(share).as_secs_f64() * 1e3);
-            format!("{p50:.0}; {p99:.0}; {max:.0}")
-        });
-        let gateways = after.writes.gateways - before.writes.gateways;
-        let writes = after.writes.all - before.writes.all;
-        let [operator, data_plane] =
-            [(&before.operator, &after.operator), (&before.data_plane, &after.data_plane)].map(
-                |(before, after)| {
-                    let cpu = after.cpu_time_since(before).as_secs_f64();
-                    after.resident_mib().map_or(String::new(), |mib| format!("{cpu:.1}; {mib:.0}"))
-                },
-            );
-        format!(
-            "| {test} | {size} | {time} | {errors} | {propagation} | {gateways:.0}; {writes:.0} | {operator} | {data_plane} |"
-        )
+impl fmt::Display for Row {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { test, size, seconds, errors, propagation, traffic, costs } = self;
+        let or_dash =
+            |value: Option<f64>, digits: usize| value.map_or("-".to_owned(), |it| format!("{it:.digits$}"));
+        let cost = |it: Cost| format!("{}; {:.0}; {:.0}", or_dash(it.cpu_seconds, 1), it.mib, it.peak_mib);
+        let cells = [
+            seconds.map(|seconds| format!("{seconds:.1}")),
+            errors.map(|errors| errors.to_string()),
+            propagation.as_ref().map(|it| format!("{:.0}; {:.0}; {:.0}", it.p50_ms, it.p99_ms, it.max_ms)),
+            traffic.as_ref().map(|it| {
+                let (rate, p99, cpu) =
+                    (or_dash(it.per_second, 0), or_dash(it.p99_ms, 2), or_dash(it.cpu_us, 1));
+                format!("{} of {}; {rate}; {p99}; {cpu}", it.lost, it.sent)
+            }),
+            Some(format!("{:.0}; {:.0}", costs.gateway_writes, costs.status_writes)),
+            costs.control_plane.map(cost),
+            costs.data_plane.map(cost),
+            costs.together.map(cost),
+        ];
+        write!(f, "| {test} | {size} | {} |", cells.map(Option::unwrap_or_default).join(" | "))
     }
 }
 
@@ -146,27 +137,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn status_writes_are_summed_by_kind() {
-        let metrics = [
-            ("postern_status_writes_total{kind=\"Gateway\",result=\"written\"}", 3.0),
-            ("postern_status_writes_total{kind=\"Gateway\",result=\"conflict\"}", 1.0),
-            ("postern_status_writes_total{kind=\"GatewayClass\",result=\"written\"}", 1.0),
-            ("postern_status_writes_total{kind=\"HTTPRoute\",result=\"written\"}", 100.0),
-            ("postern_workload_writes_total{kind=\"Deployment\",result=\"written\"}", 7.0),
-        ];
-        let found = StatusWrites::sum(metrics.map(|(name, value)| (name.to_owned(), value)));
-        assert_eq!(found, StatusWrites { gateways: 4.0, all: 105.0 });
-    }
-
-    #[test]
     fn row_leaves_out_what_was_not_measured() {
-        let reading = || Reading {
-            operator: Usage::default(),
-            data_plane: Usage::default(),
-            writes: StatusWrites::default(),
-            restarts: BTreeMap::new(),
-        };
-        let row = Row { test: "a test".into(), size: "2 routes".into(), errors: Some(0), ..Row::default() };
-        assert_eq!(row.format(&reading(), &reading()), "| a test | 2 routes |  | 0 |  | 0; 0 |  |  |");
+        let mut row =
+            Row { test: "a test".into(), size: "2 routes".into(), errors: Some(0), ..Row::default() };
+        assert_eq!(row.to_string(), "| a test | 2 routes |  | 0 |  |  | 0; 0 |  |  |  |");
+
+        let restarted = Cost { cpu_seconds: None, mib: 10.0, peak_mib: 12.0 };
+        row.costs.together = Some(restarted.plus(Cost { cpu_seconds: Some(1.0), ..restarted }));
+        row.traffic = Some(Traffic { sent: 9, lost: 1, p99_ms: Some(0.5), ..Traffic::default() });
+        let expected = "| a test | 2 routes |  | 0 |  | 1 of 9; -; 0.50; - | 0; 0 |  |  | -; 20; 24 |";
+        assert_eq!(row.to_string(), expected);
     }
 }
