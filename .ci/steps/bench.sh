@@ -55,14 +55,12 @@ timed-tests() { linted cargo t --locked --tests _in_time -- --ignored; }
 # Measures routing, translation, the memory of routes, and the cost of one change.
 microbenchmarks() { cargo bench --locked --workspace --bench routing --bench translate --bench memory --bench change; }
 
-# Compares the CPU time per request with that of nginx and HAProxy.
+# Compares the CPU time per request with that of tuned peers, and their latency, a wave of reconnects and idle connections.
 proxies() (
-  need wrk
-  need h2load nghttp2-client
   source charts/release/common.sh
   charts/release/compile "$host" "$released/$host"
   dataplane/benches/compare/run --postern "$released/$host/postern" --dataplane "$released/$host/postern-dataplane" \
-    --together --proxies nginx-log,postern,haproxy
+    --together
 )
 
 # Times the edit of one function and one filtered test, in each crate.

@@ -1,7 +1,6 @@
 """Compares hits of Postern's cache with those of nginx's proxy_cache, and checks the bound on the cache's memory."""
 
 import http.client
-import re
 import statistics
 import tempfile
 from collections.abc import Callable
@@ -39,7 +38,7 @@ SCENARIOS = {f"hit {size}{tls}": scenario(size, f"h1{tls}") for tls in ("", "+tl
 
 
 def cache(started: Any) -> dict[str, Any]:
-    """Starts the proxies with filled caches. nginx runs with its defaults, and with sendfile and cached file descriptors."""
+    """Starts the proxies with filled caches. nginx runs without and with sendfile and cached file descriptors."""
     for length in SIZES.values():
         Path(started.folder, "files", str(length)).write_bytes(bytes(length))
     # The workers of nginx run as another user.
@@ -64,7 +63,7 @@ def start(started: Any, name: str, tuning: str = "") -> Any:
     zone = f"proxy_cache_path {folder} keys_zone=hits:1m use_temp_path=off;\n"
     nginx = zone + setups.nginx_server(HOST, setups.nginx_location("cached", "/cached", f"proxy_cache hits; {tuning}"))
     postern = [manifests.route("cached", HOST, "/cached"), manifests.policy("TrafficPolicy", cache={})]
-    return production.start(started, name, setups.Setup(postern, nginx, None, {}))
+    return production.start(started, name, setups.Setup(postern, {"nginx": {"production": nginx}}))
 
 
 def fetch_number(proxy: Any, size: str) -> str:
@@ -81,7 +80,7 @@ def check_compressed(started: Any) -> None:
     """Prints the CPU time of a hit in each encoding, beside that of a plain one. Exits if one takes too long."""
     Path(started.folder, "files", "prose").write_bytes(compressing.documents()["prose"])
     objects = [manifests.route("cached", HOST, "/cached"), manifests.policy("TrafficPolicy", cache={}, compression={})]
-    proxy = started.running["compressing"] = production.start(started, "postern-quiet", setups.Setup(objects, "", None, {}))
+    proxy = started.running["compressing"] = production.start(started, "postern-quiet", setups.Setup(objects, {}))
     requests: Callable[[Any, int], Any] = load.SCENARIOS["h1"]
     times: dict[str, list[float]] = {encoding: [] for encoding in ("identity", "gzip", "br", "zstd")}
     for encoding in list(times) * started.args.rounds:
@@ -110,9 +109,9 @@ def check_memory(started: Any) -> None:
         # The buffers of connections, and the code that a miss needs, are not part of the cache.
         request_each(started, proxy, f"/files/{length}", 2000)
         fetch_number(proxy, size)
-        before = resident(proxy, "VmRSS")
+        before = proxy.memory()
         request_each(started, proxy, path(size), count)
-        peak = resident(proxy, "VmHWM")
+        peak = proxy.memory("VmHWM")
         proxy.process.terminate()
         ratios.append((peak - before) / BOUND_MIB)
         print(f"| {size} | {count:,} | {before:.1f} | {peak:.1f} | {ratios[-1]:.2f} |", flush=True)
@@ -131,8 +130,3 @@ def request_each(started: Any, proxy: Any, target: str, count: int) -> None:
         seen = send(f"--input-file={urls}", "-c1", "-m16", f"-n{len(numbers)}", f"--header=:authority: {HOST}")
         if seen["requests"] != len(numbers):
             raise SystemExit(f"requests for {target} have failed: {seen['errors']}")
-
-
-def resident(proxy: Any, field: str) -> float:
-    """The present or the highest resident memory of a process, in MiB."""
-    return int(re.findall(rf"{field}:\s+(\d+)", Path(f"/proc/{proxy.process.pid}/status").read_text())[0]) / 1024

@@ -52,7 +52,8 @@ def compression(started: Any) -> dict[str, Any]:
         Path(started.folder, "files", name).write_bytes(text)
     proxies = {f"postern, {it}": accepting(postern(started), it) for it in ("gzip", "br", "zstd")}
     for level in NGINX_LEVELS:
-        proxies[f"nginx, gzip {level}"] = accepting(started.start(f"nginx-gzip-{level}"), "gzip")
+        gzip = f"gzip on; gzip_types *; gzip_vary on; gzip_comp_level {level};"
+        proxies[f"nginx, gzip {level}"] = accepting(started.start("nginx", parts={"production": gzip}), "gzip")
     print(f"| % of the size | {' | '.join(SCENARIOS)} |\n{'| --- ' * (1 + len(SCENARIOS))}|")
     for name, proxy in proxies.items():
         print(f"| {name} | {' | '.join(f'{100 * size(proxy, it) / LENGTH:.1f}' for it in SCENARIOS)} |")
@@ -65,8 +66,8 @@ def compression(started: Any) -> dict[str, Any]:
     return proxies
 
 
-def postern(started: Any, *options: str) -> Any:
-    return started.start("postern-quiet", "-f", str(Path(__file__).with_suffix(".yaml")), *options)
+def postern(started: Any, backend: int | None = None) -> Any:
+    return started.start("postern-quiet", "-f", str(Path(__file__).with_suffix(".yaml")), backend=backend)
 
 
 def accepting(proxy: Any, encoding: str) -> Any:
@@ -89,9 +90,7 @@ def streams(started: Any, media_type: str, encoding: str) -> tuple[int, float]:
         backend = sockets.enter_context(socket.create_server(("127.0.0.6", 0)))
         sockets.callback(backend.shutdown, socket.SHUT_RDWR)
         threading.Thread(target=open_streams.serve, args=(backend, media_type, text), daemon=True).start()
-        files, started.backend = started.backend, backend.getsockname()[1]
-        started.running["streams"] = proxy = postern(started)
-        started.backend = files
+        proxy = postern(started, backend.getsockname()[1])
         # Neither gzip's header nor a short error response may pass for the compressed text.
         lengths = open_streams.request(proxy.plain, headers | {"accept-encoding": encoding}, STREAMS, len(text) // 8, sockets)
-        return sum(it < len(text) for it in lengths), started.memory("streams")
+        return sum(it < len(text) for it in lengths), proxy.memory()

@@ -8,15 +8,13 @@ import time
 import load
 import proxies
 
-SIZES = ["1 KiB", "16 KiB", "1 MiB"]
-PEERS = ["nginx", "haproxy", "haproxy-splice"]
+SIZES = ["1 KiB", "16 KiB"]
 
 
 def layer4(started):
     """The proxies, and files of each size behind them."""
     started.spawn("datagrams", proxies.LOAD_CORE, [sys.executable, os.path.join(proxies.HERE, "datagrams.py"), str(started.backend)])
-    running = {name: started.start(name) for name in started.args.proxies.split(",")}
-    return {name: proxy for name, proxy in running.items() if proxy}
+    return started.start_each()
 
 
 def asked(scheme, size, *headers):
@@ -53,5 +51,6 @@ def datagrams(proxy, seconds):
 
 
 SCENARIOS = {f"{scheme} {size}": asked(scheme, size) for size in SIZES for scheme in ("TCP", "TLS")}
+SCENARIOS |= {"TCP 1 MiB": load.SCENARIOS["1 MiB"], "TLS 1 MiB": load.SCENARIOS["1 MiB+tls"]}
 SCENARIOS |= {f"{scheme} connect": asked(scheme, "1 KiB", "Connection: close") for scheme in ("TCP", "TLS")}
 SCENARIOS["UDP"] = datagrams

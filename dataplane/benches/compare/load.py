@@ -5,7 +5,6 @@ import os
 import re
 import select
 import socket
-import ssl
 import subprocess
 import tempfile
 import time
@@ -17,15 +16,11 @@ from proxies import HERE, LOAD_CORE, SIZES, path
 CONNECTIONS = 1000
 # Requests a second that leave room on both cores, also with a mirrored request for each.
 PACE = 4000
-TLS = ssl.create_default_context()
-TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
-# As browsers do. The system may prefer a group that takes ten times as long.
-TLS.set_ecdh_curve("X25519")
 
 
 def wrk(proxy, base, seconds):
     headers = [option for header in proxy.headers for option in ("-H", header)]
-    out = generate(["wrk", "-t1", "-c32", f"-d{seconds}s", *headers, base + proxy.path])
+    out = generate([peers.program("wrk"), "-t1", "-c32", f"-d{seconds}s", *headers, base + proxy.path])
     bad = re.search(r"Non-2xx or 3xx responses: (\d+)", out)
     errors = re.search(r"Socket errors: (.*)", out)
     return dict(
@@ -51,13 +46,20 @@ def repeated(seconds, run):
 
 
 def h2load(url, *options):
-    out = generate(["h2load", "-t1", f"--groups={tls.GROUP}", f"--tls13-ciphers={tls.CIPHER}", *options, url])
+    out = generate([peers.program("h2load"), "-t1", f"--groups={tls.GROUP}", f"--tls13-ciphers={tls.CIPHER}", *options, url])
     failed = re.search(r"requests:.*, ([1-9]\d*) failed.*\nstatus codes:.*", out)
     return dict(
         requests=int(re.search(r"(\d+) succeeded", out).group(1)),
         rate=float(re.search(r"finished in.*?, ([\d.]+) req/s", out).group(1)),
         errors=failed.group(0).replace("\n", ", ") if failed else "",
     )
+
+
+def downloads(proxy, seconds, scheme):
+    """Runs of 1,024 responses of 1 MiB over 32 connections. wrk would abandon the last ones, whose CPU time has been spent."""
+    # The name is the server name that TLS is forwarded by.
+    url, port = f"{scheme}://localhost{path('1 MiB')}", proxy.tls if scheme == "https" else proxy.plain
+    return repeated(seconds, lambda: h2load(url, f"--connect-to=127.0.0.1:{port}", "--h1", "-c32", "-n1024"))
 
 
 def fixed_rate(proxy, seconds):
@@ -68,7 +70,9 @@ def fixed_rate(proxy, seconds):
         seen = h2load(f"http://127.0.0.1:{proxy.plain}/", "-D", str(seconds), *options)
         with open(log) as file:
             latencies = sorted(int(line.split()[2]) for line in file if line.split()[1] == "200")
-    return dict(seen, **percentiles(latencies))
+    # Each client waits for its response, so a proxy that falls behind gets less load, and its latencies look better than they are.
+    behind = f"reached only {seen['rate']:.0f} requests/s" if seen["rate"] < 0.95 * 6000 else ""
+    return dict(seen, **percentiles(latencies), errors=seen["errors"] or behind)
 
 
 def percentiles(latencies):
@@ -156,37 +160,14 @@ SCENARIOS = {
     "handshake": lambda proxy, seconds: handshakes(proxy, seconds, resume=False),
     "mlkem": lambda proxy, seconds: handshakes(proxy, seconds, resume=False, group=tls.HYBRID_GROUP),
     "resumed": lambda proxy, seconds: handshakes(proxy, seconds, resume=True),
-    "1 MiB": lambda proxy, seconds: SCENARIOS["h1"](proxy.at(path("1 MiB")), seconds),
-    "1 MiB+tls": lambda proxy, seconds: SCENARIOS["h1+tls"](proxy.at(path("1 MiB")), seconds),
+    "1 MiB": lambda proxy, seconds: downloads(proxy, seconds, "http"),
+    "1 MiB+tls": lambda proxy, seconds: downloads(proxy, seconds, "https"),
     "upload": uploads,
     "grpc": calls,
     "websocket": messages,
 }
-
-
-def idle(started, name):
-    """Memory with connections that have had one request each and stay open: first plain, then TLS."""
-    proxy = started.running[name]
-    for kind, port, wrap in (("plain", proxy.plain, lambda s: s), ("TLS", proxy.tls, TLS.wrap_socket)):
-        before = started.memory(name)
-        connections = [asked(wrap(socket.create_connection(("127.0.0.1", port)))) for _ in range(CONNECTIONS)]
-        time.sleep(0.5)
-        yield f"{CONNECTIONS} idle {kind}", started.memory(name)
-        for connection in connections:
-            connection.close()
-        time.sleep(0.5)
-        yield f"before {CONNECTIONS} idle {kind}", before
-
-
-def asked(connection):
-    connection.sendall(b"GET / HTTP/1.1\r\nHost: bench.example.com\r\n\r\n")
-    seen = b""
-    while b"x\n" not in seen:
-        piece = connection.recv(4096)
-        if not piece:
-            raise SystemExit(f"a connection was closed after {seen[:80]!r}")
-        seen += piece
-    return connection
+# These measure latency, so each proxy gets their load alone, also with --together.
+TIMED = ("6000/s", "paced", "5000/s")
 
 
 def generate(command, group=tls.GROUP):

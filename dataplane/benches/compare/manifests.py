@@ -39,6 +39,7 @@ def text(objects: Iterable[Manifest]) -> str:
     return "".join(f"---\n{json.dumps(it)}\n" for it in objects)
 
 
-def write_certificate(folder: Path | str, chain: str, key: str) -> None:
-    """Writes a self-signed ECDSA P-256 certificate for the Gateway, and its key, to files with these names."""
-    rigs.write_certificate(rigs.KeyPair(Path(folder, chain), Path(folder, key)), "bench.example.com", ["bench.example.com"])
+def write_certificate(folder: Path | str, chain: str, key: str, is_rsa: bool = False) -> None:
+    """Writes a self-signed certificate for the Gateway, and its ECDSA P-256 or RSA 2048 key, to files with these names."""
+    files = rigs.KeyPair(Path(folder, chain), Path(folder, key))
+    rigs.write_certificate(files, "bench.example.com", ["bench.example.com"], is_rsa=is_rsa)

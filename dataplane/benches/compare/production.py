@@ -18,7 +18,7 @@ from traffic import BROWSER, FORWARDED, HOST
 
 DOCUMENT = f"{setups.ACCOUNT}/orders"
 DOCUMENT_BYTES = 16 << 10
-SETUPS = {"browser": setups.routes, "browser-h1": setups.routes, "trusted": setups.trusted, "login": setups.login}
+SETUPS = {"browser": setups.routes, "browser-h1": setups.routes, "trusted": setups.trusted, "login": setups.login, "rsa": setups.rsa}
 # Their module has no types.
 wrk: Callable[..., Any] = load.wrk
 h2load: Callable[..., Any] = load.h2load
@@ -38,6 +38,7 @@ def browser(proxy: Any, seconds: int) -> Any:
 
 
 SCENARIOS: dict[str, Callable[[Any, int], Any]] = {
+    "rsa": load.SCENARIOS["handshake"],
     "browser": browser,
     "browser-h1": lambda proxy, seconds: wrk(proxy.at(traffic.PATH, lines(BROWSER)), f"http://127.0.0.1:{proxy.plain}", seconds),
     "trusted": lambda proxy, seconds: wrk(proxy.at("/", lines(FORWARDED)), f"http://127.0.0.1:{proxy.plain}", seconds),
@@ -60,7 +61,7 @@ def prepare(started: Any, name: str, scenario: str) -> str | None:
     document = compressing.documents()["json"][:DOCUMENT_BYTES]
     Path(started.folder, "files", Path(DOCUMENT).name).write_bytes(document)
     tls.verify(name, proxy.tls)
-    for what, seen, expected in checks(proxy.plain, scenario, document):
+    for what, seen, expected in checks(proxy, scenario, document):
         if seen != expected:
             raise SystemExit(f"{name} is not set up for {scenario}: {what} is {seen!r:.200} instead of {expected!r:.200}")
     started.running[process(name, scenario)] = proxy
@@ -69,17 +70,16 @@ def prepare(started: Any, name: str, scenario: str) -> str | None:
 
 def start(started: Any, name: str, setup: setups.Setup) -> Any:
     """Starts a proxy with its part of a setup. Returns None if it has none."""
-    if name.startswith("nginx"):
-        return started.start(name, parts={"production": setup.nginx})
-    if name.startswith("haproxy"):
-        return setup.haproxy and started.start(name, parts={"production": "\n  ".join(setup.haproxy)})
-    if name == "envoy":
-        return started.start(name, parts=setup.envoy)
+    if name in started.peers:
+        parts = setup.peers.get(started.peers[name].program)
+        return None if parts is None else started.start(name, parts=parts, is_rsa=setup.is_rsa)
+    if not setup.postern:
+        return started.start(name, is_rsa=setup.is_rsa)
     # A folder of its own, since Postern reads its files again when anything changes beside them.
     file = Path(tempfile.mkdtemp(dir=started.folder), "setup.yaml")
     file.write_text(manifests.text(setup.postern))
     infrastructure = manifests.infrastructure(setup.postern)
-    return started.start(name, "-f", str(file), *["--all-parameters"] * bool(infrastructure), **infrastructure)
+    return started.start(name, "-f", str(file), *["--all-parameters"] * bool(infrastructure), is_rsa=setup.is_rsa, **infrastructure)
 
 
 def get(port: int, path: str, headers: Mapping[str, str]) -> tuple[int, bytes]:
@@ -90,8 +90,11 @@ def get(port: int, path: str, headers: Mapping[str, str]) -> tuple[int, bytes]:
         return response.status, response.read()
 
 
-def checks(port: int, scenario: str, document: bytes) -> list[tuple[str, object, object]]:
+def checks(proxy: Any, scenario: str, document: bytes) -> list[tuple[str, object, object]]:
     """Shows that a proxy does the work of a scenario: what was looked at, what was seen, and what was expected."""
+    port = proxy.plain
+    if scenario == "rsa":
+        return [("the use of RSA", tls.signs_with_rsa(proxy.tls), True)]
     if scenario == "trusted":
         return [("X-Real-IP", get(port, f"{traffic.PREFIX}/seen", FORWARDED)[1].split()[1:], [traffic.CLIENT.encode()])]
     if scenario == "login":

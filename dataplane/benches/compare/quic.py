@@ -12,7 +12,6 @@ import manifests
 import peers
 import tls
 
-NAMES = ["postern", "postern-quiet", "nginx", "haproxy", "caddy"]
 HOST = "bench.example.com"
 # What tls.py pins, in the notation of GnuTLS.
 OFFER = ["--ciphers=NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-128-GCM", f"--groups=-GROUP-ALL:+GROUP-{tls.GROUP}"]
@@ -24,11 +23,7 @@ def http3(started: Any) -> dict[str, Any]:
     # A folder of its own, since Postern reads its files again when anything changes beside them.
     file = Path(tempfile.mkdtemp(dir=started.folder), "parameters.yaml")
     file.write_text(manifests.text(parameters))
-    running = {}
-    for name in started.args.proxies.split(","):
-        options = [] if name.startswith(("nginx", "haproxy", "caddy")) else ["-f", str(file)]
-        running[name] = started.start(name, *options, **manifests.infrastructure(parameters))
-    return {name: proxy for name, proxy in running.items() if proxy}
+    return {name: started.start(name, "-f", str(file), **manifests.infrastructure(parameters)) for name in started.args.proxies}
 
 
 def download(port: int, path: str, size: int, count: int) -> int:

@@ -1,9 +1,11 @@
 """What each proxy's configuration gains for the scenarios that resemble production."""
 
 import json
+from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
+import peers
 import traffic
 from manifests import Manifest, policy, route
 from traffic import HOST, HOSTS, PREFIXES, route_name
@@ -19,10 +21,9 @@ class Setup(NamedTuple):
     """Postern's objects, and the parts of the other templates. In those, $plain and $tls are the proxy's ports."""
 
     postern: list[Manifest]
-    nginx: str
-    # None if HAProxy cannot do it.
-    haproxy: list[str] | None
-    envoy: dict[str, str]
+    # The parts for each program that can do it.
+    peers: dict[str, dict[str, str]]
+    is_rsa: bool = False
 
 
 def nginx_location(name: str, prefix: str, more: str = "", trusted: bool = False) -> str:
@@ -55,6 +56,21 @@ HAPROXY_UNTRUSTED = [
 ENVOY_FORWARDING = "use_remote_address: true"
 
 
+def haproxy_parts(*lines: str) -> dict[str, str]:
+    """Lines for HAProxy's frontend."""
+    return {"production": "\n  ".join(lines)}
+
+
+def traefik_parts(**sections: Mapping[str, object]) -> dict[str, str]:
+    """Traefik's routers and middlewares, each by its name."""
+    return {part: "\n    ".join(f"{name}: {json.dumps(it)}" for name, it in named.items()) for part, named in sections.items()}
+
+
+def traefik_router(host: str, prefix: str, *middlewares: str) -> dict[str, object]:
+    """A route of Traefik, which sends forwarding headers by itself."""
+    return {"rule": f"Host(`{host}`) && PathPrefix(`{prefix}`)", "middlewares": middlewares, "service": "backend"}
+
+
 def envoy_hosts(routes: dict[str, dict[str, str]]) -> str:
     """Envoy's virtual hosts, from the name of each prefix of each host."""
     return f"\n{' ' * 12}".join(
@@ -81,23 +97,37 @@ def routes(folder: Path) -> Setup:
     nginx = "".join(nginx_server(host, *(nginx_location(name, it) for it, name in names[host].items())) for host in HOSTS)
     file = folder / "routes.map"
     file.write_text("".join(f"{host}{prefix} {name}\n" for host in HOSTS for prefix, name in names[host].items()))
-    haproxy = [f"http-request set-header X-Bench %[base,map_beg({file})]", *HAPROXY_FORWARDING, *HAPROXY_UNTRUSTED]
-    return Setup(traffic.routes(), nginx, haproxy, {"manager": ENVOY_FORWARDING, "hosts": envoy_hosts(names)})
+    routers = {name: traefik_router(host, prefix, name) for host in HOSTS for prefix, name in names[host].items()}
+    middlewares = {name: {"headers": {"customRequestHeaders": {"X-Bench": name}}} for name in routers}
+    return Setup(traffic.routes(), {
+        "nginx": {"production": nginx},
+        "haproxy": haproxy_parts(f"http-request set-header X-Bench %[base,map_beg({file})]", *HAPROXY_FORWARDING, *HAPROXY_UNTRUSTED),
+        "envoy": {"manager": ENVOY_FORWARDING, "hosts": envoy_hosts(names)},
+        "traefik": traefik_parts(routers=routers, middlewares=middlewares),
+    })
+
+
+def rsa(_: Path) -> Setup:
+    """Nothing but another key: RSA 2048, which is the default of cert-manager."""
+    return Setup([], {peer.program: {} for peer in peers.PEERS.values()}, is_rsa=True)
 
 
 def trusted(_: Path) -> Setup:
-    """The client is the last address in X-Forwarded-For that is not trusted, and the backend gets it in X-Real-IP."""
+    """The client is the last address in X-Forwarded-For that is not trusted, and the backend gets it in X-Real-IP.
+
+    Traefik needs a plugin to put that address into a header.
+    """
     trust = "".join(f"set_real_ip_from {it}; " for it in traffic.TRUSTED) + "real_ip_header X-Forwarded-For; real_ip_recursive on;\n"
     nginx = nginx_server(HOST, trust, nginx_location("yes", "/", "proxy_set_header X-Real-IP $remote_addr;", trusted=True))
     # HAProxy has no loop. Each step tests the address that the one before it has set.
     steps = [f"http-request set-src req.hdr_ip(x-forwarded-for,-{n}) if {{ src {' '.join(traffic.TRUSTED)} }}" for n in (1, 2, 3)]
-    haproxy = [*steps, "http-request set-header X-Real-IP %[src]", *HAPROXY_FORWARDING]
+    haproxy = haproxy_parts(*steps, "http-request set-header X-Real-IP %[src]", *HAPROXY_FORWARDING)
     networks = [{"address_prefix": address, "prefix_len": int(bits)} for address, bits in (it.split("/") for it in traffic.TRUSTED)]
     detection = envoy_extension("http.original_ip_detection.xff.v3.XffConfig", xff_trusted_cidrs={"cidrs": networks})
     real_ip = {"append": {"header": {"key": "X-Real-IP", "value": "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%"}}}
     mutation = envoy_extension("filters.http.header_mutation.v3.HeaderMutation", mutations={"request_mutations": [real_ip]})
     envoy = {"manager": f"original_ip_detection_extensions: {json.dumps([detection])}", "filters": f"- {json.dumps(mutation)}"}
-    return Setup([traffic.trust()], nginx, haproxy, envoy)
+    return Setup([traffic.trust()], {"nginx": {"production": nginx}, "haproxy": haproxy, "envoy": envoy})
 
 
 def postern_login() -> list[Manifest]:
@@ -148,6 +178,19 @@ def envoy_login() -> dict[str, str]:
     return {"manager": ENVOY_FORWARDING, "hosts": envoy_hosts({HOST: {ACCOUNT: "account"}}), "filters": listed}
 
 
+def traefik_login() -> dict[str, str]:
+    """Traefik's part of `login`. Its gzip has no setting for the level."""
+    service = {"address": "http://127.0.0.1:$backend/session/", "authRequestHeaders": ["Cookie"], "authResponseHeaders": ["X-User"]}
+    middlewares: dict[str, object] = {
+        "limit": {"rateLimit": {"average": LIMIT, "burst": LIMIT}},
+        "session": {"forwardAuth": service},
+        # Traefik 3.7.1 answers with zstd if the client accepts it, whatever `encodings` says.
+        "account": {"headers": {"customRequestHeaders": {"X-Bench": "account", "Accept-Encoding": "gzip"}}},
+        "gzip": {"compress": {"encodings": ["gzip"]}},
+    }
+    return traefik_parts(routers={"account": traefik_router(HOST, ACCOUNT, *middlewares)}, middlewares=middlewares)
+
+
 def login(_: Path) -> Setup:
     """A rate limit, a call to a login service, and gzip. HAProxy needs a Lua script or an agent for such a call."""
-    return Setup(postern_login(), nginx_login(), None, envoy_login())
+    return Setup(postern_login(), {"nginx": {"production": nginx_login()}, "envoy": envoy_login(), "traefik": traefik_login()})

@@ -2,28 +2,19 @@
 
 import statistics
 
+from ranking import absent, estimate, values
+
 
 def table(samples):
-    """One table for each scenario that has load, one for memory."""
+    """The spread of the CPU time and of the rate, for each scenario that has load."""
     scenarios = list(dict.fromkeys(sample["scenario"] for sample in samples))
     loads = [name for name in scenarios if any("us" in sample for sample in samples if sample["scenario"] == name)]
-    memory = list(dict.fromkeys(sample["scenario"] for sample in samples if "mib" in sample))
     proxies = list(dict.fromkeys(sample["proxy"] for sample in samples))
     lines = []
     for title, field, unit in (("us/req", "us", 1), ("kreq/s", "rate", 1000)):
         lines += ["", f"| {title} | " + " | ".join(proxies) + " |", "| --- " * (1 + len(proxies)) + "|"]
         for name in loads:
             lines.append(f"| {name} | " + " | ".join(spread(samples, proxy, name, field, 1, unit) for proxy in proxies) + " |")
-    if "6000/s" in loads:
-        lines += ["", "| proxy | 6,000/s: us/req | p50 us | p99 us | p99.9 us |", "| --- | --- | --- | --- | --- |"]
-        for proxy in proxies:
-            fields = [("us", 1), ("p50", 0), ("p99", 0), ("p999", 0)]
-            cells = [spread(samples, proxy, "6000/s", field, digits) for field, digits in fields]
-            lines.append(f"| {proxy} | " + " | ".join(cells) + " |")
-    if memory:
-        lines += ["", "| proxy | " + " | ".join(f"{name}: MiB" for name in memory) + " |", "| --- " * (1 + len(memory)) + "|"]
-        for proxy in proxies:
-            lines.append(f"| {proxy} | " + " | ".join(spread(samples, proxy, name, "mib", 1) for name in memory) + " |")
     return "\n".join(lines)
 
 
@@ -47,9 +38,8 @@ def compared(samples, difference):
             if not first:
                 cells += [f"{statistics.median(own):.1f}", "-"]
                 continue
-            pairs = sorted(a - b if difference else a / b for a, b in zip(own, first))
-            outside = max(int(len(pairs) / 2 - 0.98 * len(pairs) ** 0.5), 0)
-            low, middle, high = (f"{v:.{digits}f}" for v in (pairs[outside], statistics.median(pairs), pairs[-1 - outside]))
+            pairs = [a - b if difference else a / b for a, b in zip(own, first)]
+            middle, low, high = (f"{v:.{digits}f}" for v in estimate(pairs))
             cells += [f"{statistics.median(own):.1f}", "" if name == names[0] else f"**{middle}** ({low} to {high})"]
         lines.append(f"| {name} | " + " | ".join(cells) + " |")
     return "\n".join(lines)
@@ -63,14 +53,6 @@ def spread(samples, proxy, scenario, field, digits, unit=1):
     if len(seen) == 1:
         return f"{seen[0]:.{digits}f}"
     return f"{min(seen):.{digits}f}/**{statistics.median(seen):.{digits}f}**/{max(seen):.{digits}f}"
-
-
-def absent(samples, proxy, scenario):
-    return "unsupported" if values(samples, proxy, scenario, "unsupported") else "-"
-
-
-def values(samples, proxy, scenario, field):
-    return [s[field] for s in samples if s["proxy"] == proxy and s["scenario"] == scenario and field in s]
 
 
 def unsupported(samples):

@@ -15,10 +15,20 @@ def environment(group: str) -> dict[str, str]:
     return dict(os.environ, OPENSSL_CONF=str(Path(__file__).with_name("client.cnf")), BENCH_CIPHER=CIPHER, BENCH_GROUP=group)
 
 
-def lacks(port: int, group: str) -> str | None:
-    """Makes a handshake as the load generators do. Returns what is wrong, unless it had the pinned settings and this group."""
+def handshake(port: int, group: str) -> str:
+    """Makes a handshake as the load generators do, and returns OpenSSL's summary of it."""
     command = [peers.program("openssl"), "s_client", "-brief", "-servername", "localhost", "-connect", f"127.0.0.1:{port}"]
-    said = subprocess.run(command, input="", capture_output=True, text=True, env=environment(group), timeout=60, check=False).stderr
+    return subprocess.run(command, input="", capture_output=True, text=True, env=environment(group), timeout=60, check=False).stderr
+
+
+def signs_with_rsa(port: int) -> bool:
+    """Whether a proxy uses an RSA key."""
+    return "signature type: rsa" in handshake(port, GROUP).lower()
+
+
+def lacks(port: int, group: str) -> str | None:
+    """Returns what is wrong with a handshake, unless it had the pinned settings and this group."""
+    said = handshake(port, group)
     seen = re.findall(r"^(?:Protocol version|Ciphersuite|Peer Temp Key|Negotiated TLS1.3 group): ([\w.]+)", said, re.MULTILINE)
     if seen == [VERSION, CIPHER, group]:
         return None

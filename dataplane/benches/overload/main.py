@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures an overloaded backend beside HAProxy, and the cost of many endpoints or clients. Exits with 1 beyond a bound."""
+"""Measures an overloaded backend beside HAProxy, and the cost of many endpoints. Exits with 1 beyond a bound."""
 
 import argparse
 import asyncio
@@ -7,7 +7,6 @@ import resource
 import sys
 import time
 
-import crowds
 import rig
 
 # The backend works on this many requests at once, for this many seconds each.
@@ -102,7 +101,7 @@ async def endpoints(program: str) -> bool:
 
 def main() -> None:
     """Runs the chosen measurements."""
-    known = {"queue": queue, "rollout": rollout, "endpoints": endpoints, "wave": crowds.wave, "websockets": crowds.websockets}
+    known = {"queue": queue, "rollout": rollout, "endpoints": endpoints}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("postern", help="the program")
     parser.add_argument("--case", action="append", choices=known, help="measure only this case; repeatable")

@@ -84,14 +84,13 @@ class Postern:
 
     file: Path
     port: int
-    tls_port: int
     policy: Object
     rule: Object
     pid: int = 0
     version: int = 0
 
     def write(self, objects: list[Object]) -> str:
-        """Replaces the manifests. Returns a path that only this version redirects. A Secret and parameters are those of the Gateway."""
+        """Replaces the manifests. Returns a path that only this version redirects."""
         self.version += 1
         api, path = "gateway.networking.k8s.io/v1", f"/version/{self.version}"
         redirect = {"type": "RequestRedirect", "requestRedirect": {"scheme": "https"}}
@@ -99,12 +98,6 @@ class Postern:
         # In a route of its own, so that the measured route stays the same, as it does in a rollout.
         marker = {"matches": [{"path": {"value": path}}], "filters": [redirect]}
         gateway: Object = {"gatewayClassName": "postern", "listeners": [{"name": "http", "port": 80, "protocol": "HTTP"}]}
-        for it in objects:
-            if it["kind"] == "Secret":
-                tls = {"certificateRefs": [it["metadata"]]}
-                gateway["listeners"].append({"name": "https", "port": 443, "protocol": "HTTPS", "tls": tls})
-            elif it["kind"] == "PosternParameters":
-                gateway["infrastructure"] = {"parametersRef": {"group": "postern.dev", "kind": it["kind"], **it["metadata"]}}
         targets = [{"group": "", "kind": "Service", "name": "app"}]
         fixed = [
             manifest(api, "Gateway", "bench", spec=gateway),
@@ -134,12 +127,10 @@ class Postern:
 async def postern(program: str, objects: list[Object], policy: Object, **rule: Any) -> AsyncIterator[Postern]:
     """Runs `postern serve`."""
     with tempfile.TemporaryDirectory() as folder:
-        port, tls_port = free_ports(2)
-        proxy = Postern(Path(folder, "all.yaml"), port, tls_port, policy, rule)
+        [port] = free_ports(1)
+        proxy = Postern(Path(folder, "all.yaml"), port, policy, rule)
         path = proxy.write(objects)
-        binds = [f"--bind=80=127.0.0.1:{proxy.port}"]
-        binds += [f"--bind=443=127.0.0.1:{proxy.tls_port}" for it in objects if it["kind"] == "Secret"]
-        with running([program, "serve", "-f", proxy.file, "--all-parameters", *binds], stdout=DEVNULL, stderr=DEVNULL) as process:
+        with running([program, "serve", "-f", proxy.file, f"--bind=80=127.0.0.1:{port}"], stdout=DEVNULL, stderr=DEVNULL) as process:
             proxy.pid = process.pid
             await await_status(proxy.port, path, 302)
             yield proxy
