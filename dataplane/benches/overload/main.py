@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
-"""Measures an overloaded backend beside HAProxy, and the cost of many endpoints. Exits with 1 beyond a bound."""
+"""Measures an overloaded backend beside HAProxy, and the cost of many endpoints or clients. Exits with 1 beyond a bound."""
 
 import argparse
 import asyncio
 import resource
 import sys
 import time
+from pathlib import Path
 
 import rig
 
@@ -99,9 +100,16 @@ async def endpoints(program: str) -> bool:
     return large <= 1.2 * small
 
 
+async def crowds(program: str) -> bool:
+    """A wave of reconnects and an idle WebSocket stay within the bounds of ../compare/crowds.py."""
+    options = ["--postern", program, "--proxies", "postern-quiet", "--scenarios", "wave,idle WebSocket"]
+    comparison = await asyncio.create_subprocess_exec(Path(__file__).parents[1] / "compare/run", *options)
+    return await comparison.wait() == 0
+
+
 def main() -> None:
     """Runs the chosen measurements."""
-    known = {"queue": queue, "rollout": rollout, "endpoints": endpoints}
+    known = {"queue": queue, "rollout": rollout, "endpoints": endpoints, "crowds": crowds}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("postern", help="the program")
     parser.add_argument("--case", action="append", choices=known, help="measure only this case; repeatable")
