@@ -2,7 +2,8 @@
 
 # A benchmark that also checks correctness has a twin in a long job, whose name ends in `-untimed`. `loop` is last, since its edits
 # make cargo compile our crates again.
-steps=(latency edits tenants overload page-times replay-times proofs ingress-scale timed-tests microbenchmarks proxies loop)
+steps=(latency edits tenants overload page-times replay-times proofs ingress-scale timed-tests microbenchmarks proxies
+  large-fleet rivals loop)
 
 # Times changes of routes, and new Gateways.
 latency() { on_node latency as_shipped "latency $(if_stale --max-resident inf)"; }
@@ -61,6 +62,22 @@ proxies() (
   charts/release/compile "$host" "$released/$host"
   dataplane/benches/compare/run --postern "$released/$host/postern" --dataplane "$released/$host/postern-dataplane" \
     --together
+)
+
+# Times changes beside 500 Gateways, 20,000 routes and 2,000 policies, and limits the operator's peak memory across a restart.
+large-fleet() {
+  local fleet='--fleet 500 --fleet-routes 20000 --fleet-policies 2000' limits
+  limits=$(if_stale --max-resident inf)
+  on_node large-fleet as_shipped "latency --routes 10 --changes 20 --gateways 1 $fleet --max-operator 384 $limits"
+}
+
+# Runs the load tests at their published sizes with Postern, Envoy Gateway and Traefik. It takes hours, and resumes.
+rivals() (
+  programs
+  source charts/release/common.sh
+  charts/release/compile "$host" "$released/$host"
+  suites=$POSTERN_PROGRAMS/postern-e2e
+  POSTERN_NODE=ci-rivals POSTERN_E2E=$suites POSTERN_PROGRAMS=$released/$host e2e/rivals/run
 )
 
 # Times the edit of one function and one filtered test, in each crate.

@@ -60,7 +60,7 @@ struct Cli {
 enum Suite {
     /// Backends that are reached by zone, at their cluster IPs, and as ServiceImports
     Backends,
-    /// The load tests of gateway-api-bench: all of them with small sizes, or one with the published size
+    /// The load tests of gateway-api-bench, for any GatewayClass: with small sizes, or a share of the published ones
     Bench(bench::Options),
     /// Routes of all five kinds, in the versions that the installed bundle of the Gateway API serves
     Bundles(bundles::Options),

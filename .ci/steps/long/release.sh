@@ -1,6 +1,6 @@
 # The programs that are shipped, and each way to build and install them. It compiles the workspace several times, which takes hours.
 steps=(release-programs release-registry release-cluster release-arm64 release-tools latency-untimed edits-untimed replay-untimed
-  release-cargo release-reproducible dockerfile first-build)
+  large-fleet-untimed large-gateway endurance release-cargo release-reproducible dockerfile first-build)
 reads_commit+=(release-cargo first-build)
 
 # Compiles the programs of a real release for both architectures, on amd64. PROFILE=release makes this and the following steps quicker.
@@ -47,6 +47,15 @@ replay-untimed() (
   charts/release/compile "$host" "$released/$host"
   operator/tests/replay/run "$released/$host/postern" benchmark 1000000 5000 inf
 )
+
+# Runs the benchmark `large-fleet` for its checks of responses and memory.
+large-fleet-untimed() { untimed '.*: p99 of ' large-fleet; }
+
+# Limits the operator's peak memory with 40,000 routes under the chart's default limits, also across a restart.
+large-gateway() { on_node large-gateway as_shipped 'bench listener-set-scale --max-operator 384'; }
+
+# Sends all kinds of traffic for an hour of changes, rollouts, renewals and failovers, and looks for leaks.
+endurance() { POSTERN_NODES=3 on_node endurance as_shipped soak; }
 
 # Installs Postern with `cargo install`. It compiles the workspace once more, from nothing.
 release-cargo() { charts/release/tests/cargo; }
