@@ -24,6 +24,8 @@ pub(crate) struct Buffered {
     pub(crate) out: WriteBuffer,
     /// The number of bytes read so far.
     pub(crate) bytes_read: u64,
+    /// How many bytes the last read has appended to a buffer or spliced.
+    pub(super) last_read: usize,
     /// The timer of [`Buffered::poll_broken`]. Boxed, since few connections need it.
     next_probe: Option<Pin<Box<Sleep>>>,
     /// Watches the kernel's receive buffer, if the container has a memory limit.
@@ -67,6 +69,7 @@ impl Buffered {
             unread: BytesMut::new(),
             out: WriteBuffer::default(),
             bytes_read: 0,
+            last_read: 0,
         }
     }
 
@@ -148,6 +151,7 @@ impl Buffered {
             Err(error) => self.end_or(error).map(|()| 0)?,
         };
         self.bytes_read += read as u64;
+        self.last_read = read;
         Poll::Ready(Ok(read))
     }
 

@@ -64,8 +64,6 @@ type Direction<'a, F> = Pin<&'a mut MaybeDone<F>>;
 const READ_SIZE: usize = 64 * 1024;
 /// The same after a small read. Allocators have small buffers at hand.
 const SMALL_READ_SIZE: usize = 4096;
-/// How many bytes have to arrive at once before those behind them are spliced.
-const MIN_BULK: usize = 32 * 1024;
 /// The longest stream whose last bytes are held back to share a packet with its end.
 const MAX_CORKED: u64 = MAX_UNREAD / 2;
 /// How long a connection stays open after the last bytes of a side that is gone were sent. Lost packets have to be sent again, and
@@ -161,23 +159,19 @@ impl Relay<'_> {
 async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
     let mut to = to.clone();
     to.flush().await.map_err(CopyError::Write)?;
-    let (mut room, mut copied, mut is_bulk) = (SMALL_READ_SIZE, 0, false);
+    let (mut room, mut copied) = (SMALL_READ_SIZE, 0);
     loop {
         // Another one each time, so that silent connections keep none.
         let mut buffer = BytesMut::new();
         let mut spliced = 0;
-        let mut is_open = if is_bulk {
-            poll_fn(|cx| {
-                spliced = from.splice(&to, u64::MAX, &mut buffer, cx)?;
-                match spliced + buffer.len() {
-                    0 => pin!(from.read_up_to(READ_SIZE, &mut buffer)).poll(cx),
-                    _ => Poll::Ready(Ok(true)),
-                }
-            })
-            .await
-        } else {
-            from.read_up_to(room, &mut buffer).await
-        };
+        let mut is_open = poll_fn(|cx| {
+            spliced = from.splice(&to, u64::MAX, &mut buffer, cx)?;
+            match spliced + buffer.len() {
+                0 => pin!(from.read_up_to(room, &mut buffer)).poll(cx),
+                _ => Poll::Ready(Ok(true)),
+            }
+        })
+        .await;
         room = if spliced + buffer.len() < SMALL_READ_SIZE { SMALL_READ_SIZE } else { READ_SIZE };
         copied += (spliced + buffer.len()) as u64;
         // A second read finds the rest of a large message, or the end of a short stream, which then leaves with the last bytes.
@@ -191,7 +185,6 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
                 to.cork();
             }
         }
-        is_bulk = buffer.len() >= MIN_BULK || (is_bulk && room == READ_SIZE);
         to.write_all(&buffer).await.map_err(CopyError::Write)?;
         recycle(buffer);
         to.flush().await.map_err(CopyError::Write)?;

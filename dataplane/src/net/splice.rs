@@ -20,6 +20,9 @@ use super::stream::Conn;
 const MAX_PIPES: usize = 16;
 /// The most bytes of one step, and so the most that wait in memory for a receiver that stops.
 const PIPE_SIZE: usize = 128 * 1024;
+/// How many bytes have to arrive at once before those behind them are spliced. Copying a smaller piece takes fewer system calls.
+/// And a spliced piece keeps its whole page, so that many tiny ones would take far more memory than the send queue is charged.
+const MIN_BULK: usize = 32 * 1024;
 /// How long bytes are copied after the kernel has refused a pipe or the call.
 const PAUSE: Duration = Duration::from_secs(10);
 
@@ -65,9 +68,9 @@ impl Conn {
     /// that the receiver does not take at once are left in `rest`, as if they were read. So is the first byte beyond `most`,
     /// which shows that the peer has sent more.
     ///
-    /// Does nothing if bytes wait in `rest` or in a buffer of the connections, one of them has TLS, or there is no pipe. An
-    /// ordinary read has to follow then, and also decides whether the stream is empty or has ended: `splice` says the same at
-    /// urgent data. Fails if this connection has. A failure of the receiver shows when `rest` is written to it.
+    /// Does nothing after a small read, if bytes wait in `rest` or in a buffer of the connections, if one of them has TLS, or if
+    /// there is no pipe. An ordinary read has to follow then, and also decides whether the stream is empty or has ended: `splice`
+    /// says the same at urgent data. Fails if this connection has. A failure of the receiver shows when `rest` is written to it.
     pub(crate) fn splice(
         &self,
         to: &Self,
@@ -75,7 +78,11 @@ impl Conn {
         rest: &mut BytesMut,
         cx: &mut Context<'_>,
     ) -> io::Result<usize> {
-        step(&POOL, &mut self.io(), &mut to.io(), most, rest, cx)
+        let mut from = self.io();
+        if from.last_read < MIN_BULK {
+            return Ok(0);
+        }
+        step(&POOL, &mut from, &mut to.io(), most, rest, cx)
     }
 }
 
@@ -117,9 +124,12 @@ fn step(
             return Err(error);
         }
     };
-    from.bytes_read += count as u64;
-    if let Some(meter) = from.meter.as_mut().filter(|_| count > 0) {
-        meter.record_read(count, &sender.tcp().into());
+    if count > 0 {
+        from.bytes_read += count as u64;
+        from.last_read = count;
+        if let Some(meter) = &mut from.meter {
+            meter.record_read(count, &sender.tcp().into());
+        }
     }
 
     let before = receiver.sent();

@@ -98,6 +98,7 @@ impl BodyReader {
                 if self.framing != Framing::UntilClose {
                     return Err(ReadError::Closed);
                 }
+                // Also after a reset that a write has noticed first: servers that refuse an upload close with it unread.
                 self.framing = Framing::None;
             }
         }

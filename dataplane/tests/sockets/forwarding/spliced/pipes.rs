@@ -59,6 +59,19 @@ async fn large_transfers_of_each_kind_are_spliced_and_small_ones_are_not() {
 }
 
 #[tokio::test]
+async fn large_transfers_that_arrive_in_small_pieces_are_copied() {
+    let (mut server, bytes) = (Server::start("true").await, content(256 * KIB));
+    for kind in KINDS {
+        let mut transfer = server.site.open(kind, bytes.len()).await;
+        for piece in bytes.chunks(8 * KIB) {
+            transfer.pass(piece).await;
+        }
+        assert_eq!(server.pipes(), 0, "{kind:?}");
+    }
+    server.child.stop().await;
+}
+
+#[tokio::test]
 async fn more_stalled_receivers_than_there_can_be_pipes_share_one_and_get_their_own_bytes() {
     const STALLED: usize = 18;
     const SIZE: usize = 2 * MIB;
