@@ -21,6 +21,11 @@ const WITH_POLICIES: &str = "0.1.0+31e01bb";
 const WITH_STATE: &str = "0.2.0";
 /// The flags with which commands read its policies.yaml from standard input.
 const DROP_IN: &str = "--ingress-drop-in --ingress-gateway shop/web -f -";
+/// The first release that keeps the last good input in the state folder.
+const WITH_INPUT: &str = "0.3.0";
+/// The flags for the Ingress in its policies.yaml, with the keys of a class that are new in it.
+const CLASS: &str = "--ingress-drop-in --ingress-class \
+                     nginx,gateway=shop/web,default-certificate=shop/missing,version=v1.12,class-annotation=blog";
 
 /// Returns the path of a file of a release, from the folder in which tests run.
 fn record(release: &str, file: &str) -> PathBuf {

@@ -1,4 +1,4 @@
-//! The folder that `serve --state --acme` of a release has written stays in use.
+//! The folder that `serve --state` of a release has written stays in use.
 
 use std::fs::{self, Permissions};
 use std::net::TcpListener;
@@ -11,7 +11,7 @@ use postern_support::folder::Folder;
 use postern_support::server::{Server, eventually};
 use serde_json::Value;
 
-use super::{WITH_STATE, record, sample};
+use super::{CLASS, WITH_INPUT, WITH_STATE, record, sample};
 
 /// The CA in the recorded files, which the test replaces with a socket of its own.
 const RECORDED_CA: &str = "https://localhost:14000";
@@ -86,4 +86,35 @@ fn stored_state_keeps_its_session_certificate_account_and_backoff() {
         let kept = fs::read_to_string(folder.0.join(file)).expect("the file is kept");
         assert_eq!(kept, content.to_string(), "{file}");
     }
+}
+
+#[test]
+fn stored_input_is_served_whole_in_place_of_a_broken_file() {
+    let folder = Folder::with("released-input", &[]);
+    for file in ["mistakes.yaml", "state/input.state"] {
+        folder.write(file, sample(WITH_INPUT, file));
+    }
+    fs::set_permissions(folder.0.join("state"), Permissions::from_mode(0o700)).expect("it is ours");
+    let flags = format!(
+        "-f policies.yaml -f mistakes.yaml {CLASS} --bind 80=0 --bind 443=0 --admin 127.0.0.1:0 --state state"
+    );
+    // Returns the configuration, and what is held back.
+    let serve = |policies: &str| {
+        folder.write("policies.yaml", policies);
+        let mut server = Server::start_in(&folder.0, flags.split(' '));
+        let (address, admin) = (server.listener("shop/web http"), server.admin());
+        let statuses = ["x-api-key: other", "x-api-key: sample-key-that-protects-nothing"]
+            .map(|key| get(address, "shop.example.com", "/orders", &[key]).status);
+        assert_eq!(statuses, [401, 200], "{}", server.said);
+        let [config, status] = ["/config", "/status"].map(|page| {
+            serde_json::from_str::<Value>(&get(admin, &admin.to_string(), page, &[]).body).expect("JSON")
+        });
+        let held = status["heldBack"].as_array().into_iter().flatten().map(|held| held["name"].clone());
+        (config, Vec::from_iter(held))
+    };
+
+    let (stored, held) = serve("kind: [");
+    // The errors of mistakes.yaml would be held back too, if the record of them were lost.
+    assert_eq!(held, ["policies.yaml"]);
+    assert_eq!(serve(&sample(WITH_INPUT, "policies.yaml")), (stored, Vec::new()));
 }

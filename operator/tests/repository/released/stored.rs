@@ -6,16 +6,16 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
 
-use postern_config::{Config, VersionedConfig};
+use postern_config::{Config, SELF_SIGNED, VersionedConfig};
 use postern_controller::channel::TicketSeeds;
 use postern_dataplane::last_good;
 use postern_support::client::get;
 use postern_support::server::Server;
 use postern_support::transcript::transcript;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::surface::{Names, add_fields};
-use super::{DROP_IN, FIRST_RELEASE, WITH_POLICIES, WITH_STATE, record, run, sample};
+use super::{CLASS, DROP_IN, FIRST_RELEASE, WITH_INPUT, WITH_POLICIES, WITH_STATE, record, run, sample};
 
 /// Runs a command line, and returns its output after checking that it has found no problem.
 fn succeeds(release: &str, line: &str, input: &str) -> String {
@@ -73,6 +73,20 @@ fn saved_configuration_with_http3_and_ingresses_loads_whole() {
     assert!(access_policies.values().all(|policy| policy.fault.is_none()));
 }
 
+/// The file has the configuration of policies.yaml.
+#[test]
+fn saved_configuration_with_cache_controls_and_a_self_signed_certificate_loads_whole() {
+    let Config { certificates, traffic_policies, .. } = saved_configuration(WITH_INPUT);
+    let certificates = serde_json::to_value(certificates).expect("JSON");
+    assert_eq!(certificates[format!("shop/{SELF_SIGNED}")]["chain"], "", "{certificates}");
+    assert_eq!(
+        serde_json::to_value(traffic_policies).expect("JSON")["shop/pages"]["cache"],
+        json!({
+            "defaultTTL": 60_000, "generation": 7, "ignoreCookies": ["_ga*", "theme"], "maxObject": 1_048_576, "maxTTL": 3_600_000,
+        })
+    );
+}
+
 /// Returns the configuration that a release has saved, after checking that nothing of it is lost.
 fn saved_configuration(release: &str) -> Config {
     let file = record(release, "last-good");
@@ -110,6 +124,7 @@ fn stored_manifests_have_every_released_field() {
         (WITH_POLICIES, "policies.yaml"),
         (WITH_POLICIES, "parameters.yaml"),
         (WITH_STATE, "policies.yaml"),
+        (WITH_INPUT, "policies.yaml"),
     ] {
         for object in serde_saphyr::from_multiple::<Value>(&sample(release, file)).expect("YAML") {
             let kind = object["kind"].as_str().expect("a kind").to_lowercase();
@@ -117,7 +132,7 @@ fn stored_manifests_have_every_released_field() {
             add_fields(&mut used, &format!("crd {plural}.postern.dev v1alpha1 "), &object);
         }
     }
-    let surface = sample(WITH_STATE, "surface.txt");
+    let surface = sample(WITH_INPUT, "surface.txt");
     let fields = surface
         .lines()
         .filter(|name| name.starts_with("crd ") && name.contains(" .spec") && !name.contains('='));
@@ -142,6 +157,13 @@ fn stored_policies_with_a_cache_are_accepted_and_their_proofs_hold() {
     assert!(!status.contains("False") && status.matches("True").count() >= 45, "{status}");
     let result = succeeds(WITH_STATE, &format!("test {DROP_IN} policies.tests.yaml"), &manifests);
     assert!(result.contains("3 of 3 tests passed"), "{result}");
+}
+
+#[test]
+fn stored_cache_controls_and_class_settings_are_accepted() {
+    let status = succeeds(WITH_INPUT, &format!("status {CLASS} -f policies.yaml"), "");
+    assert!(!status.contains("False") && status.matches("True").count() >= 19, "{status}");
+    assert!(status.contains("shop/blog") && status.contains("get a self-signed one"), "{status}");
 }
 
 /// `serve` wrote the log with shop.yaml of the first release.

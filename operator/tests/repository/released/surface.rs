@@ -10,7 +10,7 @@ use std::path::Path;
 use clap::CommandFactory;
 use serde_json::Value;
 
-use super::{DROP_IN, FIRST_RELEASE, RECORDS, WITH_POLICIES, WITH_STATE, run, sample};
+use super::{CLASS, DROP_IN, FIRST_RELEASE, RECORDS, WITH_POLICIES, WITH_STATE, run, sample};
 use crate::files::{ROOT, files, read};
 
 /// Command lines whose JSON has the fields of their command.
@@ -67,6 +67,13 @@ const JSON_EXAMPLES_OF_DROP_IN: &[&str] = &[
     "policy",
     "route GET https://shop.example.com/pages --http3",
     "test ../0.2.0/failing.tests.yaml",
+];
+
+/// Those that get the flags [`CLASS`].
+const JSON_EXAMPLES_OF_CLASS: &[&str] = &[
+    "status -f ../0.3.0/policies.yaml",
+    "policy -f ../0.3.0/policies.yaml",
+    "route -f ../0.3.0/policies.yaml GET http://shop.example.com/pages",
 ];
 
 /// One line for each name, such as `flag serve --dev`.
@@ -193,6 +200,7 @@ fn json_fields() -> Names {
         (JSON_EXAMPLES, "", ""),
         (JSON_EXAMPLES_OF_POLICIES, "", &policies),
         (JSON_EXAMPLES_OF_DROP_IN, DROP_IN, &newer),
+        (JSON_EXAMPLES_OF_CLASS, CLASS, ""),
     ] {
         for line in lines {
             let output = run(FIRST_RELEASE, &format!("{line} {flags} -o json"), input);
@@ -215,7 +223,7 @@ pub(super) fn add_fields(names: &mut Names, path: &str, value: &Value) {
     value.as_array().into_iter().flatten().for_each(|item| add_fields(names, &format!("{path}[]"), item));
 }
 
-/// Adds the fields of a JSON schema, and the values of its enumerations.
+/// Adds the fields of a JSON schema, and the values of its enumerations. `*` stands for the keys of a map.
 fn add_schema(names: &mut Names, path: &str, schema: &Value) {
     for (name, field) in schema["properties"].as_object().into_iter().flatten() {
         let path = format!("{path}.{name}");
@@ -224,6 +232,9 @@ fn add_schema(names: &mut Names, path: &str, schema: &Value) {
     }
     if schema["items"].is_object() {
         add_schema(names, &format!("{path}[]"), &schema["items"]);
+    }
+    if schema["additionalProperties"].is_object() {
+        add_schema(names, &format!("{path}.*"), &schema["additionalProperties"]);
     }
     let values = schema["enum"].as_array().into_iter().flatten().filter(|value| !value.is_null());
     let values = values.map(|value| value.as_str().map_or_else(|| value.to_string(), String::from));
