@@ -10,5 +10,5 @@ mod rank;
 
 pub use self::exit::{Exit, Kind};
 pub use self::filters::{FilterChecks, is_check, requires_token, responds};
-pub use self::place::{Check, Place, overrules_weights};
+pub use self::place::{Check, Place, chooses_by_order};
 pub use self::rank::{Protection, can_refuse, is_for_everybody};

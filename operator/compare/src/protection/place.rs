@@ -199,11 +199,13 @@ pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>
 }
 
 /// Returns whether a rule on a listener has backendRefs with the weight 0 that a failover or a session can choose.
-pub fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
+fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
     let RuleAction::Forward { backends, .. } = &rule.action else { return false };
-    if backends.iter().all(|backend| backend.weight > 0) {
-        return false;
-    }
+    backends.iter().any(|backend| backend.weight == 0) && chooses_by_order(config, listener, route, rule)
+}
+
+/// Returns whether a failover or a session can choose among the backendRefs of a rule. Then their order counts, and the weight 0.
+pub fn chooses_by_order(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
     let policies = config.traffic_levels(listener, Some((route, rule.index))).flatten();
     let mut balancing = policies.filter_map(|name| config.traffic_policies.get(name)?.balancing.as_ref());
     balancing.any(|choice| choice.failover || choice.sticky_backend)

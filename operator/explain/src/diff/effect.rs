@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
+use postern_compare::protection::chooses_by_order;
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    Backend, BackendKey, Config, Filter, Guards, Http3Offers, Layer4Route, Listener, RouteName, RouteRule,
-    RuleAction,
+    Backend, BackendKey, Config, Filter, Guards, Http3Offers, Layer4Route, Listener, RouteRule, RuleAction,
 };
 use serde::Serialize;
 
@@ -63,13 +63,6 @@ pub fn tables(version: &Policies<'_>, has_policies: bool) -> (RouteTable<Effect>
         effect
     });
     (rules, Layer4Table::build(&config, |_, route| Effect::of_layer4_route(&config, route)))
-}
-
-/// Returns whether a failover or a session can choose among the backendRefs of a rule. Then their order counts, and the weight 0.
-fn chooses_by_order(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
-    let policies = config.traffic_levels(listener, Some((route, rule.index))).flatten();
-    let mut balancing = policies.filter_map(|name| config.traffic_policies.get(name)?.balancing.as_ref());
-    balancing.any(|choice| choice.failover || choice.sticky_backend)
 }
 
 impl Effect {
