@@ -357,6 +357,11 @@ impl KindInfo {
     }
 }
 
+/// Returns whether a kind is a route or an Ingress.
+pub fn is_route(kind: &str) -> bool {
+    KindInfo::find(kind).is_some_and(|info| matches!(info.role, Role::Route | Role::Ingress))
+}
+
 /// Where the objects of a kind are.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Scope {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::api::DynamicObject;
 use postern_config::ObjectKey;
-use postern_translate::kinds::{Invalid, KindInfo, ObjectSet, Role};
+use postern_translate::kinds::{Invalid, KindInfo, ObjectSet, Role, is_route};
 use tokio::time::Instant;
 
 use super::contents::is_content;
@@ -120,7 +120,7 @@ impl Store {
             self.view.latest_index.count(&before, &name, -1);
             self.view.latest_index.count(&self.view.latest, &name, 1);
         }
-        self.has_edit |= self.has_started && super::order::is_route(name.0);
+        self.has_edit |= self.has_started && is_route(name.0);
         self.pass_on(&before, name, version);
         true
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::SLICE_LABELS;
 use postern_translate::ingress::fields;
-use postern_translate::kinds::{AnyDescendant, AnyObject, AnyRoute, KindInfo, ObjectSet, Role};
+use postern_translate::kinds::{AnyDescendant, AnyObject, AnyRoute, KindInfo, ObjectSet, Role, is_route};
 use postern_translate::manifest::Loaded;
 use postern_translate::unread::{Effect, Keys, protects};
 use serde_json::Value;
@@ -195,10 +195,6 @@ impl<'a> Pending<'a> {
 
 fn has_role(kind: &str, role: Role) -> bool {
     KindInfo::find(kind).is_some_and(|info| info.role == role)
-}
-
-fn is_route(kind: &str) -> bool {
-    has_role(kind, Role::Route) || kind == "Ingress"
 }
 
 fn caches(object: Option<&AnyObject>) -> bool {

@@ -6,13 +6,13 @@ use std::sync::Arc;
 use postern_config::ObjectKey;
 use postern_translate::api::{AccessPolicy, AccessPolicySpec, EndpointSlice};
 use postern_translate::credential::TLS_SECRET_TYPE;
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
 use postern_translate::unread::may_be_guard_annotation;
 use postern_translate::{AUTHORITY_ENTRY, REVOCATION_ENTRY, Referred};
 
 use super::batch::Batch;
 use super::grace::{attachments, guards_of};
-use super::needs::{GUARD_KINDS, is_route};
+use super::needs::GUARD_KINDS;
 use super::waits::Hosts;
 use crate::object::ObjectRef;
 use crate::watch::contents::{CONTENT_KINDS, Contents};

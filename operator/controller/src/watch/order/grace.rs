@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{DescendantSpec, Object};
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Objects};
+use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Objects, is_route};
 use postern_translate::{selects, unread};
 use tokio::time::Instant;
 
-use super::needs::{GUARD_KINDS, is_route};
+use super::needs::GUARD_KINDS;
 use crate::object::ObjectRef;
 
 /// How long a target keeps a guard that it has lost.

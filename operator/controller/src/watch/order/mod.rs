@@ -13,7 +13,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use batch::{Batch, Change};
 use grace::Grace;
 use needs::guards;
-pub use needs::is_route;
 pub use overdue::Overdue;
 use postern_translate::Referred;
 use postern_translate::kinds::ObjectSet;

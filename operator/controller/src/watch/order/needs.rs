@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Role};
+use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, is_route};
 use serde_json::Value;
 
 use crate::object::ObjectRef;
@@ -34,11 +34,6 @@ const TUNING_FIELDS: [&str; 8] = [
     "timeouts",
     "weight",
 ];
-
-/// Returns whether a kind is a route or an Ingress.
-pub fn is_route(kind: &str) -> bool {
-    KindInfo::find(kind).is_some_and(|info| matches!(info.role, Role::Route | Role::Ingress))
-}
 
 /// Returns the collections of the guards that apply to the requests of a collection.
 pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{ObjectSet, is_route};
 use postern_translate::selects;
 
 use super::Order;
 use super::early::serve_urgent;
-use super::needs::{GUARD_KINDS, is_route, targets};
+use super::needs::{GUARD_KINDS, targets};
 use super::waits::Hosts;
 use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
