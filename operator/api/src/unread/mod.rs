@@ -24,7 +24,7 @@ pub(crate) use self::config_maps::misplaced_data;
 pub(crate) use self::ingresses::invalid_guarded_hosts;
 pub use self::ingresses::{GUARD_KEYS, adds_hosts, may_be_guard_annotation};
 pub use self::keys::Keys;
-pub use self::policies::GUARD_KINDS;
+pub use self::policies::{BACKEND_KINDS, GUARD_KINDS};
 use self::protected::Protected;
 pub use self::protected::has_own_guard;
 pub use self::scope::Effect;

@@ -16,8 +16,8 @@ use crate::types::{
 pub const GUARD_KINDS: &[&str] = &[AccessPolicySpec::KIND, RateLimitPolicySpec::KIND];
 /// The kinds that guards can target. RateLimitPolicies and TrafficPolicies can target the first four.
 const GUARDED_KINDS: &[&str] = &AccessPolicySpec::TARGET_KINDS;
-/// The kinds that can get TLS from a policy. A BackendTLSPolicy can target the first two.
-const BACKEND_KINDS: &[&str] = &["Service", "ServiceImport", "XBackend"];
+/// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
+pub const BACKEND_KINDS: &[&str] = &["Service", "ServiceImport", "XBackend"];
 /// The keys that show that a BackendPolicy turns on TLS.
 const TLS_KEYS: &[&str] = &["tls", "verify", "fingerprints"];
 

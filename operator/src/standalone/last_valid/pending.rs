@@ -7,14 +7,13 @@ use postern_translate::api::SLICE_LABELS;
 use postern_translate::ingress::fields;
 use postern_translate::kinds::{AnyDescendant, AnyObject, AnyRoute, KindInfo, ObjectSet, Role, is_route};
 use postern_translate::manifest::Loaded;
-use postern_translate::unread::{Effect, Keys, protects};
+use postern_translate::unread::{BACKEND_KINDS, Effect, Keys, protects};
 use serde_json::Value;
 
 use super::{Candidate, LastValid, Name};
 
 /// The kinds that Ingresses use without naming them.
 const INGRESS_SETTINGS: [&str; 4] = ["ConfigMap", "Gateway", "GatewayClass", "IngressClass"];
-const BACKEND_KINDS: [&str; 3] = ["Service", "ServiceImport", "XBackend"];
 
 /// What is held back.
 pub(super) struct Pending<'a> {
