@@ -87,7 +87,7 @@ const EXIT_CODES: &[[&str; 2]] = &[
     ["2", "The command line is invalid, or it names an object that does not exist."],
     [
         "3",
-        "Some input could not be read: a file, a kubeconfig or the cluster. If only part of a folder or cluster is unreadable, the rest is still processed. Or nothing was examined, for example because the input has no Gateway of Postern.",
+        "Some input could not be read: a file, a kubeconfig or the cluster. If only part of a folder or cluster is unreadable, the rest is still processed. Or nothing was examined, for example because the input has no Gateway of Postern. Or the verdict of `lint`, `diff` or `replay` is undecided.",
     ],
 ];
 

@@ -60,7 +60,7 @@ pub struct DataPlaneParameters {
     #[schemars(schema_with = "schema::log_level")]
     pub log_level: Option<LogLevel>,
     /// How long a pod keeps accepting connections after SIGTERM, in seconds. Set it above the time that your load balancer needs
-    /// to remove a pod. Default: `45` for a Service of type LoadBalancer, and `3` for other types.
+    /// to remove a pod. Default: `45` for a Service of type LoadBalancer or with `existingService`, and otherwise `3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600))]
     pub shutdown_delay_seconds: Option<i32>,

@@ -24,7 +24,7 @@ pub struct RolloutParameters {
     #[schemars(schema_with = "pods")]
     pub max_unavailable: Option<IntOrString>,
     /// How long a new pod must be ready before an old pod is stopped, in seconds. Set it above the time that your load balancer
-    /// needs to add a pod. Default: `40` for a Service of type LoadBalancer, and zero for other types.
+    /// needs to add a pod. Default: `40` for a Service of type LoadBalancer or with `existingService`, and otherwise zero.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 600))]
     pub min_ready_seconds: Option<i32>,
