@@ -350,7 +350,7 @@ spec:
                         type: string
                     type: object
                   shutdownDelaySeconds:
-                    description: "How long a pod keeps accepting connections after SIGTERM, in seconds. Set it above the time that your load balancer needs to remove a pod. Default: `45` for a Service of type LoadBalancer, and `3` for other types."
+                    description: "How long a pod keeps accepting connections after SIGTERM, in seconds. Set it above the time that your load balancer needs to remove a pod. Default: `45` for a Service of type LoadBalancer or with `existingService`, and otherwise `3`."
                     format: int32
                     maximum: 600
                     minimum: 0
@@ -762,7 +762,7 @@ spec:
                     pattern: ^(100|[1-9]?[0-9])%$
                     x-kubernetes-int-or-string: true
                   minReadySeconds:
-                    description: "How long a new pod must be ready before an old pod is stopped, in seconds. Set it above the time that your load balancer needs to add a pod. Default: `40` for a Service of type LoadBalancer, and zero for other types."
+                    description: "How long a new pod must be ready before an old pod is stopped, in seconds. Set it above the time that your load balancer needs to add a pod. Default: `40` for a Service of type LoadBalancer or with `existingService`, and otherwise zero."
                     format: int32
                     maximum: 600
                     minimum: 0
