@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   minAvailable: 1
   # A pod that never gets ready must not keep a node from being drained.
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 automountServiceAccountToken: false
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -70,8 +70,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets, deployments]
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -178,8 +178,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies/status, gatewayclasses/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -208,8 +208,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -230,8 +230,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -252,8 +252,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -274,8 +274,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -298,8 +298,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   # RBAC cannot restrict creation by name.
   - apiGroups: [coordination.k8s.io]
@@ -329,8 +329,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -353,8 +353,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -378,8 +378,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   replicas: 2
   revisionHistoryLimit: 10
@@ -402,8 +402,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.2.0
-        helm.sh/chart: postern-0.2.0
+        app.kubernetes.io/version: 0.3.0
+        helm.sh/chart: postern-0.3.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -452,12 +452,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.2.0
+          image: localhost/postern:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.2.0
+            - --image=localhost/postern:0.3.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5
@@ -519,8 +519,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
   annotations:
     helm.sh/resource-policy: keep
     meta.helm.sh/release-namespace: postern-system
@@ -540,8 +540,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -605,8 +605,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -654,10 +654,10 @@ spec:
         && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
       message: data planes must have exactly one container, named postern, and no init containers
     - expression: >-
-        variables.own.all(it, it.image == "localhost/postern:0.2.0"
+        variables.own.all(it, it.image == "localhost/postern:0.3.0"
         || variables.earlier.exists(old, old.image == it.image))
       message: >-
-        data planes must run the image localhost/postern:0.2.0, or keep their current image.
+        data planes must run the image localhost/postern:0.3.0, or keep their current image.
         If a webhook rewrites images, set the chart value admissionPolicy.imagePrefixes
     - expression: >-
         variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
@@ -743,8 +743,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -775,8 +775,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.workloads
   validationActions: [Deny]
@@ -792,8 +792,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.pods
   validationActions: [Deny]
@@ -809,8 +809,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.classes
   validationActions: [Deny]

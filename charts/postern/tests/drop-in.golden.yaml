@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   minAvailable: 1
   # A pod that never gets ready must not keep a node from being drained.
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 automountServiceAccountToken: false
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -70,8 +70,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets, deployments]
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -184,8 +184,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies/status, gatewayclasses/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -217,8 +217,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -239,8 +239,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -261,8 +261,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -283,8 +283,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -307,8 +307,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   # RBAC cannot restrict creation by name.
   - apiGroups: [coordination.k8s.io]
@@ -338,8 +338,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -362,8 +362,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -387,8 +387,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   replicas: 2
   revisionHistoryLimit: 10
@@ -411,8 +411,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.2.0
-        helm.sh/chart: postern-0.2.0
+        app.kubernetes.io/version: 0.3.0
+        helm.sh/chart: postern-0.3.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -461,12 +461,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.2.0
+          image: localhost/postern:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.2.0
+            - --image=localhost/postern:0.3.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5
@@ -537,8 +537,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
   annotations:
     # Ingresses may use it, whatever becomes of this release.
     helm.sh/resource-policy: keep
@@ -562,8 +562,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
   annotations:
     helm.sh/resource-policy: keep
     meta.helm.sh/release-namespace: postern-system
@@ -583,8 +583,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -648,8 +648,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -697,10 +697,10 @@ spec:
         && variables.pod.containers.all(it, it.name == 'postern' || variables.before.exists(old, it in old.containers))
       message: data planes must have exactly one container, named postern, and no init containers
     - expression: >-
-        variables.own.all(it, it.image == "localhost/postern:0.2.0"
+        variables.own.all(it, it.image == "localhost/postern:0.3.0"
         || variables.earlier.exists(old, old.image == it.image))
       message: >-
-        data planes must run the image localhost/postern:0.2.0, or keep their current image.
+        data planes must run the image localhost/postern:0.3.0, or keep their current image.
         If a webhook rewrites images, set the chart value admissionPolicy.imagePrefixes
     - expression: >-
         variables.own.all(it, has(it.command) && it.command == ['/postern-dataplane']
@@ -786,8 +786,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -818,8 +818,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.workloads
   validationActions: [Deny]
@@ -835,8 +835,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.pods
   validationActions: [Deny]
@@ -852,8 +852,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   policyName: postern-system.postern.classes
   validationActions: [Deny]

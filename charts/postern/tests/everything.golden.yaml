@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   podSelector:
@@ -49,8 +49,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   minAvailable: 50%
@@ -74,8 +74,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
   annotations:
     example.com/role: gate
@@ -99,9 +99,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     grafana_dashboard: "1"
-    helm.sh/chart: postern-0.2.0
+    helm.sh/chart: postern-0.3.0
     team: edge
   annotations:
     grafana_folder: Postern
@@ -121,9 +121,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
+    app.kubernetes.io/version: 0.3.0
     grafana_dashboard: "1"
-    helm.sh/chart: postern-0.2.0
+    helm.sh/chart: postern-0.3.0
     team: edge
   annotations:
     grafana_folder: Postern
@@ -143,8 +143,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [authentication.k8s.io]
@@ -163,8 +163,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [apps]
@@ -197,8 +197,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -270,8 +270,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [gateway.networking.k8s.io]
@@ -301,8 +301,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -324,8 +324,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -347,8 +347,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -372,8 +372,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   # RBAC cannot restrict creation by name.
@@ -405,8 +405,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -427,8 +427,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 rules:
   - apiGroups: [""]
@@ -448,8 +448,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -472,8 +472,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -496,8 +496,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -520,8 +520,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -544,8 +544,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -569,8 +569,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   type: ClusterIP
@@ -595,8 +595,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   replicas: 3
@@ -617,8 +617,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.2.0
-        helm.sh/chart: postern-0.2.0
+        app.kubernetes.io/version: 0.3.0
+        helm.sh/chart: postern-0.3.0
         sidecar.istio.io/inject: "true"
         team: edge
         tier: control
@@ -747,8 +747,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
     tier: public
   annotations:
@@ -776,8 +776,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     prometheus: main
     team: edge
 spec:
@@ -804,8 +804,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     prometheus: main
     team: edge
 spec:
@@ -837,8 +837,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     prometheus: main
     team: edge
 spec:
@@ -919,8 +919,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -985,8 +985,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -1125,8 +1125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   failurePolicy: Fail
@@ -1158,8 +1158,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   policyName: postern-system.gate.workloads
@@ -1176,8 +1176,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   policyName: postern-system.gate.pods
@@ -1194,8 +1194,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
     team: edge
 spec:
   policyName: postern-system.gate.classes

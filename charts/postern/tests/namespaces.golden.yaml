@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   minAvailable: 1
   # A pod that never gets ready must not keep a node from being drained.
@@ -35,8 +35,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 automountServiceAccountToken: false
 ---
 # Source: postern/templates/rbac/authenticator.yaml
@@ -51,8 +51,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
@@ -70,8 +70,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [apps]
     resources: [daemonsets, deployments]
@@ -103,8 +103,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [""]
     resources: [namespaces]
@@ -136,8 +136,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [gatewayclasses/status]
@@ -160,8 +160,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -182,8 +182,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -204,8 +204,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -228,8 +228,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   # RBAC cannot restrict creation by name.
   - apiGroups: [coordination.k8s.io]
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -323,8 +323,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: [""]
     resources: [configmaps, services]
@@ -387,8 +387,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [backendtlspolicies/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -415,8 +415,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 rules:
   - apiGroups: ["gateway.networking.k8s.io"]
     resources: [backendtlspolicies/status, gateways/status, grpcroutes/status, httproutes/status, listenersets/status, tcproutes/status, tlsroutes/status, udproutes/status]
@@ -443,8 +443,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -466,8 +466,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -489,8 +489,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -512,8 +512,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -535,8 +535,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -558,8 +558,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -581,8 +581,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -605,8 +605,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   type: ClusterIP
   # Headless, since a data plane reports to every replica.
@@ -630,8 +630,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
 spec:
   replicas: 2
   revisionHistoryLimit: 10
@@ -654,8 +654,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: postern
         app.kubernetes.io/part-of: postern
-        app.kubernetes.io/version: 0.2.0
-        helm.sh/chart: postern-0.2.0
+        app.kubernetes.io/version: 0.3.0
+        helm.sh/chart: postern-0.3.0
         # Istio's sidecar listens on port 15021, too.
         sidecar.istio.io/inject: "false"
     spec:
@@ -704,12 +704,12 @@ spec:
         whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: operator
-          image: localhost/postern:0.2.0
+          image: localhost/postern:0.3.0
           imagePullPolicy: IfNotPresent
           args:
             - operator
             - --controller-name=postern.dev/gateway-controller
-            - --image=localhost/postern:0.2.0
+            - --image=localhost/postern:0.3.0
             - --image-pull-policy=IfNotPresent
             - --service-type=LoadBalancer
             - --concurrent-rollouts=5
@@ -774,8 +774,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: postern
     app.kubernetes.io/part-of: postern
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: postern-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: postern-0.3.0
   annotations:
     helm.sh/resource-policy: keep
     meta.helm.sh/release-namespace: postern-system
