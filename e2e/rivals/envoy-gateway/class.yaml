@@ -4,6 +4,8 @@ kind: EnvoyProxy
 metadata: { name: rivals, namespace: envoy-gateway-system }
 spec:
   concurrency: 2
+  # Otherwise each route has a cluster and connections of its own, and 40,000 routes need as many open files.
+  mergeBackends: {}
   telemetry: { accessLog: { disable: true } }
   provider:
     type: Kubernetes

@@ -2,6 +2,7 @@
 # limit on memory only protects the machine.
 operator:
   replicas: 1
+  logLevel: warn
   resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 8Gi } }
 gatewayClass:
   parameters:

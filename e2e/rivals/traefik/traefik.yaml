@@ -1,5 +1,5 @@
-# One shared Traefik with only the provider for the Gateway API, under the conditions in ../postern/values.yaml. Everything else has
-# its default, also the two seconds that Traefik lets pass between two configurations.
+# One shared Traefik with only the provider for the Gateway API, under the conditions in ../postern/values.yaml. What has no flag
+# has its default. `setup` fills in PAUSE.
 apiVersion: v1
 kind: Namespace
 metadata: { name: traefik }
@@ -50,8 +50,13 @@ spec:
             - --entrypoints.websecure.address=:443
             - --entrypoints.traefik.address=:9000
             - --ping=true
+            # The default of 200 is less than the connections of the test `traffic`, which has one endpoint.
+            - --serverstransport.maxidleconnsperhost=1024
             # The other two record metrics by default, and so does Traefik's chart.
             - --metrics.prometheus=true
+            - --providers.providersthrottleduration=PAUSE
+            # It builds no configuration while it writes statuses, by default 50 a second.
+            - --providers.kubernetesgateway.qps=-1
             - --providers.kubernetesgateway.statusaddress.service.namespace=traefik
             - --providers.kubernetesgateway.statusaddress.service.name=traefik
           env: [{ name: GOMAXPROCS, value: "2" }]

@@ -101,6 +101,7 @@ impl Reading {
             Some(Cost {
                 cpu_seconds: (restarts == 0).then(|| now.cpu_time_since(&then).as_secs_f64()),
                 mib: now.resident_mib()?,
+                anonymous_mib: now.anonymous_mib()?,
                 peak_mib: now.peak_mib()?,
             })
         };

@@ -206,7 +206,7 @@ impl Scale<'_> {
     fn backend(&self, app: (usize, usize)) -> impl Iterator<Item = Value> {
         let (namespace, name) = (namespace(app.0), name(app));
         let set = self.certificate.is_some().then(|| listener_set(&namespace, &name));
-        let slice = endpoint_slice(&namespace, &name, &name, &self.fixture.pods, POD_PORT);
+        let slice = endpoint_slice(&namespace, &name, &name, &self.fixture.pods[..1], POD_PORT);
         [service(&namespace, &name), slice].into_iter().chain(set)
     }
 
@@ -215,7 +215,8 @@ impl Scale<'_> {
         let mut route = route(&app_name, "0", &app_name, 80);
         route["metadata"] = json!({ "name": format!("{app_name}-{number}"), "namespace": namespace(app.0) });
         let path = json!({ "type": "PathPrefix", "value": format!("/{number}") });
-        route["spec"]["rules"][0]["matches"] = json!([{ "path": path }]);
+        let backend = json!({ "name": app_name, "port": 80 });
+        route["spec"]["rules"] = json!([{ "matches": [{ "path": path }], "backendRefs": [backend] }]);
         if self.certificate.is_some() {
             route["spec"]["parentRefs"] = json!([{ "kind": "ListenerSet", "name": app_name }]);
         }
@@ -239,7 +240,7 @@ impl Scale<'_> {
             client = client.with_tls(&certificate.client, &name)?;
         }
         for route in routes {
-            client.wait_for_path(&name, &format!("/{route}"), Expected::Revision("0")).await?;
+            client.wait_for_path(&name, &format!("/{route}"), Expected::Found).await?;
         }
         Ok(client.requests - count)
     }
@@ -250,10 +251,9 @@ impl Churning for Scale<'_> {
     fn with_other_pod(&self, change: usize) -> Value {
         let (round, app) =
             (change / self.applications.len(), self.applications[change % self.applications.len()]);
-        // In each round another pod is missing, and the last one is back.
-        let mut pods = self.fixture.pods.clone();
-        pods.remove(round % pods.len());
-        endpoint_slice(&namespace(app.0), &name(app), &name(app), &pods, POD_PORT)
+        // In each round the next pod replaces the last one.
+        let next = (round + 1) % self.fixture.pods.len();
+        endpoint_slice(&namespace(app.0), &name(app), &name(app), &self.fixture.pods[next..=next], POD_PORT)
     }
 
     fn with_other_match(&self, change: usize) -> Value {

@@ -62,6 +62,8 @@ pub struct Cost {
     /// `None` after a restart, which loses a part of it.
     pub cpu_seconds: Option<f64>,
     pub mib: f64,
+    /// The part of `mib` that is not mapped from files, such as programs.
+    pub anonymous_mib: f64,
     /// Since the pod started.
     pub peak_mib: f64,
 }
@@ -103,6 +105,7 @@ impl Cost {
         Self {
             cpu_seconds: self.cpu_seconds.zip(other.cpu_seconds).map(|(one, other)| one + other),
             mib: self.mib + other.mib,
+            anonymous_mib: self.anonymous_mib + other.anonymous_mib,
             peak_mib: self.peak_mib + other.peak_mib,
         }
     }
@@ -142,7 +145,7 @@ mod tests {
             Row { test: "a test".into(), size: "2 routes".into(), errors: Some(0), ..Row::default() };
         assert_eq!(row.to_string(), "| a test | 2 routes |  | 0 |  |  | 0; 0 |  |  |  |");
 
-        let restarted = Cost { cpu_seconds: None, mib: 10.0, peak_mib: 12.0 };
+        let restarted = Cost { cpu_seconds: None, mib: 10.0, anonymous_mib: 4.0, peak_mib: 12.0 };
         row.costs.together = Some(restarted.plus(Cost { cpu_seconds: Some(1.0), ..restarted }));
         row.traffic = Some(Traffic { sent: 9, lost: 1, p99_ms: Some(0.5), ..Traffic::default() });
         let expected = "| a test | 2 routes |  | 0 |  | 1 of 9; -; 0.50; - | 0; 0 |  |  | -; 20; 24 |";
