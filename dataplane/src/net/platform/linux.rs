@@ -6,7 +6,7 @@
 
 use std::io::{self, IoSlice, PipeReader, PipeWriter};
 use std::net::UdpSocket;
-use std::os::fd::BorrowedFd;
+use std::os::fd::{AsFd as _, BorrowedFd};
 use std::time::Duration;
 
 use nix::sys::socket::setsockopt;
@@ -104,11 +104,13 @@ pub(crate) fn permit_fragments(socket: &UdpSocket) -> io::Result<()> {
 
 /// Opens a pipe for [`splice`] that does not block, with room for `size` bytes.
 ///
-/// Fails if there is no file descriptor left, or the pipes of our user have used up `fs.pipe-user-pages-soft`. The kernel then
-/// grants only tiny pipes, which are slower than copying.
+/// Fails if a sandbox refuses to splice, there is no file descriptor left, or the pipes of our user have used up
+/// `fs.pipe-user-pages-soft`. The kernel then grants only tiny pipes, which are slower than copying.
 pub(crate) fn pipe(size: usize) -> io::Result<(PipeReader, PipeWriter)> {
     let (reader, writer) = pipe_with(PipeFlags::CLOEXEC | PipeFlags::NONBLOCK)?;
     fcntl_setpipe_size(&writer, size)?;
+    // A sandbox can refuse with any error, which would later look like one of the socket. The kernel accepts a length of 0.
+    splice(reader.as_fd(), writer.as_fd(), 0)?;
     Ok((reader.into(), writer.into()))
 }
 
