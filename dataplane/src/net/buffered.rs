@@ -24,8 +24,8 @@ pub(crate) struct Buffered {
     pub(crate) out: WriteBuffer,
     /// The number of bytes read so far.
     pub(crate) bytes_read: u64,
-    /// How many bytes the last read has appended to a buffer or spliced.
-    pub(super) last_read: usize,
+    /// Whether the last read suggests that much more has arrived: see [`is_bulk`].
+    pub(super) is_bulk: bool,
     /// The timer of [`Buffered::poll_broken`]. Boxed, since few connections need it.
     next_probe: Option<Pin<Box<Sleep>>>,
     /// Watches the kernel's receive buffer, if the container has a memory limit.
@@ -34,6 +34,15 @@ pub(crate) struct Buffered {
 
 /// The least room for a read. Most request heads fit.
 pub(crate) const READ_SIZE: usize = 4096;
+
+/// Returns whether the bytes behind a read of `count` bytes with this much `room` are worth splicing. Copying a small piece takes
+/// fewer system calls. And a spliced piece keeps its whole page, so that many tiny ones would take far more memory than the send
+/// queue is charged.
+#[inline]
+pub(super) fn is_bulk(count: usize, room: usize) -> bool {
+    const MIN_BULK: usize = 32 * 1024;
+    count >= room.min(MIN_BULK)
+}
 
 /// The underlying stream.
 pub(crate) enum Transport {
@@ -69,7 +78,7 @@ impl Buffered {
             unread: BytesMut::new(),
             out: WriteBuffer::default(),
             bytes_read: 0,
-            last_read: 0,
+            is_bulk: false,
         }
     }
 
@@ -151,7 +160,7 @@ impl Buffered {
             Err(error) => self.end_or(error).map(|()| 0)?,
         };
         self.bytes_read += read as u64;
-        self.last_read = read;
+        self.is_bulk = is_bulk(read, room);
         Poll::Ready(Ok(read))
     }
 

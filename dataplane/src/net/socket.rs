@@ -16,6 +16,8 @@ use super::platform;
 pub(crate) struct Socket {
     tcp: TcpStream,
     sent: u64,
+    /// The value of `sent` when a write last had to wait.
+    sent_when_blocked: u64,
     reader: Reader,
     /// While it is being read.
     hello: Option<Box<Hello>>,
@@ -83,6 +85,7 @@ impl Socket {
         Self {
             tcp,
             sent: 0,
+            sent_when_blocked: 0,
             reader,
             hello: None,
             is_reset: false,
@@ -170,11 +173,17 @@ impl Socket {
                         _ => true,
                     };
                     self.is_reset |= is_reset;
+                    self.sent_when_blocked = self.sent;
                     return Err(error);
                 }
             }
         }
         Ok(())
+    }
+
+    /// Returns how many bytes were sent since a write last had to wait.
+    pub(super) fn sent_without_waiting(&self) -> u64 {
+        self.sent - self.sent_when_blocked
     }
 
     /// Returns whether the runtime has seen the end of the stream, however much is unread before it.
@@ -225,6 +234,8 @@ impl Socket {
                 self.reader = Reader::Slow;
                 self.end_user_timeout();
             }
+        } else {
+            self.sent_when_blocked = self.sent;
         }
         written
     }

@@ -11,7 +11,8 @@ use std::time::{Duration, Instant};
 use bytes::BytesMut;
 use tokio::task::coop;
 
-use super::buffered::{Buffered, Transport};
+use super::budget::ReceiveMeter;
+use super::buffered::{Buffered, Transport, is_bulk};
 use super::platform;
 use super::socket::Socket;
 use super::stream::Conn;
@@ -19,10 +20,9 @@ use super::stream::Conn;
 /// How many workers can splice at the same moment. Each pipe takes two of the reserved file descriptors.
 const MAX_PIPES: usize = 16;
 /// The most bytes of one step, and so the most that wait in memory for a receiver that stops.
-const PIPE_SIZE: usize = 128 * 1024;
-/// How many bytes have to arrive at once before those behind them are spliced. Copying a smaller piece takes fewer system calls.
-/// And a spliced piece keeps its whole page, so that many tiny ones would take far more memory than the send queue is charged.
-const MIN_BULK: usize = 32 * 1024;
+const PIPE_SIZE: usize = 512 * 1024;
+/// The same for a receiver that has not shown that it is fast. It is the size of an ordinary read.
+const SMALL_STEP: usize = 64 * 1024;
 /// How long bytes are copied after the kernel has refused a pipe or the call.
 const PAUSE: Duration = Duration::from_secs(10);
 
@@ -79,7 +79,7 @@ impl Conn {
         cx: &mut Context<'_>,
     ) -> io::Result<usize> {
         let mut from = self.io();
-        if from.last_read < MIN_BULK {
+        if !from.is_bulk {
             return Ok(0);
         }
         step(&POOL, &mut from, &mut to.io(), most, rest, cx)
@@ -108,7 +108,7 @@ fn step(
     let Some((mut reader, writer)) = slot.take() else { return Ok(0) };
 
     let most = usize::try_from(most).unwrap_or(usize::MAX);
-    let room = most.saturating_add(1).min(PIPE_SIZE);
+    let room = most.saturating_add(1).min(step_size(receiver, from.meter.as_ref()));
     if let Some(meter) = &mut from.meter {
         meter.prepare_read(room, &sender.tcp().into());
     }
@@ -126,7 +126,7 @@ fn step(
     };
     if count > 0 {
         from.bytes_read += count as u64;
-        from.last_read = count;
+        from.is_bulk = is_bulk(count, room);
         if let Some(meter) = &mut from.meter {
             meter.record_read(count, &sender.tcp().into());
         }
@@ -143,6 +143,16 @@ fn step(
         Ok(()) | Err(_) => *slot = Slot::Open(reader, writer),
     }
     Ok(passed)
+}
+
+/// Returns the most bytes that the next step takes. Large steps cost less CPU time, but make the kernel enlarge the sender's
+/// receive buffer, and what the receiver leaves of them waits in memory. So a receiver has to earn them by not holding us up.
+fn step_size(receiver: &Socket, meter: Option<&ReceiveMeter>) -> usize {
+    if !meter.is_none_or(ReceiveMeter::has_room) {
+        return SMALL_STEP;
+    }
+    let earned = usize::try_from(receiver.sent_without_waiting() / 4).unwrap_or(usize::MAX);
+    earned.clamp(SMALL_STEP, PIPE_SIZE)
 }
 
 /// Returns whether both sockets may be ready, and the task may go on. A step uses three units of the task's budget, as a read
@@ -236,6 +246,20 @@ mod tests {
         assert_eq!((stalled.to.bytes_sent(), stalled.from.bytes_read()), (total, total + rest.len() as u64));
         assert_eq!(other.pass(&pool, b"own", u64::MAX).await, (3, BytesMut::new()));
         other.receive(b"own").await;
+    }
+
+    #[tokio::test]
+    async fn steps_grow_while_the_receiver_keeps_up_and_are_small_once_it_has_not() {
+        let (pool, mut path, piece) = ([Mutex::new(Slot::Unused)], Path::new().await, [b's'; 16 * 1024]);
+        let size = |path: &Path| step_size(path.to.io().socket(), None);
+        assert_eq!(size(&path), SMALL_STEP);
+        for _ in 0..4 * PIPE_SIZE / piece.len() {
+            assert_eq!(path.pass(&pool, &piece, u64::MAX).await.0, piece.len());
+            path.receive(&piece).await;
+        }
+        assert_eq!(size(&path), PIPE_SIZE);
+        while path.pass(&pool, &piece, u64::MAX).await == (piece.len(), BytesMut::new()) {}
+        assert_eq!(size(&path), SMALL_STEP);
     }
 
     #[tokio::test]

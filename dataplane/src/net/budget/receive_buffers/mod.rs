@@ -198,6 +198,11 @@ impl ReceiveMeter {
         self.check(socket);
     }
 
+    /// Returns whether less than half of the budget is used.
+    pub(in crate::net) fn has_room(&self) -> bool {
+        self.budget.has_room()
+    }
+
     /// Returns whether the buffer is claimed or limited.
     #[inline]
     pub(in crate::net) fn is_engaged(&self) -> bool {
