@@ -263,7 +263,8 @@ fn unknown_mark_closes_only_the_route_of_the_team_that_needs_it() {
 
 #[test]
 fn mark_in_user_info_counts_without_an_announcement() {
-    let world = World::new();
+    // The gateway may discover the provider's endpoints as soon as it starts.
+    let world = with_user_info(json!({}));
     world.provider.state().claims = json!({ "email": "a@example.com" });
     let gateway = ruled(&world, json!({}), rules("allow", "email", "a@example.com"));
     for (of_provider, mark, status) in
