@@ -6,6 +6,7 @@
 
 use std::collections::VecDeque;
 use std::hash::{BuildHasher, RandomState};
+use std::pin::pin;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 
@@ -93,7 +94,7 @@ impl Login {
             });
             let was_kept = flight.as_ref().is_some_and(Flight::has_ended);
             let outcome = match flight {
-                Some(flight) => flight.outcome(now() < session.expires).await,
+                Some(flight) => flight.outcome(|| now() < session.expires).await,
                 None => Err(Failure::Unavailable("too many sessions are being refreshed".into())),
             };
             match outcome {
@@ -191,12 +192,13 @@ impl Flight {
         self.result.borrow().is_some()
     }
 
-    /// Waits for the outcome, but only briefly if the request `can_go_on` without it.
-    pub(super) async fn outcome(mut self, can_go_on: bool) -> Outcome {
-        let ended = async { self.result.wait_for(Option::is_some).await.ok()?.clone() };
-        let ended = match can_go_on {
-            true => timeout_at(self.began + PATIENCE, ended).await.ok().flatten(),
-            false => ended.await,
+    /// Waits for the outcome, but only briefly if the request `can_go_on` without it by then.
+    pub(super) async fn outcome(mut self, can_go_on: impl FnOnce() -> bool) -> Outcome {
+        let mut ending = pin!(async { self.result.wait_for(Option::is_some).await.ok()?.clone() });
+        let ended = match timeout_at(self.began + PATIENCE, &mut ending).await {
+            Ok(ended) => ended,
+            Err(_) if can_go_on() => None,
+            Err(_) => ending.await,
         };
         ended.map_or_else(|| Err(Failure::Unavailable("the refresh has not ended".into())), |it| it.1)
     }

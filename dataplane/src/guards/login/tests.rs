@@ -75,7 +75,7 @@ async fn login_stops_refreshing_a_session_that_does_not_advance() {
     let login = Arc::new(Login::new("shop/login", &settings, &Providers::default()).expect("a login"));
     let stuck = Arc::new(Session { issued: u64::MAX, expires: u64::MAX, ..session(1, 0) });
     let flight = login.refreshes.join(&stuck, || std::future::ready(Ok(Arc::clone(&stuck))));
-    assert!(flight.expect("room").outcome(false).await.is_ok());
+    assert!(flight.expect("room").outcome(|| false).await.is_ok());
     let began = std::time::Instant::now();
     assert!(
         login.refreshed(stuck, &Arc::default()).await.is_ok() && began.elapsed() < Duration::from_secs(10)
@@ -99,7 +99,7 @@ async fn refreshes_of_a_login_are_bounded_and_a_valid_session_waits_briefly() {
     assert!((0..MAX_REFRESHES).all(|id| join(id).is_some()) && join(MAX_REFRESHES).is_none());
     let began = tokio::time::Instant::now();
     for _ in 0..2 {
-        assert!(join(0).expect("it is in progress").outcome(true).await.is_err());
+        assert!(join(0).expect("it is in progress").outcome(|| true).await.is_err());
     }
     assert_eq!(began.elapsed().as_secs(), 2);
 }
@@ -109,7 +109,7 @@ async fn refresh_of_a_login_is_kept_for_its_grace_even_without_room() {
     for (weight, grace) in [(0, 60), (MAX_KEPT, 10)] {
         let refreshes = Arc::new(Refreshes::new());
         let join = |id| refreshes.join(&session(id, 0), || async move { Ok(Arc::new(session(id, weight))) });
-        assert!(join(1).expect("room").outcome(false).await.is_ok());
+        assert!(join(1).expect("room").outcome(|| false).await.is_ok());
         tokio::time::advance(Duration::from_secs(grace - 1)).await;
         assert!(join(1).expect("it is kept").has_ended());
         assert_eq!(join(2).is_some(), weight == 0);

@@ -122,6 +122,19 @@ fn session_outlasts_an_outage_of_the_provider() {
 }
 
 #[test]
+fn request_keeps_waiting_for_a_refresh_if_its_tokens_expire_meanwhile() {
+    let world = World::new();
+    let gateway = world.gateway(json!({}));
+    world.provider.state().lifetime = 3;
+    let mut browser = world.logged_in(&gateway);
+    world.provider.state().lifetime = 300;
+    // Longer than a request with valid tokens waits.
+    world.provider.state().delay = Duration::from_millis(2300);
+    sleep(Duration::from_millis(2750));
+    assert_eq!((browser.fetch(&gateway).status, world.provider.state().refreshes), (200, 1));
+}
+
+#[test]
 fn provider_that_is_too_slow_counts_as_down() {
     repeat_after_stalls(|| {
         let (world, mut other) = (World::new(), Browser::default());
