@@ -14,7 +14,7 @@ use hyper::service::service_fn;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use serde_json::Value;
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
@@ -54,7 +54,7 @@ impl Endpoint {
         let connecting = TcpStream::connect(SocketAddr::new(pod.parse()?, POD_PORT));
         let connected = timeout(CONNECT_TIMEOUT, connecting).await;
         let connected = connected.map_err(|_| format!("this program cannot reach the pod at {pod}"))??;
-        Self::start(connected.local_addr()?.ip()).await
+        Self::start(connected.local_addr()?.ip())
     }
 
     /// Returns an EndpointSlice that adds it to a Service beside the Gateway.
@@ -63,8 +63,8 @@ impl Endpoint {
     }
 
     /// Listens at a free port of this address.
-    async fn start(ip: IpAddr) -> Result<Self, Error> {
-        let listener = TcpListener::bind((ip, 0)).await?;
+    fn start(ip: IpAddr) -> Result<Self, Error> {
+        let listener = listen((ip, 0).into())?;
         let state = State { hangs: watch::Sender::new(false), requests: AtomicUsize::new(0) };
         let mut endpoint =
             Self { address: listener.local_addr()?, state: Arc::new(state), server: JoinSet::new() };
@@ -82,10 +82,10 @@ impl Endpoint {
     }
 
     /// Answers again at the same address.
-    pub async fn recover(&mut self) -> Result<(), Error> {
+    pub fn recover(&mut self) -> Result<(), Error> {
         self.state.hangs.send_replace(false);
         if self.server.is_empty() {
-            let listener = TcpListener::bind(self.address).await?;
+            let listener = listen(self.address)?;
             self.server.spawn(accept(listener, Arc::clone(&self.state)));
         }
         Ok(())
@@ -95,6 +95,14 @@ impl Endpoint {
     pub fn requests(&self) -> usize {
         self.state.requests.load(Ordering::Relaxed)
     }
+}
+
+/// Listens with room for a proxy that opens all its connections at once. A dropped SYN would add a second to its latency.
+fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    socket.listen(4096)
 }
 
 async fn accept(listener: TcpListener, state: Arc<State>) {
@@ -131,19 +139,19 @@ mod tests {
 
     #[tokio::test]
     async fn endpoint_dies_hangs_and_recovers() {
-        let mut endpoint = Endpoint::start(IpAddr::from([127, 0, 0, 1])).await.expect("a free port");
+        let mut endpoint = Endpoint::start(IpAddr::from([127, 0, 0, 1])).expect("a free port");
         let target = Target::new(endpoint.address, "failover.example.com", NAMESPACE);
         assert_eq!(request_once(&target).await, Ok(()));
 
         endpoint.fail(Fault::Dies).await;
         let refused = request_once(&target).await;
         assert_eq!(refused, Err("cannot connect: connection refused".into()));
-        endpoint.recover().await.expect("the port is free again");
+        endpoint.recover().expect("the port is free again");
         assert_eq!(request_once(&target).await, Ok(()));
 
         endpoint.fail(Fault::Hangs).await;
         assert!(timeout(Duration::from_millis(100), request_once(&target)).await.is_err());
-        endpoint.recover().await.expect("it still listens");
+        endpoint.recover().expect("it still listens");
         assert_eq!(request_once(&target).await, Ok(()));
         assert_eq!(endpoint.requests(), 4);
     }

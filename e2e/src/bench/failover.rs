@@ -99,7 +99,7 @@ async fn fail_and_recover(
         faults.push(load.elapsed());
         endpoint.fail(fault).await;
         sleep(pause).await;
-        endpoint.recover().await?;
+        endpoint.recover()?;
         let (recovered, before) = (load.elapsed(), endpoint.requests());
         let is_used = poll(pause, async || Ok(endpoint.requests() > before)).await?;
         results.equal(format_args!("an endpoint that {} gets requests again", name(fault)), is_used, true);
