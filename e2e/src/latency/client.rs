@@ -97,6 +97,10 @@ impl PollingClient {
                 Ok(Ok((status, revision))) => {
                     let is_error = !matches!(status, StatusCode::OK | StatusCode::NOT_FOUND);
                     self.errors += usize::from(is_error);
+                    // Traefik answers 421 for as long as a connection lasts that is older than the host's listener.
+                    if status == StatusCode::MISDIRECTED_REQUEST {
+                        self.connection = None;
+                    }
                     let is_expected = match expected {
                         Expected::Revision(expected) => {
                             status == StatusCode::OK && revision.as_deref() == Some(expected)
