@@ -5,7 +5,7 @@ use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use bytes::BytesMut;
+use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep, sleep};
 use tokio_rustls::TlsStream;
@@ -42,6 +42,21 @@ pub(crate) const READ_SIZE: usize = 4096;
 pub(super) fn is_bulk(count: usize, room: usize) -> bool {
     const MIN_BULK: usize = 32 * 1024;
     count >= room.min(MIN_BULK)
+}
+
+/// Makes room for `room` more bytes. The bytes of a large new buffer begin one cache line behind the start of its allocation.
+///
+/// rustls copies them behind the five bytes of a record's header, and both allocations begin at a page. On AMD processors, glibc
+/// before 2.40 copies twenty times as slowly if the target is a few bytes further into its page than the source (its bug 30994).
+#[inline(never)]
+fn grow(buffer: &mut BytesMut, room: usize) {
+    const OFFSET: usize = 64;
+    if buffer.capacity() > 0 || room <= READ_SIZE {
+        return buffer.reserve(room);
+    }
+    *buffer = BytesMut::with_capacity(OFFSET + room);
+    buffer.resize(OFFSET, 0);
+    buffer.advance(OFFSET);
 }
 
 /// The underlying stream.
@@ -149,7 +164,9 @@ impl Buffered {
         if is_new && room <= READ_SIZE {
             *into = spare::take();
         }
-        into.reserve(room);
+        if into.capacity() - into.len() < room {
+            grow(into, room);
+        }
         let read = each!(&mut self.transport, stream => pin!(stream.read_buf(into)).poll(cx));
         if is_new && into.is_empty() {
             // An idle or closed connection keeps no buffer.
