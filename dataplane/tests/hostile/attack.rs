@@ -56,6 +56,8 @@ pub fn all(duration: Duration) -> Vec<Attack> {
     let handshakes = if duration.as_secs() > 1 { Refusals("handshakes") } else { Noticed(&http3::RETRIES) };
     let windows = Series("postern_receive_buffers_limited_total{peer=\"client\"}");
     vec![
+        // First, because its sockets alone take half of the memory. What other attacks have freed would come on top of that.
+        attack("slow readers", 300, Cleartext, http1::slow_reader),
         attack("idle connections", 3000, Cleartext, http1::silence),
         attack("idle connections over TLS", 500, Tls, http1::silence),
         attack("unfinished ClientHellos", 3000, BelowTls, tls::unfinished_client_hello),
@@ -68,7 +70,6 @@ pub fn all(duration: Duration) -> Vec<Attack> {
         attack("slow bodies", 300, Cleartext, http1::slow_body),
         attack("slow bodies over TLS", 100, Tls, http1::slow_body),
         attack("slow bodies over HTTP/2", 3, Http2, http2::slow_bodies),
-        attack("slow readers", 300, Cleartext, http1::slow_reader),
         attack("slow readers over TLS", 100, Tls, http1::slow_reader),
         attack("slow readers over HTTP/2", 3, Http2, http2::slow_readers),
         over_quic(
