@@ -34,6 +34,10 @@ impl Held {
     fn object((kind, key): &Name, error: Option<&String>, was_served: bool, exists: bool) -> Self {
         let until = "until the errors that may concern it are fixed";
         let state = match error {
+            // An object that cannot be read does not exist either, but its message has no cause.
+            Some(why) if was_served && !exists && !why.is_empty() => {
+                format!("is gone: still using its last valid version{why}")
+            }
             Some(why) if was_served => format!("has an error: still using its last valid version{why}"),
             Some(why) => format!("is new and has an error, so it has no effect yet{why}"),
             None if !was_served => format!("is new, and waits {until}"),

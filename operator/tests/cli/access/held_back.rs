@@ -204,19 +204,24 @@ fn error_in_a_gateway_or_in_what_it_uses_changes_no_response() {
     let site = [SITE, &block_list("192.0.2.7").replace("addresses: {deny: [192.0.2.7]}", KEYS), INGRESSES]
         .join("---");
     let faulty = site.replace("HTTP}]", "HTTP}, {name: odd, port: 81, protocol: example.com/odd}]");
-    for (site, right, wrong, held) in [
-        (&site, "listeners: [", "listeners: [{name: raw, port: 80, protocol: TCP}, ", "Gateway default/web"),
-        (&faulty, "protocol: HTTP}", "protocol: HTPP}", "Gateway default/web"),
-        (&site, "{name: web}", "{name: renamed}", "Gateway default/web"),
-        (&site, "{ada: key}", "{ada: key, bob: ''}", "Secret default/keys"),
-        (&site, "hsts: 'true'", "force-ssl-redirect: 'yes'", "ConfigMap default/nginx"),
+    for (site, right, wrong, message) in [
+        (
+            &site,
+            "listeners: [",
+            "listeners: [{name: raw, port: 80, protocol: TCP}, ",
+            "Gateway default/web has an error",
+        ),
+        (&faulty, "protocol: HTTP}", "protocol: HTPP}", "Gateway default/web has an error"),
+        (&site, "{name: web}", "{name: renamed}", "Gateway default/web is gone"),
+        (&site, "{ada: key}", "{ada: key, bob: ''}", "Secret default/keys has an error"),
+        (&site, "hsts: 'true'", "force-ssl-redirect: 'yes'", "ConfigMap default/nginx has an error"),
     ] {
         let folder = Folder::with("held-gateway", &[("site.yaml", site)]);
         let flags = ["--ingress", "--ingress-annotations", "--ingress-config-map=default/nginx"];
         let mut server = Server::start_in(&folder.0, ARGUMENTS.into_iter().chain(flags));
         let web = server.listener("default/web main");
         folder.write("site.yaml", site.replace(right, wrong));
-        server.says(&format!("{held} has an error"));
+        server.says(message);
         assert_eq!(
             ["shop.test", "blog.test"].map(|host| get(web, host, "/", &["x-api-key: key"]).status),
             [403, 200],
