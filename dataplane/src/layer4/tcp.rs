@@ -141,7 +141,13 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     let connected = Instant::now();
     lineage.observe(&in_flight, Outcome::Begun, &shared.dialer);
     let idle = shared.settings.limits.tunnel_idle;
-    let relay = Relay { client: &connection.conn, endpoint: &endpoint, idle, resets_endpoint: true };
+    let relay = Relay {
+        client: &connection.conn,
+        endpoint: &endpoint,
+        idle,
+        resets_endpoint: true,
+        resets_client: true,
+    };
     let count = endpoint.count_reads(&mut record.sent);
     let mut unfinished = ResetOnDrop(Some(&endpoint));
     let outcome = tokio::select! {

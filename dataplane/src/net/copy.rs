@@ -24,9 +24,10 @@ pub(crate) struct Relay<'a> {
     pub(crate) endpoint: &'a Conn,
     /// How long both sides may be silent.
     pub(crate) idle: Duration,
-    /// Whether a reset by the client reaches the endpoint as a reset, rather than as the end of the stream. A reset by the
-    /// endpoint always reaches the client as one.
+    /// Whether a reset by the client reaches the endpoint as a reset after [`GRACE`], rather than as the end of the stream at once.
     pub(crate) resets_endpoint: bool,
+    /// The same for a reset by the endpoint.
+    pub(crate) resets_client: bool,
 }
 
 /// Why a relay ends before both sides have closed.
@@ -108,7 +109,9 @@ impl Relay<'_> {
             Cause::Client => {
                 Box::pin(self.finish(from_client, client, endpoint, self.resets_endpoint)).await;
             }
-            Cause::Endpoint(_) => Box::pin(self.finish(from_endpoint.as_mut(), endpoint, client, true)).await,
+            Cause::Endpoint(_) => {
+                Box::pin(self.finish(from_endpoint.as_mut(), endpoint, client, self.resets_client)).await
+            }
             Cause::Idle => {}
         }
         Err(Broken { cause, is_endpoint_done: matches!(from_endpoint.output_mut(), Some(Ok(()))) })

@@ -27,9 +27,6 @@ use crate::stalls::repeat_async_after_stalls;
 const SIZE: usize = 48 * 1024;
 /// Longer than the gateway keeps a connection open once it has sent everything.
 const PAUSE: Duration = Duration::from_millis(1500);
-const UPGRADE: &[u8] = b"GET / HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n";
-const SWITCHED: &[u8] =
-    b"HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n";
 
 /// A gateway with TCP on port 1, terminated TLS on port 2 and HTTP on port 3, all of which lead to one backend.
 struct Setup {
@@ -92,17 +89,19 @@ impl Setup {
         within("a handshake", acceptor.accept(self.accept().await)).await.expect("a handshake")
     }
 
-    /// Returns both ends of a connection to the TCP listener, or of an upgraded one.
-    async fn pair(&self, is_upgraded: bool) -> (TcpStream, TcpStream) {
-        let address = if is_upgraded { self.http } else { self.tcp };
+    /// Returns both ends of a connection to the TCP listener, or of one that is upgraded to a protocol.
+    async fn pair(&self, upgrade: Option<&str>) -> (TcpStream, TcpStream) {
+        let address = if upgrade.is_some() { self.http } else { self.tcp };
         let mut client = small_socket().connect(address).await.expect("open");
-        if !is_upgraded {
-            return (client, self.accept().await);
-        }
-        client.write_all(UPGRADE).await.expect("open");
+        let Some(protocol) = upgrade else { return (client, self.accept().await) };
+        let headers = format!("connection: upgrade\r\nupgrade: {protocol}\r\n\r\n");
+        client.write_all(format!("GET / HTTP/1.1\r\nhost: x\r\n{headers}").as_bytes()).await.expect("open");
         let mut backend = self.accept().await;
         skip_head(&mut backend).await;
-        backend.write_all(SWITCHED).await.expect("open");
+        backend
+            .write_all(format!("HTTP/1.1 101 Switching Protocols\r\n{headers}").as_bytes())
+            .await
+            .expect("open");
         skip_head(&mut client).await;
         (client, backend)
     }
@@ -172,24 +171,26 @@ async fn response_that_a_tls_backend_ends_without_close_notify_is_complete() {
 
 #[tokio::test]
 async fn bytes_before_a_close_or_a_reset_reach_a_slow_peer_that_still_writes() {
-    let case = async |is_upgraded: bool, is_from_client: bool, is_reset: bool| {
+    let case = async |upgrade: Option<&str>, is_from_client: bool, is_reset: bool| {
         let setup = Setup::start(false).await;
-        let (client, backend) = setup.pair(is_upgraded).await;
+        let (client, backend) = setup.pair(upgrade).await;
         let (mut sender, mut receiver) = if is_from_client { (client, backend) } else { (backend, client) };
         send(&mut sender).await;
         if is_reset {
             reset_on_drop(&sender);
         }
         drop(sender);
-        // Protocols behind an upgrade have their own way to end, and their servers expect no reset.
-        let end = (is_reset && !(is_upgraded && is_from_client)).then_some(ErrorKind::ConnectionReset);
+        // Servers behind an upgrade expect no reset, and a WebSocket has its own way to end.
+        let passes_reset = if is_from_client { upgrade.is_none() } else { upgrade != Some("WebSocket") };
+        let end = (is_reset && passes_reset).then_some(ErrorKind::ConnectionReset);
         assert_eq!(
             receive_late(&mut receiver).await,
             (SIZE, end),
-            "upgraded: {is_upgraded}, from the client: {is_from_client}, reset: {is_reset}"
+            "upgrade: {upgrade:?}, from the client: {is_from_client}, reset: {is_reset}"
         );
     };
-    futures::future::join_all((0..8).map(|bits| case(bits & 1 > 0, bits & 2 > 0, bits & 4 > 0))).await;
+    let upgrades = [None, Some("WebSocket"), Some("tcp")];
+    futures::future::join_all((0..12).map(|bits| case(upgrades[bits / 4], bits & 1 > 0, bits & 2 > 0))).await;
 }
 
 #[tokio::test]
@@ -216,7 +217,7 @@ fn peer_that_takes_nothing_and_keeps_writing_is_given_up() {
         let mut settings = settings([1, 2, 3]);
         settings.limits.tunnel_idle = Duration::from_secs(1);
         let setup = Setup::with(settings, false).await;
-        let (mut client, mut backend) = setup.pair(false).await;
+        let (mut client, mut backend) = setup.pair(None).await;
         send(&mut client).await;
         reset_on_drop(&client);
         drop(client);
@@ -234,7 +235,7 @@ fn peer_that_takes_nothing_and_keeps_writing_is_given_up() {
 async fn little_waits_in_the_sockets_of_peers_that_do_not_read() {
     let setup = Setup::start(false).await;
     for is_from_client in [true, false] {
-        let (client, backend) = setup.pair(false).await;
+        let (client, backend) = setup.pair(None).await;
         let (mut sender, receiver) = if is_from_client { (client, backend) } else { (backend, client) };
         let sent = Arc::new(AtomicUsize::new(0));
         let writes = async {

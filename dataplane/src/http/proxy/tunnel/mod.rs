@@ -106,7 +106,8 @@ impl Tunnel {
     pub(in crate::http) async fn run(mut self: Box<Self>) -> bool {
         let Self { switched, context, was_trusted, .. } = &mut *self;
         let (client, endpoint) = (&switched.client.conn, &switched.endpoint.conn);
-        let relay = Relay { client, endpoint, idle: switched.idle, resets_endpoint: false };
+        let Switched { idle, resets_client, .. } = **switched;
+        let relay = Relay { client, endpoint, idle, resets_endpoint: false, resets_client };
         let ended = tokio::select! {
             biased;
             // Boxed: few clients have a certificate.
@@ -153,8 +154,7 @@ impl Tunnel {
 
 impl Drop for Tunnel {
     fn drop(&mut self) {
-        if self.reason.is_some() {
-            // An orderly close would pass for the end of the data.
+        if self.reason.is_some() && self.switched.resets_client {
             self.switched.client.conn.reset_on_close();
         }
         match self.reason {

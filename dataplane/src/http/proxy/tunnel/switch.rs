@@ -8,7 +8,7 @@ use crate::backend::upstream::Upstream;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::codec::headers::{ResponseHead, ResponseHeaders};
+use crate::codec::headers::{ResponseHead, ResponseHeaders, lists};
 use crate::codec::upgrade;
 use crate::http::proxy::exchange::{ResponseOptions, ResponseProgress};
 use crate::http::proxy::received::OpenAttempt;
@@ -22,6 +22,9 @@ pub(in crate::http::proxy) struct Switched {
     pub(super) endpoint: Side,
     /// How long both may be silent.
     pub(super) idle: Duration,
+    /// Whether a tunnel that breaks ends with a reset, because a close would pass for the end of the data. A WebSocket without a
+    /// Close frame is known to be broken (RFC 6455 section 7.1.5), and a reset has costs: see design/protocols.md.
+    pub(super) resets_client: bool,
     /// Keeps the place at the backend.
     pub(in crate::http::proxy) attempt: Option<OpenAttempt>,
 }
@@ -67,6 +70,7 @@ pub(in crate::http::proxy) async fn switch(
             "the backend sent status 101 for a protocol that the client did not request".into(),
         ));
     }
+    let resets_client = !lists(head.headers.map(), header::UPGRADE, b"websocket");
     // RFC 9110 section 7.8: the new protocol begins behind the body of the request, which a backend need not wait for.
     if !upload.is_sent() {
         tokio::select! {
@@ -101,6 +105,7 @@ pub(in crate::http::proxy) async fn switch(
         client: Side::new(client, upload.bytes),
         endpoint: Side::new(endpoint, begun.len() as u64),
         idle: options.idle.unwrap_or(idle_limit),
+        resets_client,
         attempt: None,
     }));
     Ok(())

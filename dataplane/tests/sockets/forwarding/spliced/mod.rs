@@ -96,7 +96,7 @@ impl Site {
 
     /// Opens both connections, and exchanges what comes before a transfer of `size` bytes.
     async fn open(&mut self, kind: Kind, size: usize) -> Transfer {
-        const UPGRADE: &str = "connection: upgrade\r\nupgrade: websocket\r\n\r\n";
+        const UPGRADE: &str = "connection: upgrade\r\nupgrade: tcp\r\n\r\n";
         let (port, opening) = match kind {
             Kind::Upload => (0, post(size).into_bytes()),
             Kind::Download => (0, GET.as_bytes().to_vec()),
