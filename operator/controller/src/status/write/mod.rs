@@ -34,7 +34,8 @@ const HEAD_START: Duration = Duration::from_millis(5);
 pub struct StatusWriter {
     patcher: Arc<Patcher>,
     controller: String,
-    queue: FairQueue<StatusUpdate>,
+    /// Boxed, since half of the slots in its maps are empty.
+    queue: FairQueue<Box<StatusUpdate>>,
     /// Writes that the watch has not returned.
     in_flight: BTreeMap<ObjectRef, Written>,
     /// The state that the queue was filled from.

@@ -10,6 +10,7 @@ use kube::{Api, Client};
 use postern_common::Backoff;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -54,8 +55,8 @@ pub struct StatusUpdate {
 
 /// The difference between two statuses.
 pub struct StatusChange {
-    /// A JSON merge patch.
-    pub patch: Value,
+    /// A JSON merge patch. It is text, because every route can have one in the queue, and a tree takes five times the memory.
+    pub patch: Box<RawValue>,
     /// Notices for the author of the object.
     pub notices: Vec<Notice>,
     /// Whether nothing but the numbers of what is attached changes.
@@ -119,17 +120,19 @@ impl StatusChange {
                 patch[field] = Value::Null;
             }
         }
+        let mut notices = merged.notices(present);
+        notices.shrink_to_fit();
         Some(Self {
-            notices: merged.notices(present),
+            notices,
             is_deferrable: merged.is_deferrable(present),
             is_premature: merged.is_premature(present),
-            patch,
+            patch: to_raw_value(&patch).expect("a value serializes"),
         })
     }
 
-    /// Returns whether it has to wait for its turn among the large statuses of its namespace. This serializes the patch.
+    /// Returns whether it has to wait for its turn among the large statuses of its namespace.
     pub fn is_large(&self) -> bool {
-        self.patch.to_string().len() > SMALL
+        self.patch.get().len() > SMALL
     }
 }
 
@@ -148,7 +151,7 @@ impl Patcher {
     pub async fn write(
         self: Arc<Self>,
         name: ObjectRef,
-        update: StatusUpdate,
+        update: Box<StatusUpdate>,
         leads: watch::Receiver<bool>,
     ) -> (ObjectRef, u32, Outcome) {
         let written = timeout(TIMEOUT, self.patch(&name, &update, &leads)).await;

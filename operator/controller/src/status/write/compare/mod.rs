@@ -192,7 +192,7 @@ impl StatusWriter {
         let name = (target.kind, target.key.clone());
         // What waits was meant for an older state. Keep its turn, or a status that changes often would never have one.
         match self.update(desired, target, wanted) {
-            Some(update) => self.queue.push(name, update),
+            Some(update) => self.queue.push(name, Box::new(update)),
             None => self.queue.remove(&name),
         }
     }
