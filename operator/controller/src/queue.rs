@@ -1,7 +1,7 @@
 //! Work that waits, by object: the latest of each object counts, and no namespace waits for another.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Bound::{Excluded, Unbounded};
+use std::ops::Bound::{self, Excluded, Included, Unbounded};
 use std::time::Duration;
 
 use postern_common::Backoff;
@@ -24,8 +24,8 @@ pub struct FairQueue<T> {
     busy: BTreeSet<ObjectRef>,
     /// The namespaces in which anything waits or is under way.
     namespaces: BTreeMap<String, Namespace>,
-    /// The namespace that had its turn last.
-    last: String,
+    /// Where the search for the next namespace begins.
+    next_namespace: Bound<String>,
     next_turn: u64,
 }
 
@@ -41,7 +41,7 @@ impl<T> Default for FairQueue<T> {
             waiting: BTreeMap::new(),
             busy: BTreeSet::new(),
             namespaces: BTreeMap::new(),
-            last: String::new(),
+            next_namespace: Unbounded,
             next_turn: 0,
         }
     }
@@ -61,19 +61,6 @@ impl<T> FairQueue<T> {
         self.waiting.contains_key(name) || self.busy.contains(name)
     }
 
-    /// Returns whether work waits for an object.
-    pub fn is_waiting(&self, name: &ObjectRef) -> bool {
-        self.waiting.contains_key(name)
-    }
-
-    /// Drops the work that waits for an object.
-    pub fn remove(&mut self, name: &ObjectRef) {
-        if let Some((turn, _)) = self.waiting.remove(name) {
-            self.namespace(name).turns.remove(&turn);
-            self.forget_idle(name);
-        }
-    }
-
     /// Drops all work that waits.
     pub fn clear(&mut self) {
         self.waiting.clear();
@@ -86,14 +73,14 @@ impl<T> FairQueue<T> {
         if self.busy.len() >= MAX_BUSY {
             return None;
         }
-        let after = self.namespaces.range((Excluded(self.last.clone()), Unbounded));
-        let mut in_turn = after.chain(self.namespaces.range(..=self.last.clone()));
+        let after = self.namespaces.range::<String, _>((self.next_namespace.as_ref(), Unbounded));
+        let mut in_turn = after.chain(&self.namespaces);
         let name = in_turn.find_map(|(_, namespace)| namespace.next(&self.busy))?.clone();
         let (turn, work) = self.waiting.remove(&name)?;
         let namespace = self.namespace(&name);
         namespace.turns.remove(&turn);
         namespace.busy += 1;
-        self.last.clone_from(&name.1.namespace);
+        self.next_namespace = Excluded(name.1.namespace.clone());
         self.busy.insert(name.clone());
         Some((name, work))
     }
@@ -104,6 +91,12 @@ impl<T> FairQueue<T> {
             self.namespace(name).busy -= 1;
             self.forget_idle(name);
         }
+    }
+
+    /// Says that nothing was to do for the object that was taken last. Its namespace keeps the turn.
+    pub fn skip(&mut self, name: &ObjectRef) {
+        self.finish(name);
+        self.next_namespace = Included(name.1.namespace.clone());
     }
 
     fn namespace(&mut self, name: &ObjectRef) -> &mut Namespace {
@@ -139,7 +132,7 @@ mod tests {
     fn begun(queue: &mut FairQueue<usize>) -> BTreeMap<String, usize> {
         let mut begun = BTreeMap::new();
         while let Some((name, _)) = queue.pop() {
-            *begun.entry(name.1.namespace).or_default() += 1;
+            *begun.entry(name.1.namespace.clone()).or_default() += 1;
         }
         begun
     }
@@ -175,10 +168,23 @@ mod tests {
         queue.finish(&name("a", 0));
         assert_eq!(queue.pop(), Some((name("a", 0), 3)));
         queue.finish(&name("a", 0));
-        queue.push(name("a", 1), 4);
-        queue.remove(&name("a", 1));
         assert_eq!(queue.pop(), None);
         assert!(queue.namespaces.is_empty() && queue.waiting.is_empty());
+    }
+
+    #[test]
+    fn skipped_work_costs_its_namespace_no_turn() {
+        let mut queue = FairQueue::default();
+        for number in 0..3 {
+            queue.push(name("a", number), number);
+            queue.push(name("b", number), number);
+        }
+        for number in 0..2 {
+            assert_eq!(queue.pop(), Some((name("a", number), number)));
+            queue.skip(&name("a", number));
+        }
+        assert_eq!(queue.pop(), Some((name("a", 2), 2)));
+        assert_eq!(queue.pop(), Some((name("b", 0), 0)));
     }
 
     #[test]

@@ -1,7 +1,9 @@
 //! Writes statuses that differ from the desired ones, by the leader only, and never over a newer generation's.
 //!
-//! Writes wait in a queue, so that a newer status takes the place of an older one, and many of one namespace delay no other.
+//! Changed objects wait in a queue, so that many of one namespace delay no other. The queue has only their names: a status is
+//! compared when it can be written, so it is the newest, and a backlog takes little memory.
 
+mod changed;
 mod compare;
 mod orphan;
 mod pace;
@@ -11,8 +13,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures::StreamExt;
 use futures::stream::FuturesUnordered;
-use futures::{FutureExt, StreamExt};
 use kube::Client;
 use pace::Pace;
 use postern_translate::shadows::Shadowed;
@@ -34,11 +36,11 @@ const HEAD_START: Duration = Duration::from_millis(5);
 pub struct StatusWriter {
     patcher: Arc<Patcher>,
     controller: String,
-    /// Boxed, since half of the slots in its maps are empty.
-    queue: FairQueue<Box<StatusUpdate>>,
+    /// The objects whose status may differ from the desired one.
+    queue: FairQueue<()>,
     /// Writes that the watch has not returned.
     in_flight: BTreeMap<ObjectRef, Written>,
-    /// The state that the queue was filled from.
+    /// The state that the queue was last filled from, and that statuses are compared with.
     last: Option<Arc<DesiredState>>,
     /// The shadowed routes; `None` until all routes have been analyzed.
     shadowed: Option<Shadowed>,
@@ -92,11 +94,15 @@ impl StatusWriter {
     ) {
         let mut writes = FuturesUnordered::new();
         loop {
-            while let Some((name, update)) = self.queue.pop() {
-                let began = update.is_large.then(Instant::now);
+            while let Some((name, update)) = self.next_write() {
+                let is_large = update.is_large;
                 let write = self.patcher.clone().write(name, update, leads.clone());
-                writes.push(write.map(move |written| (written, began.map(|began| began.elapsed()))));
+                writes.push(async move {
+                    let began = is_large.then(Instant::now);
+                    (write.await, began.map(|began| began.elapsed()))
+                });
             }
+            self.end_turns();
             tokio::select! {
                 changed = desired.changed() => if changed.is_err() { return },
                 changed = leads.changed() => if changed.is_err() { return },
@@ -115,13 +121,31 @@ impl StatusWriter {
             self.shadowed = shadowed.borrow_and_update().clone();
             let newest = desired.borrow_and_update().clone();
             match newest.filter(|_| *leads.borrow_and_update()) {
-                Some(newest) => self.compare(newest),
+                Some(newest) => self.queue_changed(newest),
                 None => self.forget(),
             }
         }
     }
 
-    /// Returns whether a route has another status in this state than in the last one that was compared.
+    /// Returns the next write that may begin. [`Self::finish`] has to follow.
+    fn next_write(&mut self) -> Option<(ObjectRef, StatusUpdate)> {
+        let desired = self.last.clone()?;
+        loop {
+            let (name, ()) = self.queue.pop()?;
+            let update = self.compare(&desired, &name);
+            let is_postponed = self.again.contains_key(&name) || self.pace.is_waiting(&name);
+            if !is_postponed {
+                self.failures.remove(&name);
+                self.premature_since.remove(&name);
+            }
+            match update {
+                Some(update) => return Some((name, update)),
+                None => self.queue.skip(&name),
+            }
+        }
+    }
+
+    /// Returns whether a route has another status in this state than in the last one.
     fn has_other_routes(&self, newest: Option<&DesiredState>) -> bool {
         self.last.as_deref().zip(newest).is_some_and(|(last, newest)| {
             last.translation
@@ -149,7 +173,6 @@ impl StatusWriter {
         self.queue.finish(&name);
         if let Some(took) = took {
             self.pace.spend(&name, took);
-            self.end_turns();
         }
         match outcome {
             Outcome::Written(mut written) => {

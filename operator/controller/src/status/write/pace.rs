@@ -29,14 +29,9 @@ pub(super) struct Pace {
 struct Namespace {
     /// The objects that wait, each with its ticket. The lowest ticket has the next turn.
     waiting: BTreeMap<ObjectRef, u64>,
-    turn: Option<Turn>,
+    /// The object whose turn it is.
+    turn: Option<ObjectRef>,
     share: TimeShare,
-}
-
-struct Turn {
-    of: ObjectRef,
-    /// Whether its write was queued.
-    is_used: bool,
 }
 
 impl Pace {
@@ -45,18 +40,17 @@ impl Pace {
         self.namespaces.get(&name.1.namespace).is_some_and(|namespace| namespace.waiting.contains_key(name))
     }
 
-    /// Returns whether a large status may be queued. If not, the object waits for its turn. `replaces` says that another
-    /// write of the object is queued, and has not begun.
-    pub(super) fn admit(&mut self, name: &ObjectRef, replaces: bool) -> bool {
+    /// Returns whether the write of a large status may begin. If not, the object waits for its turn.
+    pub(super) fn admit(&mut self, name: &ObjectRef) -> bool {
         let ticket = self.next_ticket;
         self.next_ticket += 1;
         let namespace = self.namespace(name);
         let is_admitted = match &namespace.turn {
-            Some(turn) => turn.of == *name && (replaces || !turn.is_used),
+            Some(turn) => turn == name,
             None => namespace.waiting.is_empty() && namespace.share.wait(Instant::now()).is_zero(),
         };
         if is_admitted {
-            namespace.turn = Some(Turn { of: name.clone(), is_used: true });
+            namespace.turn = Some(name.clone());
         } else {
             namespace.waiting.entry(name.clone()).or_insert(ticket);
         }
@@ -72,7 +66,7 @@ impl Pace {
             let first = namespace.waiting.iter().min_by_key(|(_, ticket)| **ticket);
             let Some(name) = first.map(|(name, _)| name.clone()) else { continue };
             namespace.waiting.remove(&name);
-            namespace.turn = Some(Turn { of: name.clone(), is_used: false });
+            namespace.turn = Some(name.clone());
             names.push(name);
         }
         names
@@ -82,7 +76,7 @@ impl Pace {
     pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
         let namespace = self.namespace(name);
         namespace.share.spend(took.min(MAX_WRITE), Instant::now());
-        namespace.turn.take_if(|turn| turn.of == *name);
+        namespace.turn.take_if(|turn| turn == name);
     }
 
     /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if any object waits
@@ -90,7 +84,7 @@ impl Pace {
     pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
         let now = Instant::now();
         self.namespaces.retain(|_, namespace| {
-            namespace.turn.take_if(|turn| !is_queued(&turn.of));
+            namespace.turn.take_if(|turn| !is_queued(turn));
             namespace.turn.is_some() || !namespace.waiting.is_empty() || !namespace.share.used(now).is_zero()
         });
         let pausing = self.namespaces.values().filter(|it| it.turn.is_none() && !it.waiting.is_empty());
@@ -120,10 +114,10 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn large_statuses_of_a_namespace_take_turns_and_delay_no_others() {
         let mut pace = Pace::default();
-        assert_eq!([0, 1, 2].map(|it| pace.admit(&set("a", it), false)), [true, false, false]);
-        assert!(pace.admit(&set("b", 0), false));
-        assert!(pace.admit(&set("a", 0), true), "it takes the place of its own write");
-        assert!(!pace.admit(&set("a", 0), false), "a second write has another turn");
+        assert_eq!([0, 1, 2].map(|it| pace.admit(&set("a", it))), [true, false, false]);
+        assert!(pace.admit(&set("b", 0)));
+        pace.spend(&set("a", 0), Duration::ZERO);
+        assert!(!pace.admit(&set("a", 0)), "a second write has another turn");
         assert_eq!(pace.end_turns(|_| true), None);
         for number in [1, 2, 0] {
             // Nothing is written, so nobody has to pause.
@@ -138,10 +132,10 @@ mod tests {
     async fn outage_of_the_api_server_leaves_no_pause_of_minutes() {
         let mut pace = Pace::default();
         for number in 0..2 {
-            assert!(pace.admit(&set("a", number), false));
+            assert!(pace.admit(&set("a", number)));
             pace.spend(&set("a", number), Duration::from_secs(600));
         }
-        assert!(!pace.admit(&set("a", 2), false));
+        assert!(!pace.admit(&set("a", 2)));
         assert_eq!(pace.end_turns(|_| false), Some(Instant::now() + Duration::from_secs(20)));
     }
 }

@@ -56,12 +56,12 @@ fn desired(routes: usize) -> Arc<DesiredState> {
 #[tokio::test]
 async fn status_that_is_due_while_others_are_compared_is_written() {
     let (mut writer, desired) = (writer(), desired(10_000));
-    writer.compare(desired.clone());
+    writer.queue_changed(desired.clone());
     writer.queue.clear();
-    // Gateways are compared first, and the routes take longer than this.
+    // The routes take longer than this.
     let due = Instant::now() + Duration::from_millis(3);
     writer.again.insert(gateway(), due);
-    writer.compare(desired);
+    writer.queue_changed(desired);
     assert!(writer.again.contains_key(&gateway()) || writer.queue.contains(&gateway()));
 }
 
@@ -72,17 +72,17 @@ async fn write_to_an_object_that_was_deleted_is_forgotten() {
         let written = Written { superseded: vec![None], version: Some("2".into()), status: Value::Null };
         writer.finish(name, 0, Outcome::Written(written), None);
     }
-    writer.compare(desired(0));
+    writer.queue_changed(desired(0));
     assert_eq!(writer.in_flight.keys().collect::<Vec<_>>(), [&gateway()]);
 }
 
 #[tokio::test]
 async fn write_that_the_watch_returned_before_its_response_is_forgotten() {
     let (mut writer, desired) = (writer(), desired(0));
-    writer.compare(desired.clone());
+    writer.queue_changed(desired.clone());
     let written = Written { superseded: vec![Some("older".into())], version: None, status: Value::Null };
     writer.finish(gateway(), 0, Outcome::Written(written), None);
-    writer.compare(desired);
+    writer.queue_changed(desired);
     assert!(writer.in_flight.is_empty());
 }
 
@@ -93,13 +93,48 @@ async fn status_that_changes_while_it_waits_keeps_its_turn() {
         let mut desired = DesiredState::clone(&desired(0));
         let gateways = &mut Arc::make_mut(&mut desired.cluster).objects.gateways;
         let statuses = &mut Arc::make_mut(&mut desired.translation).statuses.gateways;
-        // A newer Gateway is compared before it.
+        // A newer Gateway is sorted before it.
         let (newer, object) = (ObjectKey::new("shop", "a"), gateways[&gateway().1].clone());
         gateways.set(&newer, (count > 1).then_some(object));
         let status = GatewayStatus { attached_listener_sets: Some(count), ..GatewayStatus::default() };
         statuses.extend([(newer, status.clone().into()), (gateway().1, status.into())]);
         writer.counted_at.clear();
-        writer.compare(Arc::new(desired));
+        writer.queue_changed(Arc::new(desired));
     }
-    assert_eq!(writer.queue.pop().map(|(name, _)| name), Some(gateway()));
+    let (name, update) = writer.next_write().expect("a write");
+    assert_eq!((name, &update.change.patch["attachedListenerSets"]), (gateway(), &json!(2)));
+}
+
+#[tokio::test]
+async fn object_that_is_deleted_while_it_waits_is_forgotten() {
+    let mut writer = writer();
+    writer.queue_changed(desired(0));
+    writer.failures.insert(gateway(), 3);
+    writer.premature_since.insert(gateway(), Instant::now());
+    writer.queue_changed(Arc::default());
+    assert!(writer.next_write().is_none());
+    assert!(
+        !writer.queue.contains(&gateway()) && writer.failures.is_empty() && writer.premature_since.is_empty()
+    );
+}
+
+#[tokio::test]
+async fn status_that_changes_during_a_write_is_based_on_that_write() {
+    let (mut writer, first) = (writer(), desired(0));
+    writer.queue_changed(first.clone());
+    let (name, _) = writer.next_write().expect("a write");
+    let mut second = DesiredState::clone(&first);
+    let status = GatewayStatus { attached_listener_sets: Some(2), ..GatewayStatus::default() };
+    Arc::make_mut(&mut second.translation).statuses.gateways.insert(gateway().1, status.into());
+    writer.queue_changed(Arc::new(second));
+    assert!(writer.next_write().is_none());
+    let status = json!({ "attachedListenerSets": 1 });
+    writer.finish(
+        name,
+        0,
+        Outcome::Written(Written { superseded: vec![None], version: Some("2".into()), status }),
+        None,
+    );
+    writer.counted_at.clear();
+    assert_eq!(writer.next_write().expect("a write").1.base_version.as_deref(), Some("2"));
 }

@@ -10,7 +10,6 @@ use kube::{Api, Client};
 use postern_common::Backoff;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde_json::value::{RawValue, to_raw_value};
 use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -55,8 +54,8 @@ pub struct StatusUpdate {
 
 /// The difference between two statuses.
 pub struct StatusChange {
-    /// A JSON merge patch. It is text, because every route can have one in the queue, and a tree takes five times the memory.
-    pub patch: Box<RawValue>,
+    /// A JSON merge patch.
+    pub patch: Value,
     /// Notices for the author of the object.
     pub notices: Vec<Notice>,
     /// Whether nothing but the numbers of what is attached changes.
@@ -120,19 +119,17 @@ impl StatusChange {
                 patch[field] = Value::Null;
             }
         }
-        let mut notices = merged.notices(present);
-        notices.shrink_to_fit();
         Some(Self {
-            notices,
+            notices: merged.notices(present),
             is_deferrable: merged.is_deferrable(present),
             is_premature: merged.is_premature(present),
-            patch: to_raw_value(&patch).expect("a value serializes"),
+            patch,
         })
     }
 
-    /// Returns whether it has to wait for its turn among the large statuses of its namespace.
+    /// Returns whether it has to wait for its turn among the large statuses of its namespace. This serializes the patch.
     pub fn is_large(&self) -> bool {
-        self.patch.get().len() > SMALL
+        self.patch.to_string().len() > SMALL
     }
 }
 
@@ -151,7 +148,7 @@ impl Patcher {
     pub async fn write(
         self: Arc<Self>,
         name: ObjectRef,
-        update: Box<StatusUpdate>,
+        update: StatusUpdate,
         leads: watch::Receiver<bool>,
     ) -> (ObjectRef, u32, Outcome) {
         let written = timeout(TIMEOUT, self.patch(&name, &update, &leads)).await;

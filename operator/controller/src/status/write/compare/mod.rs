@@ -1,13 +1,12 @@
-//! Finds the statuses that differ from the desired ones.
+//! Compares the status of one object with the desired one, and decides whether to write it now.
 
-mod ingresses;
 mod shadows;
 mod waiting;
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use k8s_openapi::api::networking::v1::IngressStatus;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
@@ -18,14 +17,15 @@ use tokio::time::Instant;
 
 use self::waiting::with_waiting;
 use super::StatusWriter;
-use super::orphan::orphaned;
+use super::orphan::{is_written_by_us, orphaned};
 use super::update::{StatusChange, StatusUpdate, parse};
 use crate::object::{ObjectRef, regarding};
 use crate::status::merge::Merge;
 use crate::translate::DesiredState;
 
+pub(super) const INGRESS: &str = "Ingress";
 /// The shortest time between two writes of an object that change nothing but the numbers of what is attached.
-const COUNT_INTERVAL: Duration = Duration::from_millis(300);
+pub(super) const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
 const DATA_PLANE_GRACE: Duration = Duration::from_secs(1);
 
@@ -45,156 +45,84 @@ impl<'a, S> Target<'a, S> {
 }
 
 impl StatusWriter {
-    /// Queues the writes of all statuses that differ. Most objects and their desired statuses are those of the last state.
-    pub(super) fn compare(&mut self, desired: Arc<DesiredState>) {
-        // What becomes due while this lasts may have been passed already, and has its turn the next time.
-        let began = Instant::now();
-        // One line for all objects while the API server is down.
-        if let Some((count, first)) = self.failed.take() {
-            tracing::warn!(count, first, "could not write statuses, will retry");
-        }
-        self.again.extend(self.pace.next_turns(began).into_iter().map(|name| (name, began)));
-        let last = self.last.take().unwrap_or_default();
-        self.again.extend(waiting::changed(&last, &desired).into_iter().map(|name| (name, began)));
-        self.classes(&last, &desired);
-        self.gateways(&last, &desired);
-        self.listener_sets(&last, &desired);
-        self.descendants(&last, &desired);
-        self.routes(&last, &desired);
-        self.ingresses(&last, &desired);
-        // What is left of these are objects that are gone.
-        self.again.retain(|_, due| *due > began);
-        self.wake_at = self.again.values().copied().min();
-        let comes_again = |name: &ObjectRef| self.again.contains_key(name) || self.pace.is_waiting(name);
-        self.failures.retain(|name, _| comes_again(name));
-        self.premature_since.retain(|name, _| comes_again(name));
-        self.unpublished.retain(|name, _| comes_again(name));
-        self.end_turns();
-        self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
-        // The watch may have returned a write before its response came, and never returns one to an object that was deleted at once.
-        self.in_flight.retain(|(kind, key), written| {
-            let watched = desired.cluster.objects.get(kind, key);
-            watched.is_some_and(|object| written.is_newer_than(object.metadata()))
-        });
-        self.last = Some(desired);
-    }
-
-    fn classes(&mut self, last: &DesiredState, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        let due = self.due_of(GatewayClassSpec::KIND);
-        for (key, class) in &objects.gateway_classes {
-            let status = statuses.gateway_classes.get(&key.name);
-            let is_settled =
-                last.cluster.objects.gateway_classes.get(key).is_some_and(|it| Arc::ptr_eq(it, class))
-                    && last.translation.statuses.gateway_classes.get(&key.name) == status;
-            if !is_settled || due.contains(key) {
-                self.add(desired, Target::new(key, class), status.cloned().map(Arc::new));
-            }
-        }
-    }
-
-    fn gateways(&mut self, last: &DesiredState, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects.gateways, &desired.translation.statuses.gateways);
-        let mut keys = self.due_of(GatewaySpec::KIND);
-        keys.extend(last.cluster.objects.gateways.changed_keys(objects).cloned());
-        keys.extend(last.translation.statuses.gateways.changed_keys(statuses).cloned());
-        for (key, gateway) in keys.iter().filter_map(|key| objects.get_key_value(key)) {
-            let target = Target::new(key, gateway);
-            let wanted = statuses.get(key).map(|status| with_waiting(desired, &target, Arc::clone(status)));
-            self.add(desired, target, wanted);
-        }
-    }
-
-    fn listener_sets(&mut self, last: &DesiredState, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses.listener_sets);
-        let mut keys = self.due_of(ListenerSetSpec::KIND);
-        keys.extend(last.cluster.objects.listener_sets.changed_keys(&objects.listener_sets).cloned());
-        keys.extend(last.translation.statuses.listener_sets.changed_keys(statuses).cloned());
-        // Without a status of ours, it depends on whether its Gateway exists if the last one has to be taken back.
-        if last
-            .cluster
-            .objects
-            .gateways
-            .changes(&objects.gateways)
-            .any(|it| it.old.is_none() || it.new.is_none())
-        {
-            keys.extend(objects.listener_sets.keys().filter(|key| !statuses.contains_key(*key)).cloned());
-        }
-        for (key, set) in keys.iter().filter_map(|key| objects.listener_sets.get_key_value(key)) {
-            let retracted = || orphaned(set, objects).map(Arc::new);
-            let target = Target::new(key, set);
-            let wanted = statuses.get(key).map(|status| with_waiting(desired, &target, Arc::clone(status)));
-            self.add(desired, target, wanted.or_else(retracted));
-        }
-    }
-
-    fn routes(&mut self, last: &DesiredState, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        let mut names = BTreeSet::from_iter(last.cluster.objects.changed_routes(objects));
-        names.extend(last.translation.statuses.routes.changed_keys(&statuses.routes).cloned());
-        names.extend(
-            self.due()
-                .filter_map(|(kind, key)| Some(RouteName { kind: kind.parse().ok()?, key: key.clone() })),
-        );
-        names.extend(self.changed_shadows(desired));
-        for name in names {
-            let Some(AnyRoute { kind, key, metadata, status, .. }) = objects.route(&name) else {
-                self.queue.remove(&(name.kind.as_str(), name.key));
-                continue;
-            };
-            // A route that is detached from our Gateways loses our entries.
-            let wanted = statuses.routes.get(&name).cloned().unwrap_or_default();
-            let wanted = self.with_shadows(&name, wanted, status);
-            let target = Target { kind: kind.as_str(), key, metadata, status };
-            let wanted = with_waiting(desired, &target, wanted);
-            self.add(desired, target, Some(wanted));
-        }
-    }
-
-    fn descendants(&mut self, last: &DesiredState, desired: &DesiredState) {
-        let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses);
-        let mut names = BTreeSet::from_iter(last.cluster.objects.changed_descendants(objects));
-        names.extend(last.translation.statuses.descendants.changed_keys(&statuses.descendants).cloned());
-        names.extend(self.due().cloned());
-        for name in names {
-            let Some(AnyDescendant { kind, key, metadata, status, .. }) = objects.descendant(name.0, &name.1)
-            else {
-                continue;
-            };
-            // The waiting version of an edited policy is served under a name that the cluster does not have.
-            if metadata.uid.is_none() && metadata.resource_version.is_none() {
-                continue;
-            }
-            // One without an effect on our Gateways loses our entries.
-            let wanted = statuses.descendants.get(&name).cloned().unwrap_or_default();
-            self.add(desired, Target { kind, key, metadata, status }, Some(wanted));
-        }
-    }
-
-    /// Returns the objects that it is time to compare again.
-    fn due(&self) -> impl Iterator<Item = &ObjectRef> {
-        let now = Instant::now();
-        self.again.iter().filter(move |(_, due)| **due <= now).map(|(name, _)| name)
-    }
-
-    /// Returns those of one kind.
-    fn due_of(&self, kind: &str) -> BTreeSet<ObjectKey> {
-        self.due().filter(|(other, _)| *other == kind).map(|(_, key)| key.clone()).collect()
-    }
-
-    /// Queues the write of one object if its status differs. Without a desired status, the object is left alone.
-    fn add<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
+    /// Returns what to write to an object now, if anything. An object that is gone, or has no desired status, is left alone.
+    pub(super) fn compare(
         &mut self,
         desired: &DesiredState,
-        target: Target<'_, S>,
-        wanted: Option<Arc<S>>,
-    ) {
-        let name = (target.kind, target.key.clone());
-        // What waits was meant for an older state. Keep its turn, or a status that changes often would never have one.
-        match self.update(desired, target, wanted) {
-            Some(update) => self.queue.push(name, Box::new(update)),
-            None => self.queue.remove(&name),
+        (kind, key): &ObjectRef,
+    ) -> Option<StatusUpdate> {
+        match *kind {
+            GatewayClassSpec::KIND => self.class(desired, key),
+            GatewaySpec::KIND => self.gateway(desired, key),
+            ListenerSetSpec::KIND => self.listener_set(desired, key),
+            INGRESS => self.ingress(desired, key),
+            _ => match kind.parse() {
+                Ok(kind) => self.route(desired, &RouteName { kind, key: key.clone() }),
+                Err(_) => self.descendant(desired, kind, key),
+            },
         }
+    }
+
+    fn class(&mut self, desired: &DesiredState, key: &ObjectKey) -> Option<StatusUpdate> {
+        let target = Target::new(key, desired.cluster.objects.gateway_classes.get(key)?);
+        let wanted = desired.translation.statuses.gateway_classes.get(&key.name)?;
+        self.update(desired, target, Arc::new(wanted.clone()))
+    }
+
+    fn gateway(&mut self, desired: &DesiredState, key: &ObjectKey) -> Option<StatusUpdate> {
+        let target = Target::new(key, desired.cluster.objects.gateways.get(key)?);
+        let wanted =
+            with_waiting(desired, &target, Arc::clone(desired.translation.statuses.gateways.get(key)?));
+        self.update(desired, target, wanted)
+    }
+
+    fn listener_set(&mut self, desired: &DesiredState, key: &ObjectKey) -> Option<StatusUpdate> {
+        let set = desired.cluster.objects.listener_sets.get(key)?;
+        let target = Target::new(key, set);
+        let wanted = match desired.translation.statuses.listener_sets.get(key) {
+            Some(status) => with_waiting(desired, &target, Arc::clone(status)),
+            None => Arc::new(orphaned(set, &desired.cluster.objects)?),
+        };
+        self.update(desired, target, wanted)
+    }
+
+    fn ingress(&mut self, desired: &DesiredState, key: &ObjectKey) -> Option<StatusUpdate> {
+        let ingress = desired.cluster.objects.ingresses.get(key)?;
+        let outcome = desired.translation.statuses.ingresses.get(key)?;
+        let (metadata, status) = (&ingress.metadata, ingress.status.as_ref());
+        // The addresses of another controller are replaced, and never just removed.
+        let is_ours = outcome.status != IngressStatus::default() || is_written_by_us(metadata);
+        if !is_ours || outcome.keeps_status {
+            return None;
+        }
+        self.update(
+            desired,
+            Target { kind: INGRESS, key, metadata, status },
+            Arc::new(outcome.status.clone()),
+        )
+    }
+
+    fn route(&mut self, desired: &DesiredState, name: &RouteName) -> Option<StatusUpdate> {
+        let AnyRoute { kind, key, metadata, status, .. } = desired.cluster.objects.route(name)?;
+        // A route that is detached from our Gateways loses our entries.
+        let wanted = desired.translation.statuses.routes.get(name).cloned().unwrap_or_default();
+        let wanted = self.with_shadows(name, wanted, status);
+        let target = Target { kind: kind.as_str(), key, metadata, status };
+        let wanted = with_waiting(desired, &target, wanted);
+        self.update(desired, target, wanted)
+    }
+
+    fn descendant(&mut self, desired: &DesiredState, kind: &str, key: &ObjectKey) -> Option<StatusUpdate> {
+        let AnyDescendant { kind, key, metadata, status, .. } =
+            desired.cluster.objects.descendant(kind, key)?;
+        // The waiting version of an edited policy is served under a name that the cluster does not have.
+        if metadata.uid.is_none() && metadata.resource_version.is_none() {
+            return None;
+        }
+        // One without an effect on our Gateways loses our entries.
+        let wanted =
+            desired.translation.statuses.descendants.get(&(kind, key.clone())).cloned().unwrap_or_default();
+        self.update(desired, Target { kind, key, metadata, status }, wanted)
     }
 
     /// Returns until when a change has to wait, if at all.
@@ -210,17 +138,16 @@ impl StatusWriter {
         (due > now).then_some(due)
     }
 
-    /// Returns what to write to an object now, if anything.
+    /// Returns the update to the `wanted` status, unless the object has that status or has to wait.
     fn update<S: Merge + Serialize + DeserializeOwned + Send + Sync + 'static>(
         &mut self,
         desired: &DesiredState,
         target: Target<'_, S>,
-        wanted: Option<Arc<S>>,
+        wanted: Arc<S>,
     ) -> Option<StatusUpdate> {
         let Target { kind, key, metadata, status } = target;
         let name = (kind, key.clone());
-        self.again.remove(&name);
-        let (resource, wanted) = (desired.cluster.resources.get(kind)?, wanted?);
+        let resource = desired.cluster.resources.get(kind)?;
         if self.pace.is_waiting(&name) {
             return None;
         }
@@ -240,7 +167,7 @@ impl StatusWriter {
             return None;
         }
         let is_large = change.is_large();
-        if is_large && !self.pace.admit(&name, self.queue.is_waiting(&name)) {
+        if is_large && !self.pace.admit(&name) {
             return None;
         }
         if change.is_deferrable {

@@ -11,7 +11,7 @@ use crate::translate::DesiredState;
 
 impl StatusWriter {
     /// Returns the routes whose condition may have changed since the last call.
-    pub(super) fn changed_shadows(&mut self, desired: &DesiredState) -> Vec<RouteName> {
+    pub(in crate::status::write) fn changed_shadows(&mut self, desired: &DesiredState) -> Vec<RouteName> {
         let before = std::mem::replace(&mut self.last_shadowed, self.shadowed.clone());
         let Some(now) = &self.shadowed else { return Vec::new() };
         if let Some(before) = &before {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use postern_translate::api::{Condition, ConditionStatus, GatewayStatus, ListenerSetStatus, RouteStatus};
 
 use super::Target;
-use crate::object::ObjectRef;
 use crate::status::conditions::WAITING;
 use crate::status::waiting::{REASON, affected_message};
 use crate::translate::DesiredState;
@@ -30,17 +29,6 @@ impl Mark for ListenerSetStatus {
 impl Mark for RouteStatus {
     fn mark(&mut self, condition: Condition) {
         self.parents.iter_mut().for_each(|parent| parent.conditions.push(condition.clone()));
-    }
-}
-
-/// Returns the objects whose condition may differ between two states.
-pub(super) fn changed(last: &DesiredState, desired: &DesiredState) -> Vec<ObjectRef> {
-    match (&last.cluster.waiting, &desired.cluster.waiting) {
-        (Some(before), Some(now)) if Arc::ptr_eq(before, now) => Vec::new(),
-        (Some(before), Some(now)) if before.kinds == now.kinds => {
-            before.affected.symmetric_difference(&now.affected).cloned().collect()
-        }
-        (before, now) => before.iter().chain(now).flat_map(|waiting| &waiting.affected).cloned().collect(),
     }
 }
 

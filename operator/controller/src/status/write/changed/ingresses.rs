@@ -1,0 +1,49 @@
+//! Finds changed Ingresses. They have no conditions, so what is not served of one is published as Events.
+
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::{INGRESS, StatusWriter};
+use crate::object::{ObjectRef, regarding};
+use crate::status::events::Notice;
+use crate::translate::DesiredState;
+
+/// How long warnings wait for which there was no room.
+const RETRY: Duration = Duration::from_secs(10);
+
+/// Returns the Ingresses that differ between two states, themselves or in what is served of them.
+pub(super) fn changed<'a>(
+    last: &'a DesiredState,
+    desired: &'a DesiredState,
+) -> impl Iterator<Item = ObjectRef> {
+    let objects = last.cluster.objects.ingresses.changed_keys(&desired.cluster.objects.ingresses);
+    let outcomes = last.translation.statuses.ingresses.changed_keys(&desired.translation.statuses.ingresses);
+    objects.chain(outcomes).map(|key| (INGRESS, key.clone()))
+}
+
+impl StatusWriter {
+    /// Publishes the warnings that the last state did not have. Those without room are kept for later, since no status has them.
+    pub(super) fn publish_warnings(&mut self, last: &DesiredState, desired: &DesiredState, name: &ObjectRef) {
+        let waiting = self.unpublished.remove(name).unwrap_or_default();
+        let (Some(outcome), Some(ingress), Some(resource)) = (
+            desired.translation.statuses.ingresses.get(&name.1),
+            desired.cluster.objects.ingresses.get(&name.1),
+            desired.cluster.resources.get(INGRESS),
+        ) else {
+            return;
+        };
+        let before = last.translation.statuses.ingresses.get(&name.1);
+        let notices = outcome.warnings.iter().filter_map(|warning| {
+            let is_new = before.is_none_or(|before| !before.warnings.contains(warning));
+            let notice = Notice::warning(&warning.reason, warning.message.clone());
+            (is_new || waiting.contains(&notice)).then_some(notice)
+        });
+        let rest =
+            self.patcher.events.publish(&regarding(resource, INGRESS, &ingress.metadata), notices.collect());
+        if !rest.is_empty() {
+            self.compare_again(name.clone(), Instant::now() + RETRY);
+            self.unpublished.insert(name.clone(), rest);
+        }
+    }
+}
