@@ -42,29 +42,3 @@ async fn drain_resets_transfers_that_end_with_their_connection() {
         assert!(!is_forwarded || is_reset(&mut endpoint).await, "the endpoint");
     }
 }
-
-#[tokio::test]
-async fn drain_closes_a_websocket_and_resets_other_tunnels() {
-    for (protocol, expected) in [("websocket", ErrorKind::UnexpectedEof), ("tcp", ErrorKind::ConnectionReset)]
-    {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-        let builder = ConfigBuilder::new()
-            .http("http", 80)
-            .route("r", &["http"], [rule("/", "web")])
-            .backend("web", [listener.local_addr().expect("an address")]);
-        let (plane, applied) = serve(settings([80]), builder.build()).await;
-        let mut client = TcpStream::connect(applied.open[&80.into()]).await.expect("an open port");
-        let headers = format!("connection: upgrade\r\nupgrade: {protocol}\r\n\r\n");
-        let request = format!("GET / HTTP/1.1\r\nhost: a\r\n{headers}");
-        client.write_all(request.as_bytes()).await.expect("an open connection");
-        let (mut endpoint, _) = within("a connection", listener.accept()).await.expect("a socket");
-        read_through(&mut endpoint, b"\r\n\r\n").await;
-        let response = format!("HTTP/1.1 101 Switching Protocols\r\n{headers}first part");
-        endpoint.write_all(response.as_bytes()).await.expect("an open connection");
-        read_through(&mut client, b"first part").await;
-
-        plane.drain(Duration::ZERO).await;
-        let end = within("the end", client.read_u8()).await.expect_err("no more bytes");
-        assert_eq!(end.kind(), expected, "{protocol}");
-    }
-}

@@ -252,3 +252,28 @@ async fn little_waits_in_the_sockets_of_peers_that_do_not_read() {
         assert!(queued < 256 * 1024, "{queued} bytes, from the client: {is_from_client}");
     }
 }
+
+/// Protocols of tunnels, each with the error that its client sees when the gateway aborts it.
+const ABORTED: [(&str, Option<ErrorKind>); 2] =
+    [("websocket", None), ("tcp", Some(ErrorKind::ConnectionReset))];
+
+#[tokio::test]
+async fn drain_closes_a_websocket_and_resets_other_tunnels() {
+    for (protocol, error) in ABORTED {
+        let setup = Setup::start(false).await;
+        let (mut client, _backend) = setup.pair(Some(protocol)).await;
+        setup.plane.drain(Duration::ZERO).await;
+        assert_eq!(receive(&mut client).await, (0, error), "{protocol}");
+    }
+}
+
+#[tokio::test]
+async fn idle_timeout_closes_a_websocket_and_resets_other_tunnels() {
+    for (protocol, error) in ABORTED {
+        let mut settings = settings([1, 2, 3]);
+        settings.limits.tunnel_idle = Duration::from_millis(200);
+        let setup = Setup::with(settings, false).await;
+        let (mut client, _backend) = setup.pair(Some(protocol)).await;
+        assert_eq!(receive(&mut client).await, (0, error), "{protocol}");
+    }
+}
