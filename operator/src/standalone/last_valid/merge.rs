@@ -23,6 +23,14 @@ pub struct Held {
     pub message: String,
 }
 
+/// The error of an object.
+enum Fault<'a> {
+    /// Its text cannot be read, so it is missing from the objects although the file has it.
+    Unreadable,
+    /// Translation refuses its change or its deletion, for this reason.
+    Refused(&'a str),
+}
+
 impl Held {
     pub(super) const FILE: &str = "File";
 
@@ -31,15 +39,18 @@ impl Held {
         Self { kind: Self::FILE, name: name.to_string(), message }
     }
 
-    fn object((kind, key): &Name, error: Option<&String>, was_served: bool, exists: bool) -> Self {
+    fn object((kind, key): &Name, error: Option<&Fault<'_>>, was_served: bool, exists: bool) -> Self {
         let until = "until the errors that may concern it are fixed";
+        let why = match error {
+            Some(Fault::Refused(why)) => format!(". If it were applied: {why}"),
+            _ => String::new(),
+        };
         let state = match error {
-            // An object that cannot be read does not exist either, but its message has no cause.
-            Some(why) if was_served && !exists && !why.is_empty() => {
+            Some(Fault::Refused(_)) if was_served && !exists => {
                 format!("is gone: still using its last valid version{why}")
             }
-            Some(why) if was_served => format!("has an error: still using its last valid version{why}"),
-            Some(why) => format!("is new and has an error, so it has no effect yet{why}"),
+            Some(_) if was_served => format!("has an error: still using its last valid version{why}"),
+            Some(_) => format!("is new and has an error, so it has no effect yet{why}"),
             None if !was_served => format!("is new, and waits {until}"),
             None if exists => format!("has changed: still using its last version {until}"),
             None => format!("is gone: still using it {until}"),
@@ -82,9 +93,9 @@ impl Merged {
         }
         let before = before();
         let mut pending = Pending::new(before, candidate, last);
-        let mut errors = merged.drop_stand_ins(last, before, now);
-        errors
-            .extend(refused.iter().map(|(name, why)| (name.clone(), format!(". If it were applied: {why}"))));
+        let unreadable = merged.drop_stand_ins(last, before, now);
+        let mut errors = BTreeMap::from_iter(unreadable.into_iter().map(|name| (name, Fault::Unreadable)));
+        errors.extend(refused.iter().map(|(name, why)| (name.clone(), Fault::Refused(why))));
 
         let file =
             |loaded: &Loaded, name: &Name| loaded.origins.get(name).map(|origin| origin.source.clone());
@@ -122,8 +133,8 @@ impl Merged {
         }
     }
 
-    /// Removes what refuses requests at a first start. Returns the invalid objects that were not invalid then, each without a message.
-    fn drop_stand_ins(&mut self, last: &LastValid, before: &Loaded, now: &Loaded) -> BTreeMap<Name, String> {
+    /// Removes what refuses requests at a first start. Returns the invalid objects that were not invalid then.
+    fn drop_stand_ins(&mut self, last: &LastValid, before: &Loaded, now: &Loaded) -> Vec<Name> {
         for rejection in &now.rejections {
             if let Effect::StandIn(kind, object) = &rejection.effect {
                 self.replace(&(kind, object.key()), None);
@@ -131,10 +142,7 @@ impl Merged {
         }
         let invalid = now.rejections.iter().filter_map(|it| it.name.clone());
         let is_new = |name: &Name| before.origins.contains_key(name) || !last.faulty.contains_key(name);
-        invalid
-            .filter(|name| is_new(name) && !self.loaded.origins.contains_key(name))
-            .map(|name| (name, String::new()))
-            .collect()
+        invalid.filter(|name| is_new(name) && !self.loaded.origins.contains_key(name)).collect()
     }
 
     /// Lets only those objects count as invalid that did so before, since that can make others fail.
