@@ -1,6 +1,7 @@
 //! Input that is valid and served, but unsafe. Statuses carry each risk as a warning, and `postern lint` lists it with its field.
 
 use std::fmt;
+use std::sync::Arc;
 
 use postern_config::{ObjectKey, SharedMap};
 
@@ -40,12 +41,12 @@ pub struct ObjectRisk {
 
 /// The risks of all objects, each with the number of results that report it.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
-pub struct Risks(SharedMap<ObjectRisk, i32>);
+pub struct Risks(SharedMap<Arc<ObjectRisk>, i32>);
 
 impl Risks {
     /// Returns each risk once, in the order of kind and name.
     pub fn iter(&self) -> impl Iterator<Item = &ObjectRisk> {
-        self.0.keys()
+        self.0.keys().map(Arc::as_ref)
     }
 
     /// Returns the risks of one object.
@@ -56,17 +57,17 @@ impl Risks {
             gateway: ObjectKey::new("", ""),
             risk: Risk::default(),
         };
-        let rest = self.0.range(start..).map(|(found, _)| found);
+        let rest = self.0.range(start..).map(|(found, _)| &**found);
         rest.take_while(|found| found.kind == kind && found.object == *object).collect()
     }
 
     /// Returns the risks that have come or gone since `before`.
     pub(crate) fn changed_since<'a>(&'a self, before: &'a Self) -> impl Iterator<Item = &'a ObjectRisk> {
-        before.0.changed_keys(&self.0)
+        before.0.changed_keys(&self.0).map(Arc::as_ref)
     }
 
     /// Adds risks where `more` is 1, and takes them back where it is -1.
-    pub(crate) fn count<'a>(&mut self, risks: impl IntoIterator<Item = &'a ObjectRisk>, more: i32) {
+    pub(crate) fn count<'a>(&mut self, risks: impl IntoIterator<Item = &'a Arc<ObjectRisk>>, more: i32) {
         for risk in risks {
             let count = self.0.get(risk).unwrap_or(&0) + more;
             self.0.set(risk, (count > 0).then_some(count));

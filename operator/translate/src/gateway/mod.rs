@@ -78,7 +78,7 @@ pub(crate) struct OurGateway {
     /// What is accepted, but may not do what its author expects.
     pub(crate) warning: Option<String>,
     /// The part of `warning` that is unsafe.
-    risk: Option<ObjectRisk>,
+    risk: Option<Arc<ObjectRisk>>,
     /// Why it does not see the addresses of clients; empty if it does, as far as is known.
     pub(crate) hidden_clients: Vec<HiddenClients>,
     /// The addresses of its existing Service, which replace those of its own.
@@ -227,11 +227,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let behind_proxies = HiddenClients::behind_proxies(&parameters.spec)
         .filter(|_| parameters::without_cluster::is_deployed(inputs));
     Some(OurGateway {
-        risk: risk.map(|risk| ObjectRisk {
-            kind: GatewaySpec::KIND,
-            object: key.clone(),
-            gateway: key.clone(),
-            risk,
+        risk: risk.map(|risk| {
+            Arc::new(ObjectRisk { kind: GatewaySpec::KIND, object: key.clone(), gateway: key.clone(), risk })
         }),
         object: object.clone(),
         refusal,

@@ -77,7 +77,7 @@ pub(super) fn report<P: OwnPolicy>(
         ));
     }
     let risks = tally.into_iter().flatten().filter_map(|((gateway, finding), _)| match finding {
-        Finding::Risk(risk) => Some(assign(P::Object::KIND, key, gateway, risk.clone())),
+        Finding::Risk(risk) => Some(Arc::new(assign(P::Object::KIND, key, gateway, risk.clone()))),
         _ => None,
     });
     Some(Reported {

@@ -206,7 +206,7 @@ struct Reported {
     generation: i64,
     /// All Gateways that it reaches, of which a status has room for only some.
     gateways: Vec<ObjectKey>,
-    risks: Vec<ObjectRisk>,
+    risks: Vec<Arc<ObjectRisk>>,
 }
 
 impl<P> Default for OwnStatuses<P> {

@@ -9,6 +9,7 @@ pub(super) mod solvers;
 mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use postern_api::types::RouteStatus;
 use postern_config::{BackendKey, Config, ObjectKey, RouteName, RouteRule, SharedMap};
@@ -37,7 +38,7 @@ pub(crate) struct RouteRisks {
     index: Index,
     /// Whether users have had routes. Until then, only solvers have risks, since Ingresses are not compared with each other.
     has_routes: bool,
-    found: BTreeMap<RouteName, Vec<ObjectRisk>>,
+    found: BTreeMap<RouteName, Box<[Arc<ObjectRisk>]>>,
     /// The risks that the statuses below have.
     marked: Risks,
     routes: Marked<RouteName, RouteStatus>,
@@ -85,6 +86,7 @@ impl RouteRisks {
             let others = self.index.others(name, ways.as_ref());
             let found =
                 ways.map_or_else(|| solvers::of_route(context, name), |ways| checks::risks(&ways, &others));
+            let found: Box<[_]> = found.into_iter().map(Arc::new).collect();
             context.translation.risks.count(&found, 1);
             context.translation.risks.count(&self.found.remove(name).unwrap_or_default(), -1);
             if !found.is_empty() {
