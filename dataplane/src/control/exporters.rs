@@ -68,7 +68,7 @@ impl Collector for NamedCollector {
             Some(client) if leads_there => client,
             _ => self.open(&to, &backend).await?,
         };
-        let service = Service { namespace: to.service.namespace, name: to.service.name };
+        let service = Service { namespace: to.service.namespace.clone(), name: to.service.name.clone() };
         Ok(Connected { client, service, headers: to.headers })
     }
 }

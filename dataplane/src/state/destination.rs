@@ -19,8 +19,8 @@ pub(crate) struct Destination {
 impl Destination {
     /// Compiles the destination of spans. `backend` is the index of their collector.
     pub(crate) fn of_spans(config: &Config, settings: &Tracing, backend: BackendIndex) -> Self {
-        let mut service = settings.gateway.clone();
-        service.name = settings.service_name.clone().unwrap_or(service.name);
+        let (namespace, gateway) = settings.gateway.parts();
+        let service = ObjectKey::new(namespace, settings.service_name.as_deref().unwrap_or(gateway));
         Self::new(config, service, (&settings.collector, backend), &settings.otlp)
     }
 

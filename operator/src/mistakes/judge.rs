@@ -85,7 +85,7 @@ impl Served {
             let limits = size_limits(new, &after);
             let limited =
                 size_limits(old, &before).into_iter().filter(|(rule, sizes)| limits.get(rule) != Some(sizes));
-            all.extend(limited.map(|((_, route, _), _)| route.key.name));
+            all.extend(limited.map(|((_, route, _), _)| route.key.name.clone()));
             let backends =
                 old.backends.iter().filter(|(key, backend)| new.backends.get(*key) != Some(*backend));
             all.extend(backends.map(|(key, _)| key.object.name.clone()));

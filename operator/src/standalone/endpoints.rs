@@ -153,7 +153,7 @@ impl ServiceEndpoints {
             spec.tls = None;
             spec.protocol = if self.h2c { Some(XBackendProtocol::H2c) } else { spec.protocol.take() };
         }
-        let ObjectKey { namespace, name } = &self.service;
+        let (namespace, name) = self.service.parts();
         let remaining = |target: &PolicyTargetReference| match target.section() {
             section if target.service() == Some((self.kind.as_str(), name)) => {
                 let kept = others.iter().filter(|port| section.is_none_or(|section| section == *port));

@@ -197,10 +197,11 @@ impl Statuses {
 /// Returns the conditions of an object and of its listeners.
 fn with_listeners<'a>(
     kind: &'static str,
-    ObjectKey { namespace, name }: &'a ObjectKey,
+    key: &'a ObjectKey,
     conditions: &'a [Condition],
     listeners: &'a [ListenerStatus],
 ) -> impl Iterator<Item = Conditions<'a>> {
+    let (namespace, name) = key.parts();
     let of = move |part, conditions| Conditions { kind, namespace, name, part, conditions };
     let listeners = listeners.iter().map(move |it| of(Part::Listener(&it.name), it.conditions.as_slice()));
     std::iter::once(of(Part::Whole, conditions)).chain(listeners)

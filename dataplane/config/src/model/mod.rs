@@ -39,7 +39,7 @@ pub use hostname::{Hostname, InvalidHostname};
 pub use layer4::{Layer4Route, WeightedTarget};
 pub use listener::{HTTP_ALPN, Listener, ListenerName, ListenerParts, Protocol, StartTls, listener_set_of};
 pub use log_level::LogLevel;
-pub use name::{ObjectKey, RouteKind, RouteName};
+pub use name::{KeyParts, ObjectKey, RouteKind, RouteName};
 pub use own_filter::*;
 pub use policy::*;
 pub use port::{Port, Transport};

@@ -2,7 +2,9 @@
 
 use std::cmp::Ordering;
 use std::fmt;
+use std::ops::Deref;
 use std::str::FromStr;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
@@ -10,8 +12,14 @@ use crate::text::{named, serde_as_text};
 
 /// Namespace and name of a namespaced object, printed as `namespace/name` and ordered like that text, which decides between
 /// objects of the same age: `a-b/c` comes before `a/c`.
-#[derive(Clone, Debug, Eq, Hash, PartialEq)]
-pub struct ObjectKey {
+///
+/// Clones share their text, since dozens of maps and sets can have the key of one route.
+#[derive(Clone, Eq, Hash, PartialEq)]
+pub struct ObjectKey(Arc<KeyParts>);
+
+/// The fields of an [`ObjectKey`].
+#[derive(Eq, Hash, PartialEq)]
+pub struct KeyParts {
     /// The object's namespace.
     pub namespace: String,
     /// The object's name.
@@ -21,7 +29,26 @@ pub struct ObjectKey {
 impl ObjectKey {
     /// Creates the key `namespace/name`.
     pub fn new(namespace: impl Into<String>, name: impl Into<String>) -> Self {
-        Self { namespace: namespace.into(), name: name.into() }
+        Self(Arc::new(KeyParts { namespace: namespace.into(), name: name.into() }))
+    }
+
+    /// Returns the namespace and the name.
+    pub fn parts(&self) -> (&str, &str) {
+        (&self.namespace, &self.name)
+    }
+}
+
+impl Deref for ObjectKey {
+    type Target = KeyParts;
+
+    fn deref(&self) -> &KeyParts {
+        &self.0
+    }
+}
+
+impl fmt::Debug for ObjectKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("ObjectKey").field("namespace", &self.namespace).field("name", &self.name).finish()
     }
 }
 

@@ -144,7 +144,7 @@ mod tests {
             let events = events.into_iter().flat_map(|event| whole.apply(part, event));
             let texts = events.map(|event| match event {
                 Event::Init => "[".into(),
-                Event::InitApply(object) => object.key().name,
+                Event::InitApply(object) => object.key().name.clone(),
                 Event::InitDone => "]".into(),
                 Event::Apply(object) | Event::Relisted(object) => format!("+{}", object.key().name),
                 Event::Delete(key, _) => format!("-{}", key.name),

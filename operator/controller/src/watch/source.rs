@@ -122,7 +122,11 @@ impl Source {
             for Item { metadata } in page.items.into_iter().flatten() {
                 let name = (self.kind, ObjectKey::new(metadata.namespace, metadata.name));
                 let version = version_number(metadata.resource_version.as_deref());
-                listed.collections.entry(Collection::of(&name)).or_default().insert(name.1.name, version);
+                listed
+                    .collections
+                    .entry(Collection::of(&name))
+                    .or_default()
+                    .insert(name.1.name.clone(), version);
             }
             listed.version = version_number(page.metadata.resource_version.as_deref());
             params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());

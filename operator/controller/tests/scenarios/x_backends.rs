@@ -29,7 +29,7 @@ fn refer(cluster: &Cluster, to_x_backend: bool) {
 }
 
 fn name() -> String {
-    pod_selector_name(CONTROLLER, &ObjectKey::new("shop", "pods")).name
+    pod_selector_name(CONTROLLER, &ObjectKey::new("shop", "pods")).name.clone()
 }
 
 fn service(cluster: &Cluster) -> Value {

@@ -153,7 +153,7 @@ impl<'a> Context<'a> {
             for Target { kind, key, section } in targets {
                 let mut reference = json!({ "group": GROUP, "kind": kind, "name": key.name });
                 set(&mut reference, "sectionName", section);
-                references.entry(key.namespace).or_default().push(reference);
+                references.entry(key.namespace.clone()).or_default().push(reference);
             }
         }
         let mut attachments = Attachments::from_iter(
@@ -228,11 +228,11 @@ impl<'a> Context<'a> {
         };
         while is_users(&key) || !self.names.insert((kind.clone(), key.clone())) {
             number += 1;
-            key.name = format!("{}-{number}", wanted.name);
+            key = ObjectKey::new(&wanted.namespace, format!("{}-{number}", wanted.name));
         }
         value["metadata"]["name"] = key.name.as_str().into();
         value["metadata"]["labels"][CONVERTED] = "envoy-gateway".into();
-        key.name
+        key.name.clone()
     }
 
     /// Returns the copy of a Gateway or a route that goes into the output, if the input has the object.

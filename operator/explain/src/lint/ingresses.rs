@@ -102,7 +102,8 @@ fn strangers(
     let listeners = plain.into_iter().chain(secure);
     let parents = listeners
         .map(|listener| listener_set_of(&listener.name().to_string()).unwrap_or_else(|| gateway.clone()));
-    let entitled = Vec::from_iter(parents.map(|parent| parent.namespace).chain([ingress.namespace.clone()]));
+    let entitled =
+        Vec::from_iter(parents.map(|parent| parent.namespace.clone()).chain([ingress.namespace.clone()]));
     let routes =
         takers.into_iter().map(Candidate::route).filter(|route| !entitled.contains(&route.key.namespace));
     Vec::from_iter(routes.map(|route| match route.key.ingress() {

@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use foldhash::fast::RandomState;
 use k8s_openapi::api::networking::v1::IngressBackend;
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
-use postern_config::{BackendKey, Hostname, ObjectKey};
+use postern_config::{BackendKey, Hostname};
 use smol_str::SmolStr;
 
 use crate::input::Input;
@@ -187,7 +187,7 @@ pub(super) fn plain(name: &str) -> Cow<'_, str> {
 
 /// Returns Postern's name of a backend, and those of ingress-nginx and Traefik with the number, name or target of the port.
 fn spellings(input: &Input, key: &BackendKey) -> Vec<String> {
-    let (ObjectKey { namespace, name }, number) = (&key.object, key.port.number);
+    let ((namespace, name), number) = (key.object.parts(), key.port.number);
     let service = input.snapshot.objects.services.get(&key.object).and_then(|service| service.spec.as_ref());
     let ports = service.into_iter().flat_map(|spec| spec.ports.iter().flatten());
     let own = ports.clone().filter(|port| port.port == i32::from(number));

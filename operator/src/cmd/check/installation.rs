@@ -7,7 +7,6 @@ use k8s_openapi::api::core::v1::PodTemplateSpec;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
 use kube::api::Api;
-use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind};
 use postern_translate::kinds::key;
 use postern_translate::minor_version;
@@ -92,7 +91,8 @@ fn operator(operators: &[Deployment]) -> Check {
     let seen =
         operators.iter().map(|it| format!("{} with image {}", key(&it.metadata), Pods::from(it).image));
     let mut problems = Vec::from_iter(operators.iter().filter_map(|operator| {
-        let ObjectKey { namespace, name } = key(&operator.metadata);
+        let key = key(&operator.metadata);
+        let (namespace, name) = key.parts();
         Pods::from(operator).unready(&format!("see `kubectl logs --namespace {namespace} deployment/{name}`"))
     }));
     if operators.is_empty() {
@@ -109,7 +109,7 @@ fn pods(deployments: &[Deployment], daemon_sets: &[DaemonSet], operators: &[Depl
     let mut problems = Vec::new();
     for data_plane in &data_planes {
         let Pods { metadata, image, .. } = data_plane;
-        let namespace = key(metadata).namespace;
+        let namespace = key(metadata).namespace.clone();
         let gateway =
             metadata.labels.as_ref().and_then(|it| it.get(GATEWAY_LABEL)).map_or("", String::as_str);
         let describe = format!(

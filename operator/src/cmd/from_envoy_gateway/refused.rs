@@ -15,7 +15,7 @@ pub fn rules(objects: &ObjectSet, written: &[Written]) -> Vec<Finding> {
     let of_routes = all.into_iter().filter(|(kind, ..)| kind.ends_with("Route"));
     Vec::from_iter(of_routes.map(|(kind, key, message)| Finding {
         object: format!("{kind} {key}"),
-        namespace: key.namespace,
+        namespace: key.namespace.clone(),
         subject: "rules".into(),
         verdict: Verdict::Unsupported(message),
     }))

@@ -188,7 +188,7 @@ fn keep_shown(objects: &mut Vec<Converted>, origin: &Origin) {
     objects.retain(|object| {
         let target = &object.value["spec"]["targetRefs"][0];
         let service = target["name"].as_str().filter(|_| target["kind"] == "Service");
-        let namespace = key_of(&object.value).namespace;
+        let namespace = key_of(&object.value).namespace.clone();
         origin.shows(&namespace)
             || service.is_some_and(|name| backends.contains(&ObjectKey::new(&namespace, name)))
     });

@@ -55,7 +55,11 @@ pub(super) fn gateways(
             .find(|(_, it)| it.spec.controller_name == settings.controller_name);
         let class = ours.map(|(key, _)| key.name.clone()).unwrap_or_else(|| {
             let name = ObjectKey::new("", CLASS);
-            if objects.gateway_classes.contains_key(&name) { format!("{CLASS}-ingress") } else { name.name }
+            if objects.gateway_classes.contains_key(&name) {
+                format!("{CLASS}-ingress")
+            } else {
+                name.name.clone()
+            }
         });
         let first = |spec: Value| json!({ "metadata": { "generation": 1 }, "spec": spec });
         // Files can do without a class.

@@ -238,7 +238,8 @@ fn hosts(objects: &ObjectSet, (kind, key): &Name) -> Vec<String> {
 
 /// Returns what an object refers to, except for the targets of a policy. A reference without a kind counts for the usual ones.
 fn references(object: &AnyObject) -> BTreeSet<Name> {
-    let (value, namespace) = (serde_json::to_value(object).unwrap_or_default(), object.key().namespace);
+    let (value, namespace) =
+        (serde_json::to_value(object).unwrap_or_default(), object.key().namespace.clone());
     let owners = SLICE_LABELS.into_iter().filter_map(|(kind, label)| {
         Some((kind.as_str(), ObjectKey::new(&namespace, value["metadata"]["labels"][label].as_str()?)))
     });

@@ -96,13 +96,12 @@ impl LastValid {
             let object = loaded.objects.get(kind, key)?;
             Some(SavedObject { file: origin.source.clone(), line: origin.line, kind: (*kind).into(), object })
         });
-        let faulty =
-            self.faulty.clone().into_iter().map(|((kind, ObjectKey { namespace, name }), errors)| Faulty {
-                kind: kind.into(),
-                namespace,
-                name,
-                errors,
-            });
+        let faulty = self.faulty.clone().into_iter().map(|((kind, key), errors)| Faulty {
+            kind: kind.into(),
+            namespace: key.namespace.clone(),
+            name: key.name.clone(),
+            errors,
+        });
         let saved = Saved {
             objects: objects.collect(),
             faulty: faulty.collect(),

@@ -29,7 +29,7 @@ pub fn names_config_map(ingress: &Ingress) -> bool {
 
 /// Returns the Secrets and ConfigMaps that the annotations of an Ingress name.
 pub(crate) fn named(ingress: &Ingress) -> Vec<(TargetKind, ObjectKey)> {
-    let namespace = kinds::key(&ingress.metadata).namespace;
+    let namespace = kinds::key(&ingress.metadata).namespace.clone();
     let named =
         |(name, kind): &(&str, TargetKind)| Some((*kind, reference(annotation(ingress, name)?, &namespace)?));
     REFERENCES.iter().filter_map(named).collect()

@@ -70,7 +70,7 @@ impl ListenerKey {
 
 /// Returns the namespace that has added a listener to the configuration of a Gateway in `of_gateway`.
 pub(crate) fn listener_namespace(listener: &ListenerName, of_gateway: &str) -> String {
-    listener_set_of(listener).map_or_else(|| of_gateway.into(), |set| set.namespace)
+    listener_set_of(listener).map_or_else(|| of_gateway.into(), |set| set.namespace.clone())
 }
 
 /// A listener as routes see it. A route depends on nothing else of its parents, and is translated again when one of these

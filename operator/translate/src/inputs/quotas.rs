@@ -89,7 +89,7 @@ impl Usage {
             for (amount, (before, after)) in of.amounts.iter_mut().zip(before.into_iter().zip(after)) {
                 *amount = *amount + after - before;
             }
-            changed.insert(object.1.namespace);
+            changed.insert(object.1.namespace.clone());
         }
         let limits = [quotas.routes, quotas.rules, quotas.expressions, quotas.listeners];
         let has_other_limits = std::mem::replace(&mut self.limits, limits) != limits;

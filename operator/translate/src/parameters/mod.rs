@@ -231,7 +231,7 @@ fn find<'a>(inputs: &Inputs<'a>, namespace: &str, name: &str) -> Result<Found<'a
     let key = ObjectKey::new(namespace, name);
     if let Some(spec) = inputs.get::<Parameters>(&key) {
         let checked = check(spec).map_err(|why| refuse(format!("{KIND} `{key}` is malformed: {why}")));
-        return checked.map(|()| Found { namespace: key.namespace, spec });
+        return checked.map(|()| Found { namespace: key.namespace.clone(), spec });
     }
     Err(refuse(match inputs.absent_kinds.get(KIND) {
         Some(Absence::NotInstalled) => format!(

@@ -145,7 +145,8 @@ pub(super) fn of_service(service: &Service) -> (Vec<GatewayStatusAddress>, Vec<G
         return (balanced_addresses(service), cluster_addresses(spec).collect());
     }
     if spec.cluster_ip.as_deref() == Some("None") {
-        let ObjectKey { namespace, name } = postern_api::kinds::key(&service.metadata);
+        let key = postern_api::kinds::key(&service.metadata);
+        let (namespace, name) = key.parts();
         return (vec![host(format!("{name}.{namespace}.svc"))], Vec::new());
     }
     let external = Vec::from_iter(spec.external_ips.iter().flatten().map(GatewayStatusAddress::ip));

@@ -15,10 +15,10 @@ use crate::snapshot::Settings;
 /// Returns the Service that finds the pods of an XBackend. The hash keeps it apart from Services of users, and from those of other
 /// installations, which delete theirs when their own routes need them no more.
 pub fn pod_selector_name(controller: &str, x_backend: &ObjectKey) -> ObjectKey {
-    let ObjectKey { namespace, name } = x_backend;
+    let (namespace, name) = x_backend.parts();
     let service =
         hashed(&format!("xbackend-{}", name.replace('.', "-")), &format!("{controller}/{name}"), LONGEST);
-    ObjectKey::new(namespace.as_str(), service)
+    ObjectKey::new(namespace, service)
 }
 
 /// Returns that Service; `None` if the XBackend selects no pods, or has no port.
@@ -37,8 +37,8 @@ pub(crate) fn pod_selector(settings: &Settings, x_backend: &XBackend) -> Option<
     ];
     let annotation = (CONTROLLER_ANNOTATION.into(), settings.controller_name.clone());
     let metadata = ObjectMeta {
-        name: Some(key.name),
-        namespace: Some(key.namespace),
+        name: Some(key.name.clone()),
+        namespace: Some(key.namespace.clone()),
         labels: Some(own.map(|(label, value)| (label.into(), value.into())).into()),
         annotations: Some([annotation].into()),
         owner_references: Some(vec![owner_reference(x_backend)]),
@@ -64,7 +64,7 @@ mod tests {
     #[test]
     fn names_are_those_that_a_service_can_have_and_differ() {
         let name = |controller: &str, name: &str| {
-            let service = pod_selector_name(controller, &ObjectKey::new("shop", name)).name;
+            let service = pod_selector_name(controller, &ObjectKey::new("shop", name)).name.clone();
             assert!(service.len() <= 63 && !service.contains('.'), "{service}");
             service
         };

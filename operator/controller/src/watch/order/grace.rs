@@ -154,8 +154,10 @@ pub fn guards_of(objects: &ObjectSet, target @ (kind, key): &ObjectRef) -> BTree
         .chain(attached(&objects.rate_limit_policies, target, &object))
         .chain(attached(&objects.backend_policies, target, &object))
         .chain(has_own_guard(objects, target).then(|| target.clone()));
-    all.map(|(kind, guard)| (Attachment { kind, target: target.clone(), part: String::new() }, guard.name))
-        .collect()
+    all.map(|(kind, guard)| {
+        (Attachment { kind, target: target.clone(), part: String::new() }, guard.name.clone())
+    })
+    .collect()
 }
 
 /// Returns whether a route or an Ingress has a filter, a rule or an annotation that can refuse requests.

@@ -84,7 +84,8 @@ fn depends_on_the_past(
         _ => return false,
     };
     let Some(plan) = translation.plans.get(&gateway) else {
-        let is_anothers = objects.contains_key(&["gateways".into(), gateway.namespace, gateway.name]);
+        let is_anothers =
+            objects.contains_key(&["gateways".into(), gateway.namespace.clone(), gateway.name.clone()]);
         return is_anothers && !is_managed(object);
     };
     let Some(workload) = &plan.workload else { return true };

@@ -292,7 +292,7 @@ impl Chart {
     }
 
     fn own_listener(&mut self, backend: &Object) {
-        let (home, secret) = (self.home, self.add_certificate().key.name);
+        let (home, secret) = (self.home, self.add_certificate().key.name.clone());
         let spec = format!(
             "parentRef: {{name: web, namespace: edge}}, listeners: [{{name: own, port: 443, protocol: HTTPS, \
              hostname: own.{home}.test, tls: {{certificateRefs: [{{name: {secret}}}]}}}}]"
@@ -319,7 +319,7 @@ impl Chart {
         }
         let spec = "controller: postern.dev/ingress-controller, \
             parameters: {apiGroup: gateway.networking.k8s.io, kind: Gateway, name: web, namespace: edge, scope: Namespace}";
-        let class = self.add_spec("IngressClass", "", "class", spec).key.name;
+        let class = self.add_spec("IngressClass", "", "class", spec).key.name.clone();
         let spec = format!(
             "ingressClassName: {class}, rules: [{{host: {host}, http: {{paths: [{{path: /, pathType: Prefix, \
              backend: {{service: {{name: {}, port: {{number: 80}}}}}}}}]}}}}]",

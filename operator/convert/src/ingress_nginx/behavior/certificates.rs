@@ -28,7 +28,10 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     let named = source.annotations.get(SECRET).unwrap_or_default();
     let Some(secret) = draft.secret(Origin { source, name: SECRET }, named) else { return };
     let any = ClientCertificateSettings {
-        secret_ref: Some(ClientCaSecret { name: secret.name, namespace: Some(secret.namespace) }),
+        secret_ref: Some(ClientCaSecret {
+            name: secret.name.clone(),
+            namespace: Some(secret.namespace.clone()),
+        }),
         subject_pattern: None,
         refusal_status: None,
         refusal_redirect: None,

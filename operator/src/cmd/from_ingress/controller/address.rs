@@ -55,11 +55,11 @@ pub(super) fn keep(to: &mut Replacement<'_>) {
         balancer::examine(to, key, service);
     }
     name_other_ports(to, &mut named);
-    let ObjectKey { namespace, name: gateway } = to.gateway();
+    let gateway = to.gateway();
     to.parameters.existing_service = Some(ExistingServiceParameters {
-        namespace,
+        namespace: gateway.namespace.clone(),
         name: main.name.clone(),
-        gateway,
+        gateway: gateway.name.clone(),
         selector,
         ports: Some(named),
         initial_replicas: Some(0),

@@ -111,7 +111,7 @@ impl Found {
         let classes = all::<IngressClass>(&sources, errors).into_iter();
         let classes = All::from_iter(classes.map(|(name, mut class)| {
             class.metadata.namespace = None;
-            (ObjectKey::new("", name.name), class)
+            (ObjectKey::new("", name.name.clone()), class)
         }));
         let found = Self {
             workloads,

@@ -57,12 +57,12 @@ fn object<S: Kind>(key: &ObjectKey, spec: S) -> serde_json::Result<Value> {
 fn gateway(replacement: &Replacement<'_>) -> GatewaySpec {
     let allowed_routes = Some(namespaces::allowed_routes(replacement.namespaces.clone()));
     // The default certificate of a class needs no ReferenceGrant.
-    let ObjectKey { namespace, name } = replacement.certificate();
+    let certificate = replacement.certificate();
     let secret = SecretObjectReference {
         group: String::new(),
         kind: "Secret".into(),
-        name,
-        namespace: Some(namespace),
+        name: certificate.name.clone(),
+        namespace: Some(certificate.namespace.clone()),
     };
     let tls = Some(ListenerTls { certificate_refs: vec![secret], ..ListenerTls::default() });
     let mut listeners = vec![

@@ -56,7 +56,7 @@ impl Used {
             if kind == "ConfigMap" {
                 used.backends.extend(words::all(&json!(objects.get(kind, &key))["data"]));
             }
-            used.data.insert((kind, key.name));
+            used.data.insert((kind, key.name.clone()));
         }
         for (key, slice) in &objects.endpoint_slices {
             if slice.metadata.labels.iter().flatten().any(|(_, owner)| used.backends.contains(owner)) {

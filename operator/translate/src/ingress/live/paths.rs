@@ -174,14 +174,14 @@ pub(super) fn route(
     host: &str,
     rules: Vec<HttpRouteRule>,
 ) -> Arc<HttpRoute> {
-    let ObjectKey { namespace, name } = kinds::key(ingress);
-    let name = ConvertedObject::Host(host).name(&name);
+    let key = kinds::key(ingress);
+    let name = ConvertedObject::Host(host).name(&key.name);
     let parent = |port| ParentReference { port: Some(port), ..ParentReference::to_gateway(gateway) };
     let hostnames = if host.is_empty() { Vec::new() } else { vec![host.into()] };
     Arc::new(HttpRoute {
         metadata: ObjectMeta {
             name: Some(name),
-            namespace: Some(namespace),
+            namespace: Some(key.namespace.clone()),
             creation_timestamp: ingress.creation_timestamp.clone(),
             generation: ingress.generation,
             ..ObjectMeta::default()

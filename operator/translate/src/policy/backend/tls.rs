@@ -172,7 +172,7 @@ fn server_name(text: &str) -> Option<Hostname> {
 
 /// Returns the DNS name of a backend. That of a Service has no cluster domain, which Postern does not know.
 pub(crate) fn default_hostname(inputs: &Inputs<'_>, key: &BackendKey) -> Result<Hostname, String> {
-    let ObjectKey { namespace, name } = &key.object;
+    let (namespace, name) = key.object.parts();
     let external = || Some(inputs.get::<XBackend>(&key.object)?.external_hostname.as_ref()?.hostname.clone());
     let text = match key.kind {
         BackendKind::Service => None,

@@ -75,7 +75,8 @@ fn key(name: &str) -> ObjectKey {
 
 /// Returns an object with the fields of `rest`.
 fn named(api_version: &str, kind: &str, name: &str, mut rest: Value) -> Value {
-    let ObjectKey { namespace, name } = key(name);
+    let key = key(name);
+    let (namespace, name) = key.parts();
     (rest["apiVersion"], rest["kind"]) = (api_version.into(), kind.into());
     rest["metadata"] =
         json!({ "namespace": namespace, "name": name, "creationTimestamp": "2020-01-01T00:00:00Z" });
@@ -134,7 +135,8 @@ fn with_tls(mut ingress: Value, secret: &str) -> Value {
 
 /// Returns an HTTPRoute that sends all requests for a host to a Service.
 fn route(name: &str, host: &str, service: &str) -> Value {
-    let ObjectKey { namespace, name: service } = key(service);
+    let service = key(service);
+    let (namespace, service) = service.parts();
     let spec = json!({ "parentRefs": [{ "namespace": "infra", "name": "web" }], "hostnames": [host],
         "rules": [{ "backendRefs": [{ "namespace": namespace, "name": service, "port": 80 }] }] });
     named("gateway.networking.k8s.io/v1", "HTTPRoute", name, json!({ "spec": spec }))

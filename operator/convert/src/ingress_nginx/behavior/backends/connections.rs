@@ -322,7 +322,7 @@ fn tls(draft: &mut Draft<'_>) -> BackendFilterTls {
     }
     let secret_ref = draft.secret(origin("proxy-ssl-secret"), secret.unwrap_or_default()).map(|key| {
         let namespace = draft.refer("HTTPFilter", "Secret", &key)["namespace"].as_str().map(String::from);
-        BackendSecretReference { name: key.name, namespace }
+        BackendSecretReference { name: key.name.clone(), namespace }
     });
     let hostname = name.filter(|_| verify || sends_name == Some("on")).map(str::to_ascii_lowercase);
     BackendFilterTls { verify, hostname, secret_ref }

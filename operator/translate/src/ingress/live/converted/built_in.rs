@@ -33,7 +33,7 @@ const HEALTHY: &str = r#"{ "type": "DirectResponse", "directResponse": { "status
 pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     let gateway = postern_api::ingress::gateway_of(class)?;
     let metadata = ObjectMeta {
-        namespace: Some(gateway.namespace),
+        namespace: Some(gateway.namespace.clone()),
         name: Some(MadeUpIngress::BuiltIn.name(name)),
         creation_timestamp: Some(Time(Timestamp::MAX)),
         ..ObjectMeta::default()

@@ -66,8 +66,8 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepte
         }
         let Some(object) = parsed.ok().filter(|_| error.is_none() || is_http_route) else { continue };
         let metadata = ObjectMeta {
-            name: Some(key.name),
-            namespace: Some(key.namespace),
+            name: Some(key.name.clone()),
+            namespace: Some(key.namespace.clone()),
             creation_timestamp: ingress.metadata.creation_timestamp.clone(),
             ..ObjectMeta::default()
         };
@@ -210,8 +210,8 @@ mod tests {
         let values = [route("one", "own"), route("two", "shared"), route("three", "other"), last];
         let (objects, refusals) = read(&values, &ingresses, &Accepted::default())?;
         let is_closed = |it: &Object| matches!(&it.object, AnyObject::HttpRoute(it) if it.spec.rules[0].backend_refs.is_empty());
-        let closed = objects.into_iter().filter(|(_, it)| is_closed(it)).map(|(key, _)| key.name);
-        Ok([closed.collect(), refusals.into_iter().map(|(key, _)| key.name).collect()])
+        let closed = objects.into_iter().filter(|(_, it)| is_closed(it)).map(|(key, _)| key.name.clone());
+        Ok([closed.collect(), refusals.into_iter().map(|(key, _)| key.name.clone()).collect()])
     }
 
     #[test]

@@ -161,10 +161,10 @@ impl Cluster for Recorder<'_> {
 }
 
 fn restored(shape: &Shape, key: &ObjectKey) -> ObjectKey {
-    let mut key = key.clone();
-    shape.restore(&mut key.namespace);
-    shape.restore(&mut key.name);
-    key
+    let (mut namespace, mut name) = (key.namespace.clone(), key.name.clone());
+    shape.restore(&mut namespace);
+    shape.restore(&mut name);
+    ObjectKey::new(namespace, name)
 }
 
 /// Gives an object the names and the age of an Ingress.
