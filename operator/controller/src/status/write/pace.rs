@@ -116,9 +116,9 @@ mod tests {
         let mut pace = Pace::default();
         assert_eq!([0, 1, 2].map(|it| pace.admit(&set("a", it))), [true, false, false]);
         assert!(pace.admit(&set("b", 0)));
+        assert_eq!(pace.end_turns(|_| true), None);
         pace.spend(&set("a", 0), Duration::ZERO);
         assert!(!pace.admit(&set("a", 0)), "a second write has another turn");
-        assert_eq!(pace.end_turns(|_| true), None);
         for number in [1, 2, 0] {
             // Nothing is written, so nobody has to pause.
             assert_eq!(pace.end_turns(|_| false), Some(Instant::now()));

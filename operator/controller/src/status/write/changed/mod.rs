@@ -17,10 +17,7 @@ use crate::translate::DesiredState;
 impl StatusWriter {
     /// Queues what has changed since the last state, and what it is time to compare again.
     pub(super) fn queue_changed(&mut self, desired: Arc<DesiredState>) {
-        // One line for all objects while the API server is down.
-        if let Some((count, first)) = self.failed.take() {
-            tracing::warn!(count, first, "could not write statuses, will retry");
-        }
+        self.log_failures();
         let (last, now) = (self.last.take().unwrap_or_default(), Instant::now());
         let mut names =
             Vec::from_iter(classes(&last, &desired).map(|key| (GatewayClassSpec::KIND, key.clone())));

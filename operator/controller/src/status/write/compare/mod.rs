@@ -63,6 +63,13 @@ impl StatusWriter {
         }
     }
 
+    /// Logs one line for all writes that have failed since the last call, which are many while the API server is down.
+    pub(super) fn log_failures(&mut self) {
+        if let Some((count, first)) = self.failed.take() {
+            tracing::warn!(count, first, "could not write statuses, will retry");
+        }
+    }
+
     fn class(&mut self, desired: &DesiredState, key: &ObjectKey) -> Option<StatusUpdate> {
         let target = Target::new(key, desired.cluster.objects.gateway_classes.get(key)?);
         let wanted = desired.translation.statuses.gateway_classes.get(&key.name)?;
