@@ -26,6 +26,9 @@ use crate::translate::guarded::{Suspects, guarded};
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
+/// A route with a new status needs no translation, but its earlier version stays in memory until the next. This many cause one.
+const MAX_OUTDATED_ROUTES: usize = 500;
+
 /// The desired state, with the state of the cluster that it was translated from.
 #[derive(Clone, Debug, Default)]
 pub struct DesiredState {
@@ -64,6 +67,7 @@ pub async fn run(
             workload_errors: inputs.workload_errors.borrow_and_update().clone(),
         };
         reports.observe(&inputs.settings.controller_name, &seen, &mut observed);
+        last.outdated_routes += seen.cluster.objects.changed_routes(&cluster.objects).len();
         seen = reports;
         let snapshot = Snapshot {
             objects: cluster.objects.clone(),
@@ -78,8 +82,7 @@ pub async fn run(
             last_good: last_good.follow(&cluster.objects),
         };
         // Our own status writes come back as changes; they need no new translation.
-        let is_known = last.translation.is_some() && last.revision == cluster.revision;
-        if !is_known || !last.has_same_observations(&snapshot) {
+        if last.revision != cluster.revision || !last.can_be_kept(&snapshot) {
             // By the clock of the pauses: where it stands still in tests, a slow machine makes nobody wait.
             let (began, is_first) = (time::Instant::now(), last.translation.is_none());
             let (revision, telemetry) = (cluster.revision, telemetry.clone());
@@ -145,6 +148,8 @@ struct Last {
     observed: Observed,
     obstacles: BTreeMap<ObjectKey, String>,
     objects: ObjectSet,
+    /// How many versions of routes have arrived since.
+    outdated_routes: usize,
     translator: Translator,
     suspects: Suspects,
     translation: Option<Arc<Translation>>,
@@ -153,21 +158,23 @@ struct Last {
 }
 
 impl Last {
-    fn has_same_observations(&self, snapshot: &Snapshot) -> bool {
-        self.observed == snapshot.observed && self.obstacles == snapshot.obstacles
+    /// Returns whether only a change of objects could call for another translation.
+    fn can_be_kept(&self, snapshot: &Snapshot) -> bool {
+        self.translation.is_some()
+            && self.observed == snapshot.observed
+            && self.obstacles == snapshot.obstacles
+            && self.outdated_routes < MAX_OUTDATED_ROUTES
     }
 
     /// Translates a snapshot, unless nothing that changed since is of any concern.
     fn translate(&mut self, revision: u64, snapshot: Snapshot, telemetry: &Telemetry) {
         self.revision = revision;
-        if self.translation.is_some()
-            && self.has_same_observations(&snapshot)
-            && !self.translator.is_affected(&snapshot)
-        {
+        if self.can_be_kept(&snapshot) && !self.translator.is_affected(&snapshot) {
             telemetry.traces.ignored(revision);
             return;
         }
         (self.observed, self.obstacles) = (snapshot.observed.clone(), snapshot.obstacles.clone());
+        self.outdated_routes = 0;
         let began = Instant::now();
         let guarded = guarded(&mut self.translator, snapshot, &self.objects, &self.suspects);
         telemetry.translations.observe(began.elapsed().as_secs_f64());

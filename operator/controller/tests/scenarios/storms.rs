@@ -218,3 +218,22 @@ async fn objects_that_no_gateway_needs_are_not_translated() {
     assert!(desired.cluster.objects.services.len() > 50, "they are seen");
     assert_eq!(translations(&running), before);
 }
+
+#[tokio::test(start_paused = true)]
+async fn routes_are_not_kept_twice_after_their_statuses_are_written() {
+    let (cluster, running) = shop().await;
+    running.at_rest().await;
+    running.leads.send_replace(false);
+    (0..1_200).for_each(|number| cluster.put(&route(number)));
+    let mut desired = running.desired.clone();
+    let state =
+        desired.wait_for(|it| it.as_ref().is_some_and(|it| it.cluster.objects.http_routes.len() > 1_200));
+    let state = state.await.expect("a running operator").clone().expect("a translation");
+    let without_status = Vec::from_iter(state.cluster.objects.http_routes.values().map(Arc::downgrade));
+    drop(state);
+
+    running.leads.send_replace(true);
+    running.at_rest().await;
+    let kept = without_status.iter().filter(|route| route.strong_count() > 0).count();
+    assert!(kept <= 500, "{kept}");
+}
