@@ -12,6 +12,7 @@ mod prune;
 mod record;
 mod replicas;
 mod rollout;
+mod round;
 mod settled;
 mod stopwatches;
 
@@ -26,12 +27,13 @@ use kube::api::{DeleteParams, DynamicObject, Preconditions};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use load_balancers::LoadBalancers;
-use object::{ApplyError, DesiredObject, Outcome, ca_bundle, desired_object, objects};
+use object::{ApplyError, DesiredObject, Outcome, ca_bundle, desired_object};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
 use prune::Prunes;
 use record::ApplyRecord;
 use rollout::{Queue, Turns};
+use round::Round;
 use serde_json::json;
 use settled::Settled;
 use tokio::sync::watch;
@@ -166,7 +168,8 @@ impl Applier {
         let rollouts = Queue::new(desired, &self.records, errors, self.concurrent_rollouts, &mut work.turns);
         let waiting_services = work.load_balancers.follow(desired, &rollouts, self.concurrent_rollouts);
         self.report(&rollouts, &waiting_services);
-        self.enqueue(desired, ca, &rollouts, &waiting_services, work, leads);
+        let round = Round { desired: desired.clone(), ca: ca.map(String::from), rollouts, waiting_services };
+        self.enqueue(&Arc::new(round), work, leads);
         errors.retain(|owner, _| work.applies.queue.contains(owner));
         for (owner, results) in work.applies.results().await {
             retry |= self.record(&owner, results, errors);
@@ -182,15 +185,8 @@ impl Applier {
     }
 
     /// Queues the objects of each owner, unless they are known to be as desired.
-    fn enqueue(
-        &self,
-        desired: &Arc<DesiredState>,
-        ca: Option<&str>,
-        rollouts: &Queue,
-        waiting_services: &BTreeSet<ObjectKey>,
-        work: &mut Work,
-        leads: &watch::Receiver<bool>,
-    ) {
+    fn enqueue(&self, round: &Arc<Round>, work: &mut Work, leads: &watch::Receiver<bool>) {
+        let (desired, ca) = (&round.desired, round.ca.as_deref());
         // What waits was meant for an older state.
         work.applies.queue.clear();
         work.settled.follow(desired, ca);
@@ -211,26 +207,21 @@ impl Applier {
             let Some(workload) = plan.workload.as_ref().filter(|it| !work.settled.contains(key, it)) else {
                 continue;
             };
-            let (owner, mut objects) = ((GatewaySpec::KIND, key.clone()), objects(workload, ca));
-            objects.iter_mut().for_each(|object| object.keep_foreign_probe(&desired.cluster));
+            let owner = (GatewaySpec::KIND, key.clone());
             // An earlier apply that is still under way must not have the last word.
             if !work.applies.queue.contains(&owner)
-                && objects.iter().all(|it| self.is_in_sync(&desired.cluster, it))
+                && round.objects(workload).iter().all(|it| self.is_in_sync(&desired.cluster, it))
             {
                 work.settled.insert(key, workload);
                 continue;
             }
-            objects.retain(|it| it.kind != "Service" || !waiting_services.contains(&it.key));
-            // An adoption replaces no pods, so it does not wait for a turn.
-            objects.retain(|it| {
-                !POD_KINDS.contains(&it.kind)
-                    || !rollouts.waiting.contains(&it.key)
-                    || it.is_orphan(&desired.cluster)
-            });
-            for object in objects.iter_mut().filter(|object| POD_KINDS.contains(&object.kind)) {
-                object.is_dry_run = rollouts.dry_runs.contains(&object.key);
-            }
-            work.applies.queue.push(owner, apply(objects));
+            // The objects are built when the job begins, since they take 50 KiB, and every Gateway can be waiting.
+            let (this, round, workload, leads) =
+                (self.clone(), round.clone(), workload.clone(), leads.clone());
+            let job = async move {
+                this.objects(&round.desired.cluster, round.due_objects(&workload), &leads).await
+            };
+            work.applies.queue.push(owner, job.boxed());
         }
         for budget in work.budgets.due(desired, |it| self.is_in_sync(&desired.cluster, it)) {
             // As its own owner, so that no error of it reaches the status of the Gateway.
