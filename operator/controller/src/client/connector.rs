@@ -32,6 +32,9 @@ const USER_TIMEOUT: Duration = Duration::from_secs(20);
 /// Time that an unused connection is kept. A load balancer may answer probes and yet forward nothing, and each pooled connection
 /// through it would then cost a request its whole deadline. This is longer than the interval of discovery, which reuses them.
 const POOL_IDLE_TIMEOUT: Duration = Duration::from_secs(25);
+/// The most bytes that a connection buffers, which also limits the head of a response. Each watch has a connection, and keeps the
+/// buffer that its busiest moment needed.
+const MAX_READ_BUFFER: usize = 64 * 1024;
 
 /// Sends requests to the API server, with the credentials of a configuration.
 pub type Transport = BoxService<Request<Body>, Response<Incoming>, BoxError>;
@@ -100,6 +103,7 @@ where
     let pool: HttpClient<_, Body> = HttpClient::builder(TokioExecutor::new())
         .pool_timer(TokioTimer::new())
         .pool_idle_timeout(POOL_IDLE_TIMEOUT)
+        .http1_max_buf_size(MAX_READ_BUFFER)
         .build(limited);
     let service = ServiceBuilder::new()
         .layer(config.base_uri_layer())
