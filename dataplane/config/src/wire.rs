@@ -23,8 +23,9 @@ pub use generated::{Bid, Counts, Heartbeat, LimitCounts, Relayed, Report, Ruling
 
 /// Maximum size in bytes of a message that either side accepts.
 pub const MAX_MESSAGE_SIZE: usize = 4 * 1024 * 1024;
-/// Size in bytes from which a message is sent and the next one started.
-const PART_SIZE: usize = 256 * 1024;
+/// Size in bytes from which a message is sent and the next one started. The buffers that tonic has for each stream begin
+/// with 8 KiB, grow with the messages, and never shrink.
+const PART_SIZE: usize = 6 * 1024;
 /// Maximum number of resources that one side accepts from the other.
 const MAX_RESOURCES: usize = 250_000;
 /// Maximum size in bytes of a resource key. Names in a cluster have at most 253 characters.

@@ -108,7 +108,8 @@ async fn newer_data_plane(cluster: &Cluster, report: &mut Report, channel: &Chan
         hello.iter().map(|report| wire::Report::decode(&*report.encode_to_vec())).collect();
     let mut stream = channel.subscribe_with(channel.replicas[0], Some(&token), hello?).await??;
     let snapshot = stream.snapshot().await??;
-    let update = next::Update::decode(&*snapshot.bytes)?;
+    // Protocol Buffers merges the parts into one message.
+    let update = next::Update { more: false, ..next::Update::decode(&*snapshot.bytes)? };
     let update = next::IncomingUpdate::default().add(update)?.ok_or("the update is not complete")?;
     report.equal(
         "a data plane of the next version supports all of today's operator",

@@ -107,6 +107,7 @@ proptest! {
     #[test]
     fn damaged_update_is_refused_or_can_be_served(damage in damage()) {
         let update = wire::update(&Inventory::default(), &VersionedConfig::new(&CONFIG)).remove(0);
+        prop_assert!(!update.more, "only a complete update is served");
         let Ok(update) = Update::decode(&*damaged(&update, damage)) else { return Ok(()) };
         if let Ok(Some(received)) = IncomingUpdate::default().add(update) {
             let mut config = Config::default();

@@ -7,6 +7,7 @@ use postern_config::wire::{self, ClientState, HeldResources, IncomingUpdate, Upd
 use postern_config::{
     Backend, BackendKey, Config, Digest, Inventory, ObjectKey, ResourceKey, VersionedConfig,
 };
+use prost::Message;
 
 /// Returns a configuration with this many backends, and this many endpoints in each.
 fn large(backends: usize, endpoints: u8) -> VersionedConfig {
@@ -46,6 +47,15 @@ fn large_inventory_is_split_and_complete_with_its_last_part() {
     let whole: Vec<_> = parts.iter().filter_map(|part| held.add(part).expect("in order")).collect();
     assert_eq!(whole, [Inventory::clone(&config.inventory)]);
     assert_eq!(wire::client_state(parts.last().expect("parts")), state);
+}
+
+#[test]
+fn parts_of_small_resources_stay_below_8_kb() {
+    let config = large(2000, 2);
+    let updates = wire::update(&Inventory::default(), &config).into_iter().map(|part| part.encoded_len());
+    let reports = wire::hello(&ClientState::default(), &config.inventory);
+    let largest = updates.chain(reports.iter().map(Message::encoded_len)).max();
+    assert!(largest < Some(8000), "{largest:?} bytes");
 }
 
 #[test]
