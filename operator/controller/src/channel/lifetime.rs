@@ -29,7 +29,8 @@ impl Lifetime {
             sleep(regular(expires)).await;
             // Meanwhile the data plane could not subscribe again, and would lose the shared counts of its rate limits.
             let mut failures = 0;
-            while !reviewer.gets_verdict(&token).await {
+            // The future of a review takes kibibytes, which every stream would hold for its whole life.
+            while !Box::pin(reviewer.gets_verdict(&token)).await {
                 sleep(BACKOFF.delay(failures)).await;
                 failures = failures.saturating_add(1);
             }

@@ -352,16 +352,17 @@ impl Session {
     async fn run(mut self, mut reports: Streaming<Report>, lifetime: Lifetime) {
         let replaced = self.peer.replaced();
         let ended = tokio::select! {
-            ended = self.follow(&mut reports, lifetime) => ended,
-            () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
-        };
+                    ended = self.follow(&mut reports) => ended,
+        () = lifetime.ended() => Ok(()),
+                    () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
+                };
         if let Err(status) = ended {
             tracing::debug!(gateway = %self.gateway, error = %status, "stream ended");
             let _ = self.updates.send(Err(status)).await;
         }
     }
 
-    async fn follow(&mut self, reports: &mut Streaming<Report>, lifetime: Lifetime) -> Result<(), Status> {
+    async fn follow(&mut self, reports: &mut Streaming<Report>) -> Result<(), Status> {
         let late = || Status::deadline_exceeded("the data plane did not acknowledge in time");
         let hello = timeout(HELLO_TIMEOUT, hello(reports)).await.map_err(|_| late())?;
         let Some((mut held, first)) = hello? else { return Ok(()) };
@@ -395,7 +396,6 @@ impl Session {
                 ack_deadline = Some(Instant::now() + ACK_TIMEOUT);
             }
             tokio::select! {
-                () = lifetime.clone().ended() => return Ok(()),
                 () = sleep_until(ack_deadline.unwrap_or_else(Instant::now)), if ack_deadline.is_some() => return Err(late()),
                 () = sleep_until(next_heartbeat), if first.wants_heartbeats => {}
                 () = self.updates.closed() => return Ok(()),
@@ -461,7 +461,8 @@ async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Rep
     while let Some(report) = reports.message().await? {
         let malformed = |error: Malformed| Status::invalid_argument(error.to_string());
         if let Some(held) = parts.add(&report).map_err(malformed)? {
-            return Ok(Some((held, report)));
+            // Its digests are slices of the buffer that it was read into, and would keep all of that in memory.
+            return Ok(Some((held, Report { held: Vec::new(), ..report })));
         }
     }
     Ok(None)

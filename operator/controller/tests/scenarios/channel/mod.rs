@@ -187,6 +187,29 @@ async fn stream_ends_before_its_token_expires_and_with_its_gateway() {
 }
 
 #[tokio::test]
+async fn stream_ends_with_its_token_in_the_middle_of_an_update() {
+    // It is larger than the client's flow-control window.
+    let mut large = Config::default();
+    for name in 0..300 {
+        let endpoints = (0..1000).map(|n| ([10, 0, 0, 1], 8000 + n).into()).collect();
+        let key = BackendKey::of_service(ObjectKey::new("shop", format!("s{name}")), 80);
+        large.backends.insert(key, Backend { endpoints, ..Backend::default() }.into());
+    }
+    let world = World::start().await;
+    world.publish(1, large, Config::default());
+    let mut client = Client::new(&world, "shop-for-two-seconds").await;
+    within("the end of the subscription", async {
+        while !world.telemetry.text().contains("postern_connected_dataplanes 0\n") {
+            sleep(Duration::from_millis(20)).await;
+        }
+    })
+    .await;
+    while let Some(part) = client.next().await.expect("no error") {
+        assert!(part.more, "the update is cut off");
+    }
+}
+
+#[tokio::test]
 async fn stream_lasts_if_its_token_has_expired_only_by_the_clock_of_the_operator() {
     let world = World::start().await;
     world.publish(1, Config::default(), Config::default());
