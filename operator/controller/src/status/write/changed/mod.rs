@@ -1,6 +1,7 @@
 //! Finds the objects whose status may differ from the desired one, and queues them.
 
 mod ingresses;
+mod shadows;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

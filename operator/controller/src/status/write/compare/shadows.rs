@@ -7,26 +7,8 @@ use postern_translate::api::{ParentReference, RouteStatus};
 use postern_translate::{SHADOWED, shadows};
 
 use super::StatusWriter;
-use crate::translate::DesiredState;
 
 impl StatusWriter {
-    /// Returns the routes whose condition may have changed since the last call.
-    pub(in crate::status::write) fn changed_shadows(&mut self, desired: &DesiredState) -> Vec<RouteName> {
-        let before = std::mem::replace(&mut self.last_shadowed, self.shadowed.clone());
-        let Some(now) = &self.shadowed else { return Vec::new() };
-        if let Some(before) = &before {
-            return before.changed_keys(now).cloned().collect();
-        }
-        let has_condition = |name: &&RouteName| {
-            desired
-                .cluster
-                .objects
-                .route(name)
-                .is_some_and(|route| !self.written_shadows(route.status).is_empty())
-        };
-        desired.translation.statuses.routes.keys().filter(has_condition).chain(now.keys()).cloned().collect()
-    }
-
     /// Adds the condition. A new leader keeps the present one until it has analyzed all routes, so that a restart writes nothing.
     pub(super) fn with_shadows(
         &self,
@@ -44,7 +26,11 @@ impl StatusWriter {
         wanted
     }
 
-    fn written_shadows(&self, status: Option<&RouteStatus>) -> Vec<(ParentReference, String)> {
+    /// Returns the messages of the condition that we have written into a status.
+    pub(in crate::status::write) fn written_shadows(
+        &self,
+        status: Option<&RouteStatus>,
+    ) -> Vec<(ParentReference, String)> {
         let parents = status.into_iter().flat_map(|status| &status.parents);
         let messages =
             parents.filter(|parent| parent.controller_name == self.controller).filter_map(|parent| {
