@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
-use kube::api::DynamicObject;
 use kube::core::{Selector, SelectorExt};
 use postern_config::ObjectKey;
 use postern_translate::kinds::key;
@@ -22,6 +21,7 @@ use super::object::{DesiredObject, desired_object};
 use super::settled::Settled;
 use super::stopwatches::Stopwatches;
 use crate::translate::DesiredState;
+use crate::watch::ManagedObject;
 
 /// As in `kind:`
 pub const KIND: &str = "PodDisruptionBudget";
@@ -98,22 +98,22 @@ impl Budgets {
     }
 }
 
-fn has(object: &DynamicObject, annotation: &str) -> bool {
+fn has(object: &ManagedObject, annotation: &str) -> bool {
     object.metadata.annotations.as_ref().is_some_and(|all| all.contains_key(annotation))
 }
 
-fn lacks_pods(deployment: &DynamicObject) -> bool {
+fn lacks_pods(deployment: &ManagedObject) -> bool {
     let ready = deployment.data["status"]["readyReplicas"].as_i64().unwrap_or_default();
     ready < deployment.data["spec"]["replicas"].as_i64().unwrap_or(1)
 }
 
 /// Returns the selector of a budget. Without one it selects no pod, and with an empty one all pods of its namespace.
-fn selector(budget: &DynamicObject) -> Option<Selector> {
+fn selector(budget: &ManagedObject) -> Option<Selector> {
     LabelSelector::deserialize(&budget.data["spec"]["selector"]).ok()?.try_into().ok()
 }
 
 /// Returns whether any of the selectors matches the pods of a Deployment.
-fn is_selected(deployment: &DynamicObject, selectors: &[Selector]) -> bool {
+fn is_selected(deployment: &ManagedObject, selectors: &[Selector]) -> bool {
     let labels = &deployment.data["spec"]["template"]["metadata"]["labels"];
     let mut labels = BTreeMap::<String, String>::deserialize(labels).unwrap_or_default();
     // Kubernetes adds this label to the pods of every Deployment.

@@ -2,9 +2,10 @@
 //! values, and others add fields of their own; neither is drift. An entry that somebody adds to one of our atomic lists or mappings is
 //! drift, since such a value has one owner.
 
-use kube::api::DynamicObject;
 use postern_translate::api::billionths;
 use serde_json::Value;
+
+use crate::watch::ManagedObject;
 
 /// The names of the fields that Kubernetes treats as one value, which an apply replaces as a whole. `ipFamilies` is left out: the API
 /// server appends the second family to it.
@@ -43,14 +44,12 @@ pub struct Drift {
 }
 
 /// Returns the desired fields that an object does not have, the hash annotation included.
-pub fn drift(present: &DynamicObject, desired: &Value) -> Vec<Drift> {
+pub fn drift(present: &ManagedObject, desired: &Value) -> Vec<Drift> {
     let mut drift = Vec::new();
-    let metadata = serde_json::to_value(&present.metadata).unwrap_or_default();
+    let present = present.to_json();
     for (field, value) in desired.as_object().into_iter().flatten() {
-        match field.as_str() {
-            "apiVersion" | "kind" => {}
-            "metadata" => compare(Some(&metadata), value, field, &mut drift),
-            _ => compare(present.data.get(field), value, field, &mut drift),
+        if !["apiVersion", "kind"].contains(&field.as_str()) {
+            compare(present.get(field), value, field, &mut drift);
         }
     }
     drift

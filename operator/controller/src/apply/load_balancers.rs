@@ -171,7 +171,7 @@ fn needs_turn(cluster: &ClusterState, gateway: &Gateway, service: &Service) -> b
     if present.data["spec"]["type"] != "LoadBalancer" || !is_of(&present.metadata, gateway) {
         return false;
     }
-    let (before, wanted) = (json!(**present), json!(service));
+    let (before, wanted) = (present.to_json(), json!(service));
     let restricts = |field: &&str| {
         wanted
             .pointer(field)

@@ -69,7 +69,7 @@ impl DesiredObject {
     /// Leaves out a liveness probe that would collide with the one in the cluster.
     pub(super) fn keep_foreign_probe(&mut self, cluster: &ClusterState) {
         if let Some(present) = cluster.managed.get(&(self.kind, self.key.clone())) {
-            probe::yield_to_present(&mut self.value, &present.data);
+            probe::yield_to_present(&mut self.value, &present.pod_spec());
         }
     }
 
@@ -192,7 +192,7 @@ impl Applier {
             Ok(_) if desired.is_dry_run => Ok(Outcome::Waiting),
             Ok(stored) => {
                 self.count(desired.kind, "written");
-                let rewritten = drift(&stored, &desired.value);
+                let rewritten = drift(&stored.into(), &desired.value);
                 let record = ApplyRecord::new(record, base, &desired.hash, &drifted, rewritten);
                 tracing::info!(kind = desired.kind, object = %desired.key, fields = record.repaired(), "applied");
                 Ok(Outcome::Applied(record))

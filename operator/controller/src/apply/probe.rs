@@ -4,11 +4,11 @@ use serde_json::Value;
 
 const CONTAINERS: &str = "/spec/template/spec/containers";
 
-/// Removes the HTTP liveness probe from each container of a `desired` object that has one of another type at `present`. The API
-/// server would merge the two, and then reject every update.
+/// Removes the HTTP liveness probe from each container of a `desired` object that has one of another type in the `present`
+/// specification of its pods. The API server would merge the two, and then reject every update.
 pub(super) fn yield_to_present(desired: &mut Value, present: &Value) {
     let Some(containers) = desired.pointer_mut(CONTAINERS).and_then(Value::as_array_mut) else { return };
-    let Some(present) = present.pointer(CONTAINERS).and_then(Value::as_array) else { return };
+    let Some(present) = present["containers"].as_array() else { return };
     let is_http =
         |container: &Value| container.get("livenessProbe").map(|probe| probe.get("httpGet").is_some());
     for container in containers.iter_mut().filter(|container| is_http(container) == Some(true)) {
@@ -39,7 +39,7 @@ mod tests {
             ("tcpSocket", "postern", "tcpSocket", true),
         ] {
             let mut desired = with_probe("postern", ours);
-            yield_to_present(&mut desired, &with_probe(container, theirs));
+            yield_to_present(&mut desired, &with_probe(container, theirs)["spec"]["template"]["spec"]);
             assert_eq!(desired.to_string().contains("livenessProbe"), is_applied, "{ours}, {theirs}");
         }
     }

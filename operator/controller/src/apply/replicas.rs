@@ -6,6 +6,8 @@ use kube::api::{DynamicObject, Patch, PatchParams};
 use postern_translate::workload::INITIAL_REPLICAS_ANNOTATION;
 use serde_json::{Value, json};
 
+use crate::watch::ManagedObject;
+
 /// The field manager that holds the number which we no longer set. Whoever scales the Deployment takes it over.
 const HOLDER: &str = "postern-replicas";
 /// The pods of a new Deployment. With two, one keeps serving while the node of the other is drained.
@@ -16,7 +18,7 @@ const INITIAL: i64 = 2;
 /// Fails if the API server does not answer, or if the Deployment has changed meanwhile.
 pub(super) async fn prepare(
     api: &Api<DynamicObject>,
-    watched: Option<&DynamicObject>,
+    watched: Option<&ManagedObject>,
     desired: &mut Value,
 ) -> kube::Result<()> {
     if !desired["spec"]["replicas"].is_null() {
@@ -34,14 +36,15 @@ pub(super) async fn prepare(
         Some(present) => hand_over(api, present).await,
         // The watch lags, or somebody has removed our label.
         None => {
-            hand_over(api, &api.get(desired["metadata"]["name"].as_str().unwrap_or_default()).await?).await
+            let present = api.get(desired["metadata"]["name"].as_str().unwrap_or_default()).await?;
+            hand_over(api, &present.into()).await
         }
     }
 }
 
 /// Lets another field manager hold the number of replicas. The API server removes a field with the last manager that has set it, and
 /// one pod would be left.
-async fn hand_over(api: &Api<DynamicObject>, present: &DynamicObject) -> kube::Result<()> {
+async fn hand_over(api: &Api<DynamicObject>, present: &ManagedObject) -> kube::Result<()> {
     let replicas = &present.data["spec"]["replicas"];
     // Without the field, there is one.
     if matches!(replicas.as_i64(), None | Some(1)) {

@@ -7,7 +7,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use kube::api::DynamicObject;
 use postern_config::ObjectKey;
 use postern_translate::kinds::key;
 use postern_translate::workload::REVISION_ANNOTATION;
@@ -19,6 +18,7 @@ use super::stopwatches::Stopwatches;
 use crate::object::{ObjectRef, annotation};
 use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
+use crate::watch::ManagedObject;
 
 /// The annotation of a Deployment that was complete when it got its revision: if its rollout fails, the revision is to blame. An
 /// apply that changes the pods for another reason removes it.
@@ -207,7 +207,7 @@ impl<'a> Begun<'a> {
 }
 
 impl Progress {
-    fn of(deployment: &DynamicObject) -> Self {
+    fn of(deployment: &ManagedObject) -> Self {
         let status = &deployment.data["status"];
         if status["observedGeneration"].as_i64() < deployment.metadata.generation {
             return Self::UnderWay;
@@ -235,12 +235,12 @@ impl Progress {
 }
 
 /// Returns whether a Deployment or a DaemonSet should have any pod. One without is complete whatever its revision.
-fn wants_pods(object: &DynamicObject) -> bool {
+fn wants_pods(object: &ManagedObject) -> bool {
     object.data["spec"]["replicas"] != 0 && object.data["status"]["desiredNumberScheduled"] != 0
 }
 
 /// Marks a Deployment that is about to be applied, if a failure of its rollout is to stop those of others.
-pub fn mark(present: &DynamicObject, drift: &[Drift], desired: &mut Value) {
+pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
     let annotations = &mut desired["metadata"]["annotations"];
     let is_new =
         annotation(&present.metadata, REVISION_ANNOTATION) != annotations[REVISION_ANNOTATION].as_str();
@@ -257,6 +257,7 @@ pub fn mark(present: &DynamicObject, drift: &[Drift], desired: &mut Value) {
 
 #[cfg(test)]
 mod tests {
+    use kube::api::DynamicObject;
     use serde_json::json;
 
     use super::*;
@@ -270,6 +271,7 @@ mod tests {
             (json!({ "metadata": {}, "status": { "desiredNumberScheduled": 3 } }), true),
         ] {
             let object: DynamicObject = serde_json::from_value(object).expect("an object");
+            let object = ManagedObject::from(object);
             assert_eq!(wants_pods(&object), expected, "{}", object.data);
         }
     }

@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
-use kube::api::DynamicObject;
 use postern_config::{ObjectKey, SharedMap};
 use postern_translate::workload::Workload;
 
 use crate::object::ObjectRef;
 use crate::translate::DesiredState;
 use crate::translate::observe::owners;
+use crate::watch::ManagedObject;
 
 /// Workloads by Gateway, with the objects and the bundle that they were compared with.
 #[derive(Default)]
 pub struct Settled {
     workloads: BTreeMap<ObjectKey, Weak<Workload>>,
-    managed: SharedMap<ObjectRef, Arc<DynamicObject>>,
+    managed: SharedMap<ObjectRef, Arc<ManagedObject>>,
     ca: Option<String>,
 }
 

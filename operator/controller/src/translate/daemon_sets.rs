@@ -3,25 +3,24 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use kube::api::DynamicObject;
 use postern_config::ObjectKey;
 use postern_translate::api::{Gateway, GatewayStatusAddress};
 use postern_translate::kinds::key;
 use postern_translate::workload;
 use serde_json::Value;
 
-use crate::watch::ClusterState;
+use crate::watch::{ClusterState, ManagedObject};
 
 /// The kinds that run the pods of a Gateway.
 pub const POD_KINDS: [&str; 2] = ["Deployment", "DaemonSet"];
 
 /// Returns whether a Deployment or a DaemonSet has a pod that is ready.
-pub fn has_ready_pod(object: &DynamicObject) -> bool {
+pub fn has_ready_pod(object: &ManagedObject) -> bool {
     ready_count(object) > 0
 }
 
 /// Returns the number of ready pods of a Deployment or a DaemonSet.
-pub fn ready_count(object: &DynamicObject) -> u64 {
+pub fn ready_count(object: &ManagedObject) -> u64 {
     ["readyReplicas", "numberReady"]
         .iter()
         .find_map(|field| object.data["status"][field].as_u64())
@@ -29,7 +28,7 @@ pub fn ready_count(object: &DynamicObject) -> u64 {
 }
 
 /// Returns the DaemonSet that owns a pod, if it is one of ours.
-pub fn of_pod<'a>(cluster: &'a ClusterState, pod: &DynamicObject) -> Option<&'a DynamicObject> {
+pub fn of_pod<'a>(cluster: &'a ClusterState, pod: &ManagedObject) -> Option<&'a ManagedObject> {
     let owner = pod.metadata.owner_references.iter().flatten().find(|it| it.kind == "DaemonSet")?;
     let name = ObjectKey::new(pod.metadata.namespace.as_deref()?, &owner.name);
     cluster.managed.get(&("DaemonSet", name)).map(|it| &**it)
@@ -39,8 +38,8 @@ pub fn of_pod<'a>(cluster: &'a ClusterState, pod: &DynamicObject) -> Option<&'a 
 pub struct OnNodes<'a> {
     cluster: &'a ClusterState,
     gateway: &'a Gateway,
-    daemon_set: &'a DynamicObject,
-    pods: Vec<&'a DynamicObject>,
+    daemon_set: &'a ManagedObject,
+    pods: Vec<&'a ManagedObject>,
 }
 
 impl<'a> OnNodes<'a> {
@@ -50,7 +49,7 @@ impl<'a> OnNodes<'a> {
         let daemon_set = daemon_set.filter(|it| workload::is_of(&it.metadata, gateway))?;
         let pods = cluster.managed_of("Pod", Some(&name.namespace));
         let uid = daemon_set.metadata.uid.as_ref();
-        let is_its = |pod: &&DynamicObject| {
+        let is_its = |pod: &&ManagedObject| {
             pod.metadata.owner_references.iter().flatten().any(|it| Some(&it.uid) == uid)
         };
         Some(Self {
@@ -74,7 +73,7 @@ impl<'a> OnNodes<'a> {
             it.type_.as_deref() == Some("LoadBalancer")
                 || it.external_ips.as_ref().is_some_and(|all| !all.is_empty())
         });
-        let ports = &self.daemon_set.data["spec"]["template"]["spec"]["containers"][0]["ports"];
+        let ports = &self.daemon_set.pod_spec()["containers"][0]["ports"];
         if has_public_service || !entries(ports).any(|port| !port["hostPort"].is_null()) {
             return;
         }
@@ -89,7 +88,7 @@ impl<'a> OnNodes<'a> {
     /// Returns the addresses of the nodes with a ready pod, in ascending order. While there is none, it returns those of the
     /// nodes with any pod, or in a rollout the last ones: DNS records must not vanish because the only pod is being replaced.
     fn nodes(&self) -> Vec<GatewayStatusAddress> {
-        let is_ready = |pod: &&&DynamicObject| {
+        let is_ready = |pod: &&&ManagedObject| {
             pod.metadata.deletion_timestamp.is_none() && condition(pod, "Ready")["status"] == "True"
         };
         let mut nodes: BTreeSet<IpAddr> =
@@ -149,12 +148,12 @@ fn entries(list: &Value) -> impl Iterator<Item = &Value> {
 }
 
 /// Returns a condition of a pod; null if it is missing.
-fn condition<'a>(pod: &'a DynamicObject, kind: &str) -> &'a Value {
+fn condition<'a>(pod: &'a ManagedObject, kind: &str) -> &'a Value {
     entries(&pod.data["status"]["conditions"]).find(|it| it["type"] == kind).unwrap_or(&Value::Null)
 }
 
 /// Returns the addresses of a pod's node, one of each family. The first may come twice.
-fn host_ips(pod: &DynamicObject) -> impl Iterator<Item = IpAddr> {
+fn host_ips(pod: &ManagedObject) -> impl Iterator<Item = IpAddr> {
     let status = &pod.data["status"];
     let all = entries(&status["hostIPs"]).map(|it| &it["ip"]).chain([&status["hostIP"]]);
     all.filter_map(|it| it.as_str()?.parse().ok())

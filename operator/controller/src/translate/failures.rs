@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
-use kube::api::DynamicObject;
+
+use crate::watch::ManagedObject;
 
 /// The longest message that is copied, in bytes. Each listener repeats it in its status.
 const MAX_MESSAGE: usize = 1024;
@@ -11,7 +12,7 @@ const MAX_MESSAGE: usize = 1024;
 const MIXED_PROTOCOLS: &str = "LoadBalancerMixedProtocolNotSupported";
 
 /// Returns why a Deployment cannot create pods, such as a ResourceQuota or an admission policy.
-pub fn of_pods(deployment: &DynamicObject) -> Option<String> {
+pub fn of_pods(deployment: &ManagedObject) -> Option<String> {
     let mut conditions = deployment.data["status"]["conditions"].as_array()?.iter();
     let failure = conditions.find(|it| it["type"] == "ReplicaFailure" && it["status"] == "True")?;
     // The other reason is FailedDelete, which keeps no pod from serving.

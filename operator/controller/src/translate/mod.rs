@@ -26,8 +26,8 @@ use crate::translate::guarded::{Suspects, guarded};
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
-/// A route with a new status needs no translation, but its earlier version stays in memory until the next. This many cause one.
-const MAX_OUTDATED_ROUTES: usize = 500;
+/// An object with a new status needs no translation, but its earlier version stays in memory until the next. This many cause one.
+const MAX_OUTDATED_VERSIONS: u64 = 500;
 
 /// The desired state, with the state of the cluster that it was translated from.
 #[derive(Clone, Debug, Default)]
@@ -67,7 +67,7 @@ pub async fn run(
             workload_errors: inputs.workload_errors.borrow_and_update().clone(),
         };
         reports.observe(&inputs.settings.controller_name, &seen, &mut observed);
-        last.outdated_routes += seen.cluster.objects.changed_routes(&cluster.objects).len();
+        last.outdated_versions += cluster.unchanged_versions.saturating_sub(seen.cluster.unchanged_versions);
         seen = reports;
         let snapshot = Snapshot {
             objects: cluster.objects.clone(),
@@ -148,8 +148,8 @@ struct Last {
     observed: Observed,
     obstacles: BTreeMap<ObjectKey, String>,
     objects: ObjectSet,
-    /// How many versions of routes have arrived since.
-    outdated_routes: usize,
+    /// How many of them have been replaced since by versions that translate to the same.
+    outdated_versions: u64,
     translator: Translator,
     suspects: Suspects,
     translation: Option<Arc<Translation>>,
@@ -163,7 +163,7 @@ impl Last {
         self.translation.is_some()
             && self.observed == snapshot.observed
             && self.obstacles == snapshot.obstacles
-            && self.outdated_routes < MAX_OUTDATED_ROUTES
+            && self.outdated_versions < MAX_OUTDATED_VERSIONS
     }
 
     /// Translates a snapshot, unless nothing that changed since is of any concern.
@@ -174,7 +174,7 @@ impl Last {
             return;
         }
         (self.observed, self.obstacles) = (snapshot.observed.clone(), snapshot.obstacles.clone());
-        self.outdated_routes = 0;
+        self.outdated_versions = 0;
         let began = Instant::now();
         let guarded = guarded(&mut self.translator, snapshot, &self.objects, &self.suspects);
         telemetry.translations.observe(began.elapsed().as_secs_f64());

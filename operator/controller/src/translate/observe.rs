@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use kube::api::DynamicObject;
 use postern_config::{Change, ObjectKey, Port, ResourceKey, RouteName, SharedMap};
 use postern_translate::api::{
     Condition, ConditionStatus, Gateway, GatewayClassSpec, GatewaySpec, Kind, ListenerSet,
@@ -18,7 +17,7 @@ use super::daemon_sets::{self, OnNodes, POD_KINDS, has_ready_pod};
 use super::failures;
 use super::names::{gateway_of_orphan, workload_name};
 use crate::object::{ObjectRef, is_made_by};
-use crate::watch::ClusterState;
+use crate::watch::{ClusterState, ManagedObject};
 
 /// Acknowledgements of all data planes of one Gateway, combined.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
@@ -274,7 +273,7 @@ fn pod_owners<'a>(
     cluster: &'a ClusterState,
     name: &'a ObjectKey,
     gateway: &'a Gateway,
-) -> impl Iterator<Item = &'a DynamicObject> {
+) -> impl Iterator<Item = &'a ManagedObject> {
     let all = POD_KINDS.into_iter().filter_map(|kind| cluster.managed.get(&(kind, name.clone())));
     all.map(|it| &**it).filter(|it| workload::is_of(&it.metadata, gateway))
 }

@@ -18,6 +18,7 @@ use postern_translate::workload::MANAGED_BY;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep};
 
+use super::ManagedObject;
 use super::WatchTarget;
 use super::age::{Liveness, WATCH_SECONDS};
 use super::source::{Source, version_number};
@@ -83,7 +84,7 @@ pub enum Parsed {
     /// An input of translation.
     Input(AnyObject),
     /// A part of a workload.
-    Managed(ObjectKey, Arc<DynamicObject>),
+    Managed(ObjectKey, Arc<ManagedObject>),
     /// Not of its kind's shape; it counts as missing. The number is its resource version.
     Malformed(ObjectKey, u64),
 }
@@ -305,7 +306,7 @@ pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
     trim(target, &mut object);
     let key = key(&object.metadata);
     if target.managed {
-        return Parsed::Managed(key, Arc::new(object));
+        return Parsed::Managed(key, Arc::new(object.into()));
     }
     let info = KindInfo::find(target.kind).expect("targets are made from the table of kinds");
     let DynamicObject { metadata, data: mut value, .. } = object;

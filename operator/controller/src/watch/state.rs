@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use kube::api::DynamicObject;
 use kube::core::discovery::ApiResource;
 use postern_config::{ObjectKey, SharedMap};
 use postern_translate::kinds::{KINDS, ObjectSet};
 use postern_translate::snapshot::{Absence, Channel};
 use tokio::time::Instant;
 
+use super::ManagedObject;
 use super::order::Overdue;
 use super::recent::RecentChanges;
 use crate::object::ObjectRef;
@@ -19,6 +19,8 @@ use crate::object::ObjectRef;
 pub struct ClusterState {
     /// Grows with every change of `objects` that is more than a status.
     pub revision: u64,
+    /// Grows with every other new version of one of `objects`.
+    pub unchanged_versions: u64,
     /// When the latest revisions arrived, the newest last. Who reads this state may have skipped those before it.
     pub arrivals: VecDeque<(u64, Instant)>,
     /// Where anything changed lately.
@@ -28,7 +30,7 @@ pub struct ClusterState {
     /// The objects whose latest versions are not among them, if that has lasted for a while.
     pub waiting: Option<Arc<Overdue>>,
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
-    pub managed: SharedMap<ObjectRef, Arc<DynamicObject>>,
+    pub managed: SharedMap<ObjectRef, Arc<ManagedObject>>,
     /// The API resource of each kind that the cluster serves.
     pub resources: SharedMap<&'static str, ApiResource>,
     /// The kinds that are served without their objects, since we may not read them.
@@ -50,7 +52,7 @@ impl ClusterState {
         &'s self,
         kind: &'static str,
         namespace: Option<&str>,
-    ) -> impl Iterator<Item = (&'s ObjectKey, &'s Arc<DynamicObject>)> {
+    ) -> impl Iterator<Item = (&'s ObjectKey, &'s Arc<ManagedObject>)> {
         let from_first = self.managed.range((kind, ObjectKey::new(namespace.unwrap_or_default(), ""))..);
         from_first
             .take_while(move |((of, key), _)| {

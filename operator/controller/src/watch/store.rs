@@ -3,15 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use kube::api::DynamicObject;
 use postern_config::ObjectKey;
 use postern_translate::kinds::{Invalid, KindInfo, ObjectSet, Role, is_route};
 use tokio::time::Instant;
 
 use super::contents::is_content;
 use super::reflector::{Event, Parsed, WatchEvent};
-use super::{Store, WatchTarget};
+use super::{ManagedObject, Store, WatchTarget};
 use crate::object::ObjectRef;
 
 impl Store {
@@ -109,6 +107,7 @@ impl Store {
                 if before.is_unchanged(&object) {
                     if !self.order.has(&name) {
                         self.view.served.objects.insert(object);
+                        self.view.served.unchanged_versions += 1;
                     }
                     return true;
                 }
@@ -144,22 +143,16 @@ impl Store {
         }
     }
 
-    fn receive_managed(&mut self, name: ObjectRef, object: Option<Arc<DynamicObject>>) -> bool {
+    fn receive_managed(&mut self, name: ObjectRef, object: Option<Arc<ManagedObject>>) -> bool {
         let served = &mut self.view.served;
         let before = served.managed.get(&name).cloned();
         served.managed.set(&name, object.clone());
         // Their controllers write them every few seconds. Others are applied by their version, which has to be known.
         let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&name.0);
-        if is_busy && before.zip(object).is_some_and(|(before, object)| is_same(&before, &object)) {
+        if is_busy && before.zip(object).is_some_and(|(before, object)| before.is_same(&object)) {
             return false;
         }
         served.recent.add(name.0, &name.1);
         true
     }
-}
-
-/// Returns whether two states of an object have nothing but their versions apart.
-fn is_same(one: &DynamicObject, other: &DynamicObject) -> bool {
-    let unversioned = |it: &DynamicObject| ObjectMeta { resource_version: None, ..it.metadata.clone() };
-    one.data == other.data && unversioned(one) == unversioned(other)
 }

@@ -133,8 +133,10 @@ impl World {
                     "ownerReferences": [{ "apiVersion": "v1", "kind": "Gateway", "name": "web", "uid": format!("{owner}-gateway") }],
                 },
             });
-            let account = serde_json::from_value(account).expect("a ServiceAccount");
-            cluster.managed.insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account));
+            let account: DynamicObject = serde_json::from_value(account).expect("a ServiceAccount");
+            cluster
+                .managed
+                .insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account.into()));
         }
         let current = DesiredState { cluster: Arc::new(cluster), translation: Arc::new(translation) };
         self.current.send_replace(Some(Arc::new(current)));
@@ -145,7 +147,8 @@ impl World {
         let last = self.current.borrow().clone().expect("a published state");
         let (mut cluster, name) = (ClusterState::clone(&last.cluster), ObjectKey::new("shop", "web-postern"));
         let account = cluster.managed.get(&("ServiceAccount", name.clone())).expect("an account");
-        let deployment = DynamicObject::clone(account).data(json!({ "status": { "readyReplicas": count } }));
+        let mut deployment = (**account).clone();
+        deployment.data = json!({ "status": { "readyReplicas": count } });
         cluster.managed.insert(("Deployment", name), Arc::new(deployment));
         let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
         self.current.send_replace(Some(Arc::new(current)));

@@ -2,10 +2,13 @@
 
 mod references;
 
+use std::sync::Arc;
+
 use postern_controller_support::Cluster;
+use postern_controller_support::shop::route;
 use serde_json::json;
 
-use super::{SHOP, parents, start};
+use super::{SHOP, has_workload, parents, start};
 
 /// How many large objects of each kind there are, and how large each is.
 const COUNT: usize = 100;
@@ -38,9 +41,34 @@ async fn large_objects_of_others_cost_no_memory() {
     running.until("the route is accepted", |it| parents(it).len() == 1).await;
 
     let desired = running.desired.borrow().clone().expect("a translation");
-    let managed = desired.cluster.managed.values().map(|it| serde_json::to_vec(it).map(|it| it.len()));
-    let kept: usize = managed.map(|size| size.expect("an object")).sum();
+    let kept: usize = desired.cluster.managed.values().map(|it| it.to_json().to_string().len()).sum();
     let objects = &desired.cluster.objects;
     assert_eq!((objects.secrets.len(), objects.config_maps.len()), (0, 0), "nothing refers to them");
     assert!(kept < COUNT * 1024, "{kept} bytes of {}", 2 * COUNT * SIZE);
+}
+
+#[tokio::test(start_paused = true)]
+async fn earlier_versions_of_objects_with_new_statuses_are_released() {
+    const ROUTES: usize = 600;
+    let cluster = Cluster::default();
+    cluster.put(SHOP);
+    (0..ROUTES).for_each(|number| cluster.put(&route(number)));
+    let running = start(&cluster);
+    running.until("the workload exists", has_workload).await;
+    cluster.at_rest().await;
+    let state = || running.desired.borrow().clone().expect("a translation");
+    let earlier = Vec::from_iter(state().cluster.objects.http_routes.values().map(Arc::downgrade));
+    let revision = state().cluster.revision;
+
+    let foreign =
+        json!({ "parentRef": { "name": "other" }, "controllerName": "example.com/other", "conditions": [] });
+    for number in 0..ROUTES {
+        cluster.change("httproutes", "shop", &format!("r{number}"), |route| {
+            route["status"]["parents"].as_array_mut().expect("our status").push(foreign.clone());
+        });
+    }
+    cluster.at_rest().await;
+    assert_eq!(state().cluster.revision, revision, "nothing but statuses has changed");
+    let kept = earlier.iter().filter(|route| route.strong_count() > 0).count();
+    assert!(kept < ROUTES / 2, "{kept} routes are kept twice");
 }
