@@ -24,12 +24,22 @@ is_running() {
     [[ ${program##*/} == @(kube|containerd)* ]]
 }
 
+# has_exited PID: a process loses its program and its folder before its last thread closes its sockets.
+has_exited() {
+  local status
+  status=$(cat "/proc/$1/status" 2>/dev/null) || return 0
+  grep -q '^State:.Z' <<<"$status" && grep -qx 'Threads:.1' <<<"$status"
+}
+
 # stop NAME [SIGNAL]
 stop() {
-  local file=$state/log/$1.pid
-  ! is_running "$1" || kill "-${2:-TERM}" "$(<"$file")" 2>/dev/null || true
-  # The next one needs its ports.
-  while [ "${2:-}" = KILL ] && is_running "$1"; do sleep 0.1; done
+  local file=$state/log/$1.pid process
+  if is_running "$1"; then
+    process=$(<"$file")
+    kill "-${2:-TERM}" "$process" 2>/dev/null || true
+    # The next one needs its ports.
+    while [ "${2:-}" = KILL ] && ! has_exited "$process"; do sleep 0.1; done
+  fi
   rm -f "$file"
 }
 
