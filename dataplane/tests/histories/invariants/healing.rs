@@ -5,6 +5,7 @@ use std::time::Duration;
 use super::{gauge, outcomes, settle};
 use crate::steps::{Order, PodEvent, Reply, Route, Service, Via};
 use crate::world::World;
+use crate::world::journal::Journal;
 use crate::world::setup::PODS;
 
 /// The gauges that are zero without clients.
@@ -34,13 +35,23 @@ pub async fn finish_requests(world: &mut World) {
     (0..count).for_each(|id| world.clients.resume(id));
     loop {
         settle(world).await;
-        let journal = world.journal.borrow();
-        let held = journal.calls.iter().filter(|call| call.is_held());
-        if held.filter(|call| call.commands.send(Reply::Ok).is_ok()).count() == 0 {
+        if release_held_calls(&world.journal.borrow()) == 0 {
             break;
         }
     }
-    world.until(outcomes::all_ended).await;
+    world
+        .until(|journal| {
+            // A request that a timer has kept waiting reaches its pod only now.
+            release_held_calls(journal);
+            outcomes::all_ended(journal)
+        })
+        .await;
+}
+
+/// Lets pods respond to the calls that they hold, and returns their number.
+fn release_held_calls(journal: &Journal) -> usize {
+    let held = journal.calls.iter().filter(|call| call.is_held());
+    held.filter(|call| call.commands.send(Reply::Ok).is_ok()).count()
 }
 
 /// Checks a world whose pods are healthy and whose requests have ended.
