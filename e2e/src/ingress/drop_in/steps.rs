@@ -11,7 +11,7 @@ use tokio::time::sleep;
 use super::commands::{Commands, Controller, for_all};
 use super::fixture::{EDGE, TENANTS, TIMEOUT, get, kubectl};
 use super::traffic::{FORBIDDEN, Traffic};
-use crate::cluster::{Cluster, Error, OPERATOR_NAMESPACE};
+use crate::cluster::{Cluster, Error, OPERATOR_NAMESPACE, poll};
 use crate::ingress::guide::Guide;
 use crate::report::{Report, print_line};
 
@@ -171,6 +171,18 @@ impl Move<'_> {
     /// Uninstalls Postern's chart, and checks that its proxies stay.
     pub async fn uninstall_operator(self, report: &mut Report) -> Result<(), Error> {
         let proxies = async || kubectl(&format!("get pods -o name -l {OF_POSTERN}")).await;
+        // The last change of the values replaces pods, which takes as long as they drain.
+        let is_settled = async || {
+            let earlier = proxies().await?;
+            sleep(STAY).await;
+            let pods = format!("pods -l {OF_POSTERN}");
+            Ok(get(&pods, ".items[*].metadata.deletionTimestamp").await?.is_empty()
+                && !get(&pods, ".items[*].status.conditions[*].status").await?.contains("False")
+                && proxies().await? == earlier)
+        };
+        if !poll(TIMEOUT, is_settled).await? {
+            return Err(format!("the proxies are still being replaced after {TIMEOUT:?}").into());
+        }
         let before = proxies().await?;
         self.step("uninstalling the operator", &format!("helm uninstall postern -n {OPERATOR_NAMESPACE}"))
             .await?;
