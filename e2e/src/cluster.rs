@@ -13,8 +13,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use tokio::time::{Instant, sleep};
 
-use crate::report::print_line;
-
 /// An error that ends a suite early.
 pub type Error = Box<dyn std::error::Error + Send + Sync>;
 
@@ -74,10 +72,7 @@ impl Cluster {
         // Kubernetes waits for half of the longest grace period among the pods that it finds in the namespace a few seconds later.
         let gateways = self.gateway_api("Gateway", name);
         // With hundreds of Gateways, the API server can reach its time limit. The rest go with the namespace.
-        if let Err(error) = gateways.delete_collection(&DeleteParams::default(), &ListParams::default()).await
-        {
-            print_line(format_args!("        cannot delete the Gateways of {name} first: {error}"));
-        }
+        let _ = gateways.delete_collection(&DeleteParams::default(), &ListParams::default()).await;
         let namespaces = Api::<Namespace>::all(self.client.clone());
         match namespaces.delete(name, &DeleteParams::default()).await {
             Err(kube::Error::Api(status)) if status.is_not_found() => Ok(()),
