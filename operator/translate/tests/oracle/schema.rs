@@ -85,6 +85,8 @@ fn collect(schema: &Value, place: &str, found: &mut BTreeMap<String, Value>) {
             ("description" | "x-kubernetes-map-type", _) => {}
             ("x-kubernetes-list-type", value) if value == "atomic" => {}
             ("minLength", value) if value == 0 => {}
+            // Every integer of the API server has 64 bits.
+            ("format", value) if value == "int64" => {}
             _ => {
                 found.insert(format!("{place}.{keyword}"), value.clone());
             }
