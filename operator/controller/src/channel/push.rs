@@ -352,10 +352,10 @@ impl Session {
     async fn run(mut self, mut reports: Streaming<Report>, lifetime: Lifetime) {
         let replaced = self.peer.replaced();
         let ended = tokio::select! {
-                    ended = self.follow(&mut reports) => ended,
-        () = lifetime.ended() => Ok(()),
-                    () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
-                };
+            ended = self.follow(&mut reports) => ended,
+            () = lifetime.ended() => Ok(()),
+            () = replaced => Err(Status::aborted("a newer stream of this pod has replaced this one")),
+        };
         if let Err(status) = ended {
             tracing::debug!(gateway = %self.gateway, error = %status, "stream ended");
             let _ = self.updates.send(Err(status)).await;
