@@ -71,7 +71,7 @@ impl Cluster {
     pub async fn delete_namespace(&self, name: &str) -> Result<(), Error> {
         // Kubernetes waits for half of the longest grace period among the pods that it finds in the namespace a few seconds later.
         let gateways = self.gateway_api("Gateway", name);
-        // With hundreds of Gateways, the API server can reach its time limit. The rest go with the namespace.
+        // This only saves time, and can fail with hundreds of Gateways. The rest go with the namespace.
         let _ = gateways.delete_collection(&DeleteParams::default(), &ListParams::default()).await;
         let namespaces = Api::<Namespace>::all(self.client.clone());
         match namespaces.delete(name, &DeleteParams::default()).await {

@@ -14,7 +14,7 @@ pub struct ManagedObject {
     pub metadata: ObjectMeta,
     /// Its other fields, with null for the specification of its pods.
     pub data: Value,
-    /// That specification, as JSON text. It is read only after a change, and a tree of it would take ten times the memory.
+    /// That specification, as JSON text. It is read only after a change, and as a tree it would take far more memory.
     pod_spec: Option<Box<str>>,
 }
 
