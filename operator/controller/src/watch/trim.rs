@@ -19,7 +19,7 @@ use serde_json::{Map, Value};
 use super::WatchTarget;
 use crate::object::gateway_api_owner;
 
-/// The longest annotation of an Ingress that is kept, in bytes: what is longer is a snippet for nginx, of which the name says enough.
+/// The longest annotation that is kept, in bytes. If the annotations of Ingresses are applied, the reflector keeps those whole.
 const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
 pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";

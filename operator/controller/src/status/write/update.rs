@@ -176,7 +176,7 @@ impl Patcher {
         let mut version = update.base_version.clone();
         let (mut patch, mut notices) = (update.change.patch.clone(), update.change.notices.clone());
         for attempt in 1..=MAX_ATTEMPTS {
-            // The lead may have been lost since the update was queued, or since the last attempt.
+            // The lead may have been lost since the object was queued, or since the last attempt.
             if !*leads.borrow() {
                 return Outcome::Unchanged;
             }

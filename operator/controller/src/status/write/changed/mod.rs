@@ -31,7 +31,7 @@ impl StatusWriter {
         names.extend(routes(&last, &desired));
         names.extend(self.changed_shadows(&desired).into_iter().map(|name| (name.kind.as_str(), name.key)));
         names.extend(ingresses::changed(&last, &desired));
-        // Thousands of routes must not delay the status of their Gateway.
+        // Gateways go before the routes of the same state, but not before routes that are already queued.
         names.sort_by_key(|(kind, _)| !matches!(*kind, GatewaySpec::KIND | ListenerSetSpec::KIND));
         for name in &names {
             self.again.remove(name);
