@@ -1,5 +1,5 @@
 apiVersion: gateway.networking.k8s.io/v1
-date: "2026-12-31T21:58:03Z"
+date: "2027-01-05T03:43:21Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
