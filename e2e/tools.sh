@@ -99,7 +99,7 @@ debian_programs() { atomically "$tools/$1-unpacked" debian_unpack "$@"; }
 debian_unpack() (
   mkdir "$1"
   cd "$1"
-  apt-get download -qq "$2" || { apt-get update -qq && apt-get download -qq "$2"; }
+  apt-get download -qq "$2" || { apt_in_turn update && apt-get download -qq "$2"; }
   programs=("${@:3}")
   dpkg-deb --fsys-tarfile "$2"_*.deb | tar -x --strip-components 3 "${programs[@]/#/./usr/bin/}"
   rm "$2"_*.deb
@@ -107,8 +107,11 @@ debian_unpack() (
 
 # apt_install PACKAGE..: needs root. No server is started.
 apt_install() {
-  apt-get update -qq >&2 && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >&2
+  apt_in_turn update >&2 && RUNLEVEL=1 DEBIAN_FRONTEND=noninteractive apt_in_turn install -y --no-install-recommends "$@" >&2
 }
+
+# Steps run at the same time, and apt-get fails instead of waiting while another has its locks.
+apt_in_turn() { flock --close /etc/apt apt-get -qq "$@"; }
 
 # need PROGRAM [PACKAGE..]: installs the packages, or the one of the program's name, unless the program is there.
 need() {
