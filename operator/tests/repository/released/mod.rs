@@ -1,6 +1,7 @@
 //! What a release has promised keeps working: its names still exist, and what its users stored still loads.
 //!
-//! Each release has a folder beside this file. Never edit or delete what is in it. The keys in them protect nothing.
+//! The folder of the last release has its names, and a sample of all that it stores. Those of earlier releases have only the first
+//! sample of each format that users still store. Never edit a sample. The keys in them protect nothing.
 
 mod state;
 mod stored;
@@ -14,6 +15,7 @@ use postern_support::transcript::finish;
 
 /// The folder of all records, from the root of the repository.
 const RECORDS: &str = "operator/tests/repository/released";
+/// The first release with `postern test` files and PosternParameters.
 const FIRST_RELEASE: &str = "0.1.0";
 /// The first release with policies and filters of our own. It kept the version number, so its commit tells it apart.
 const WITH_POLICIES: &str = "0.1.0+31e01bb";
@@ -21,8 +23,8 @@ const WITH_POLICIES: &str = "0.1.0+31e01bb";
 const WITH_STATE: &str = "0.2.0";
 /// The flags with which commands read its policies.yaml from standard input.
 const DROP_IN: &str = "--ingress-drop-in --ingress-gateway shop/web -f -";
-/// The first release that keeps the last good input in the state folder.
-const WITH_INPUT: &str = "0.3.0";
+/// The last release.
+const LAST_RELEASE: &str = "0.3.0";
 /// The flags for the Ingress in its policies.yaml, with the keys of a class that are new in it.
 const CLASS: &str = "--ingress-drop-in --ingress-class \
                      nginx,gateway=shop/web,default-certificate=shop/missing,version=v1.12,class-annotation=blog";

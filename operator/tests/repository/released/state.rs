@@ -11,7 +11,7 @@ use postern_support::folder::Folder;
 use postern_support::server::{Server, eventually};
 use serde_json::Value;
 
-use super::{CLASS, WITH_INPUT, WITH_STATE, record, sample};
+use super::{CLASS, LAST_RELEASE, WITH_STATE, record, sample};
 
 /// The CA in the recorded files, which the test replaces with a socket of its own.
 const RECORDED_CA: &str = "https://localhost:14000";
@@ -25,9 +25,9 @@ fn path(kind: &str, ca: &str, hosts: &[&str]) -> String {
 }
 
 /// Returns the path and the content of each recorded file, as they would be with this CA.
-fn recorded_files(ca: &str) -> [(String, Value); 4] {
+fn recorded_files(release: &str, ca: &str) -> [(String, Value); 4] {
     let parsed = |file: &str| -> Value {
-        serde_json::from_str(&sample(WITH_STATE, file).replace(RECORDED_CA, ca)).expect("JSON")
+        serde_json::from_str(&sample(release, file).replace(RECORDED_CA, ca)).expect("JSON")
     };
     let of_ca = |kind: &str, hosts: &[&str]| (path(kind, ca, hosts), parsed(&path(kind, RECORDED_CA, hosts)));
     // The recorded pause has long ended.
@@ -46,13 +46,18 @@ fn recorded_files(ca: &str) -> [(String, Value); 4] {
 
 #[test]
 fn stored_state_keeps_its_session_certificate_account_and_backoff() {
+    check_state(WITH_STATE);
+    check_state(&format!("{LAST_RELEASE}/server"));
+}
+
+fn check_state(release: &str) {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a free port");
     silent.set_nonblocking(true).expect("it is a socket");
     let ca = format!("https://{}", silent.local_addr().expect("it is bound"));
-    let files = recorded_files(&ca);
-    assert_eq!(fs::read_dir(record(WITH_STATE, "state")).expect("the record exists").count(), files.len());
+    let files = recorded_files(release, &ca);
+    assert_eq!(fs::read_dir(record(release, "state")).expect("the record exists").count(), files.len());
     let folder = Folder::with("released-state", &[]);
-    folder.write("server.yaml", sample(WITH_STATE, "server.yaml"));
+    folder.write("server.yaml", sample(release, "server.yaml"));
     for (file, content) in &files {
         folder.write(file, content.to_string());
     }
@@ -69,7 +74,7 @@ fn stored_state_keeps_its_session_certificate_account_and_backoff() {
     let chain = certificate["chain"].as_str().expect("PEM");
     assert!(chain.lines().all(|line| config.contains(line)), "{config}");
 
-    let cookie = format!("cookie: {}", sample(WITH_STATE, "login.cookie").trim());
+    let cookie = format!("cookie: {}", sample(release, "login.cookie").trim());
     let statuses = ["cookie: other=1", &cookie]
         .map(|cookie| get(address, "app.localhost", "/", &["sec-fetch-mode: cors", cookie]).status);
     assert_eq!(statuses, [401, 200]);
@@ -92,7 +97,7 @@ fn stored_state_keeps_its_session_certificate_account_and_backoff() {
 fn stored_input_is_served_whole_in_place_of_a_broken_file() {
     let folder = Folder::with("released-input", &[]);
     for file in ["mistakes.yaml", "state/input.state"] {
-        folder.write(file, sample(WITH_INPUT, file));
+        folder.write(file, sample(LAST_RELEASE, file));
     }
     fs::set_permissions(folder.0.join("state"), Permissions::from_mode(0o700)).expect("it is ours");
     let flags = format!(
@@ -116,5 +121,5 @@ fn stored_input_is_served_whole_in_place_of_a_broken_file() {
     let (stored, held) = serve("kind: [");
     // The errors of mistakes.yaml would be held back too, if the record of them were lost.
     assert_eq!(held, ["policies.yaml"]);
-    assert_eq!(serve(&sample(WITH_INPUT, "policies.yaml")), (stored, Vec::new()));
+    assert_eq!(serve(&sample(LAST_RELEASE, "policies.yaml")), (stored, Vec::new()));
 }

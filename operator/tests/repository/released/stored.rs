@@ -1,13 +1,13 @@
-//! Manifests, `postern test` files, saved configurations, cookies and ticket seeds of releases load whole.
+//! Manifests, `postern test` files, saved configurations, access logs, cookies and the operator's Secret of releases load whole.
 //!
-//! For a release that has no `last-good` yet, `RECORD_CONFIG=FILE` writes it from one Gateway's configuration in JSON, as `/config`
+//! For a test that has no `last-good` file yet, `RECORD_CONFIG=FILE` writes it from one Gateway's configuration in JSON, as `/config`
 //! of `serve --admin` shows it.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, SystemTime};
 
 use postern_config::{Config, SELF_SIGNED, VersionedConfig};
-use postern_controller::channel::TicketSeeds;
+use postern_controller::channel::{Authority, TicketSeeds};
 use postern_dataplane::last_good;
 use postern_support::client::get;
 use postern_support::server::Server;
@@ -15,7 +15,7 @@ use postern_support::transcript::transcript;
 use serde_json::{Value, json};
 
 use super::surface::{Names, add_fields};
-use super::{CLASS, DROP_IN, FIRST_RELEASE, WITH_INPUT, WITH_POLICIES, WITH_STATE, record, run, sample};
+use super::{CLASS, DROP_IN, FIRST_RELEASE, LAST_RELEASE, WITH_POLICIES, WITH_STATE, record, run, sample};
 
 /// Runs a command line, and returns its output after checking that it has found no problem.
 fn succeeds(release: &str, line: &str, input: &str) -> String {
@@ -43,29 +43,26 @@ fn stored_test_file_passes() {
     assert!(result.contains("3 of 3 tests passed"), "{result}");
 }
 
-/// The file has the configuration of every-kind.yaml with a session key, and a second line in which an endpoint changes.
+/// The file has the configuration of every-kind.yaml, with placeholders for its secrets.
 #[test]
-fn saved_configuration_loads_whole() {
-    assert_eq!(saved_configuration(FIRST_RELEASE).session_keys.len(), 1);
+fn saved_configuration_with_every_kind_of_route_loads_whole() {
+    assert!(!saved_configuration("last-good-routes").layer4_routes.is_empty());
 }
 
-/// The file has the configuration of policies.yaml with ticket keys, and a placeholder for the private key.
+/// The file has the configuration of the policies.yaml of [`WITH_POLICIES`], with placeholders for its secrets.
 #[test]
 fn saved_configuration_with_policies_loads_whole() {
-    let Config { access_policies, rate_limit_policies, traffic_policies, ticket_keys, .. } =
-        saved_configuration(WITH_POLICIES);
-    assert_eq!(
-        [access_policies.len(), rate_limit_policies.len(), traffic_policies.len(), ticket_keys.len()],
-        [6, 2, 1, 1]
-    );
+    let Config { access_policies, rate_limit_policies, traffic_policies, .. } =
+        saved_configuration("last-good-policies");
+    assert_eq!([access_policies.len(), rate_limit_policies.len(), traffic_policies.len()], [6, 2, 1]);
     assert!(access_policies.values().all(|policy| policy.fault.is_none()));
 }
 
-/// The file has the configuration of policies.yaml, with placeholders for its secrets.
+/// The file has the configuration of the policies.yaml of [`WITH_STATE`], with placeholders for its secrets.
 #[test]
 fn saved_configuration_with_http3_and_ingresses_loads_whole() {
     let Config { access_policies, domain_logins, http3, ingress_metrics, .. } =
-        saved_configuration(WITH_STATE);
+        saved_configuration("last-good-ingresses");
     assert_eq!(
         [access_policies.len(), domain_logins.len(), http3.len(), ingress_metrics.len()],
         [5, 1, 1, 1]
@@ -76,7 +73,7 @@ fn saved_configuration_with_http3_and_ingresses_loads_whole() {
 /// The file has the configuration of policies.yaml.
 #[test]
 fn saved_configuration_with_cache_controls_and_a_self_signed_certificate_loads_whole() {
-    let Config { certificates, traffic_policies, .. } = saved_configuration(WITH_INPUT);
+    let Config { certificates, traffic_policies, .. } = saved_configuration("last-good");
     let certificates = serde_json::to_value(certificates).expect("JSON");
     assert_eq!(certificates[format!("shop/{SELF_SIGNED}")]["chain"], "", "{certificates}");
     assert_eq!(
@@ -87,9 +84,9 @@ fn saved_configuration_with_cache_controls_and_a_self_signed_certificate_loads_w
     );
 }
 
-/// Returns the configuration that a release has saved, after checking that nothing of it is lost.
-fn saved_configuration(release: &str) -> Config {
-    let file = record(release, "last-good");
+/// Returns the configuration that the last release has saved, after checking that nothing of it is lost.
+fn saved_configuration(name: &str) -> Config {
+    let file = record(LAST_RELEASE, name);
     if let Some(source) = std::env::var_os("RECORD_CONFIG").filter(|_| !file.exists()) {
         let config: Config =
             serde_json::from_slice(&std::fs::read(source).expect("a file")).expect("a configuration");
@@ -124,7 +121,7 @@ fn stored_manifests_have_every_released_field() {
         (WITH_POLICIES, "policies.yaml"),
         (WITH_POLICIES, "parameters.yaml"),
         (WITH_STATE, "policies.yaml"),
-        (WITH_INPUT, "policies.yaml"),
+        (LAST_RELEASE, "policies.yaml"),
     ] {
         for object in serde_saphyr::from_multiple::<Value>(&sample(release, file)).expect("YAML") {
             let kind = object["kind"].as_str().expect("a kind").to_lowercase();
@@ -132,7 +129,7 @@ fn stored_manifests_have_every_released_field() {
             add_fields(&mut used, &format!("crd {plural}.postern.dev v1alpha1 "), &object);
         }
     }
-    let surface = sample(WITH_INPUT, "surface.txt");
+    let surface = sample(LAST_RELEASE, "surface.txt");
     let fields = surface
         .lines()
         .filter(|name| name.starts_with("crd ") && name.contains(" .spec") && !name.contains('='));
@@ -161,26 +158,28 @@ fn stored_policies_with_a_cache_are_accepted_and_their_proofs_hold() {
 
 #[test]
 fn stored_cache_controls_and_class_settings_are_accepted() {
-    let status = succeeds(WITH_INPUT, &format!("status {CLASS} -f policies.yaml"), "");
+    let status = succeeds(LAST_RELEASE, &format!("status {CLASS} -f policies.yaml"), "");
     assert!(!status.contains("False") && status.matches("True").count() >= 19, "{status}");
     assert!(status.contains("shop/blog") && status.contains("get a self-signed one"), "{status}");
+    let result = succeeds(LAST_RELEASE, &format!("test {CLASS} -f policies.yaml policies.tests.yaml"), "");
+    assert!(result.contains("3 of 3 tests passed"), "{result}");
 }
 
 /// `serve` wrote the log with shop.yaml of the first release.
 #[test]
 fn stored_access_log_is_replayed() {
-    let result = succeeds(WITH_STATE, "replay access.jsonl -f ../0.1.0/shop.yaml", "");
+    let result = succeeds(LAST_RELEASE, "replay access.jsonl -f ../0.1.0/shop.yaml", "");
     assert!(result.contains("2 same, 0 different"), "{result}");
 }
 
 #[test]
 fn stored_login_cookie_is_still_a_session() {
     let mut server = Server::start_in(
-        &record(WITH_POLICIES, ""),
+        &record(LAST_RELEASE, ""),
         ["--dev", "-f", "login.yaml", "--bind", "80=127.0.0.1:0"],
     );
     let address = server.listener("shop/web http");
-    let cookie = format!("cookie: {}", sample(WITH_POLICIES, "login.cookie").trim());
+    let cookie = format!("cookie: {}", sample(LAST_RELEASE, "login.cookie").trim());
     let [without, with] = ["cookie: other=1", &cookie]
         .map(|cookie| get(address, "app.localhost", "/", &["sec-fetch-mode: cors", cookie]));
     assert_eq!([without.status, with.status], [401, 200], "{with:?}");
@@ -188,12 +187,22 @@ fn stored_login_cookie_is_still_a_session() {
     assert!(headers.contains(r#""ada""#) && headers.contains("Bearer opaque"), "{headers}");
 }
 
+/// The file is the entry of that name in the operator's Secret, whose format is that of the first release.
+#[test]
+fn stored_ca_of_the_channel_loads_whole() {
+    let stored = sample(LAST_RELEASE, "authority.json");
+    let authority: Authority = serde_json::from_str(&stored).expect("it loads");
+    assert!(authority.server_config().is_ok() && authority.bundle().contains("BEGIN CERTIFICATE"));
+    assert_eq!(serde_json::to_string(&authority).expect("JSON"), stored);
+}
+
 /// The file is the entry of that name in the operator's Secret.
 #[test]
 fn stored_ticket_seeds_stay_in_use() {
-    let stored = sample(WITH_POLICIES, "tickets.json");
+    let stored = sample(LAST_RELEASE, "tickets.json");
     let seeds: TicketSeeds = serde_json::from_str(&stored).expect("they load");
-    let written = SystemTime::UNIX_EPOCH + Duration::from_secs(1_800_000_000);
+    let since = serde_json::from_str::<Value>(&stored).expect("JSON")["seeds"][0]["since"].as_u64();
+    let written = SystemTime::UNIX_EPOCH + Duration::from_secs(since.expect("a time"));
     let kept = seeds.rotated(written + Duration::from_secs(3600)).expect("random numbers");
     assert_eq!(serde_json::to_string(&kept).expect("JSON"), stored);
 }

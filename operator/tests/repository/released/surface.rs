@@ -45,9 +45,9 @@ const JSON_EXAMPLES: &[&str] = &[
     "from-envoy-gateway -f ../../../fixtures/envoy-gateway.yaml",
     "from-ingress -f ../../../fixtures/annotated.yaml",
     "from-ingress --live -f ../../../fixtures/annotated.yaml",
-    "replay ../0.2.0/access.jsonl -f lint.yaml --all",
-    "replay ../0.2.0/access.jsonl -f lint.yaml --against shop.yaml",
-    "diff shop.yaml lint.yaml --traffic ../0.2.0/access.jsonl",
+    "replay ../0.3.0/access.jsonl -f lint.yaml --all",
+    "replay ../0.3.0/access.jsonl -f lint.yaml --against shop.yaml",
+    "diff shop.yaml lint.yaml --traffic ../0.3.0/access.jsonl",
 ];
 
 /// More of them, which get the recorded policies on standard input.
