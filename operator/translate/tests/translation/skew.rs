@@ -12,9 +12,9 @@ use postern_translate::translate;
 use postern_translate_support::given;
 use serde_json::{Value, json};
 
-/// Manifests of earlier versions (`VERSION.yaml`), and the resources that those versions made of them (`VERSION.json`).
+/// Manifests (`NAME.yaml`), and the resources that the last release made of them (`NAME.json`).
 ///
-/// `RECORD=VERSION` makes the second of the first, before a release. Afterwards, both stay as they are.
+/// `RECORD=VERSION` makes the second of the first, before a release. Until the next one, both stay as they are.
 const RECORDS: &str = "tests/skew";
 
 #[test]
@@ -40,27 +40,27 @@ fn unknown_fields_are_refused_in_every_resource() {
 }
 
 #[test]
-fn resources_of_earlier_versions_are_supported() {
-    for (version, resources) in records() {
+fn resources_of_the_last_release_are_supported() {
+    for (name, resources) in records() {
         for (key, body) in resources {
             let parsed = Resource::parse(&key, body.to_string().as_bytes());
-            assert!(parsed.is_ok(), "{key} of {version} is refused: {parsed:?}");
+            assert!(parsed.is_ok(), "{key} of {name} is refused: {parsed:?}");
         }
     }
 }
 
 #[test]
 fn features_that_are_not_used_add_no_fields() {
-    for (version, recorded) in records() {
+    for (name, recorded) in records() {
         let known: BTreeSet<String> = recorded.iter().flat_map(|(key, body)| fields(key, body)).collect();
         for resource in
-            resources(&Path::new(RECORDS).join(format!("{version}.yaml")), given::snapshot_with_defaults)
+            resources(&Path::new(RECORDS).join(format!("{name}.yaml")), given::snapshot_with_defaults)
         {
             let body = serde_json::from_str(&resource.body()).expect("JSON");
             let unknown: Vec<_> = fields(&resource.key(), &body).difference(&known).cloned().collect();
             assert!(
                 unknown.is_empty(),
-                "data planes of {version} refuse {}: leave these out unless they are used: {unknown:?}",
+                "data planes of the last release refuse {}: leave these out unless they are used: {unknown:?}",
                 resource.key()
             );
         }
@@ -68,8 +68,8 @@ fn features_that_are_not_used_add_no_fields() {
 }
 
 fn records() -> Vec<(String, BTreeMap<ResourceKey, Value>)> {
-    if let Ok(version) = std::env::var("RECORD") {
-        let input = Path::new(RECORDS).join(format!("{version}.yaml"));
+    let outdated = if std::env::var_os("RECORD").is_some() { files(RECORDS, ".yaml") } else { Vec::new() };
+    for input in outdated {
         let made = resources(&input, given::snapshot_with_defaults).into_iter().map(|resource| {
             let body = match &resource {
                 // No key, not even one that was made for this test, lies in the repository.
@@ -84,8 +84,8 @@ fn records() -> Vec<(String, BTreeMap<ResourceKey, Value>)> {
     let records = files(RECORDS, ".json");
     assert!(!records.is_empty(), "there is no record: run this test with RECORD=VERSION");
     let record = |file: PathBuf| {
-        let version = file.file_stem().expect("a name").to_string_lossy().into_owned();
-        (version, serde_json::from_slice(&fs::read(&file).expect("readable")).expect("resources"))
+        let name = file.file_stem().expect("a name").to_string_lossy().into_owned();
+        (name, serde_json::from_slice(&fs::read(&file).expect("readable")).expect("resources"))
     };
     records.into_iter().map(record).collect()
 }

@@ -1,4 +1,4 @@
-# Policies and filters that users of 0.2.0 can have. This file stays as it is: 0.2.0.json holds what that version made of it.
+# Policies and filters. policies.json holds what the last release made of this file.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}

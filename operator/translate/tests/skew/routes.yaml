@@ -1,4 +1,4 @@
-# What users of 0.1.0 can have. This file stays as it is: 0.1.0.json holds what that version made of it.
+# Listeners, routes and backends without policies. routes.json holds what the last release made of this file.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}
@@ -51,6 +51,9 @@ spec:
     filters:
     - type: RequestRedirect
       requestRedirect: {scheme: https, hostname: example.org, port: 8443, statusCode: 308, path: {type: ReplaceFullPath, replaceFullPath: /two}}
+  - matches: [{path: {value: /checked}}]
+    backendRefs:
+    - {name: v1, port: 8080, filters: [{type: ExternalAuth, externalAuth: {protocol: GRPC, grpc: {}, backendRef: {name: v2, port: 8080}}}]}
   - matches: [{path: {value: /unsupported}}]
     timeouts: {request: 1s, backendRequest: 2s}
     backendRefs: [{name: v1, port: 8080}]

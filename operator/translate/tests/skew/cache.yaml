@@ -1,4 +1,4 @@
-# What users of 0.3.0 can have beside 0.2.0.yaml. This file stays as it is: 0.3.0.json holds what that version made of it.
+# The controls of the cache, and a changed `Host`. cache.json holds what the last release made of this file.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}
