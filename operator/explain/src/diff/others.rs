@@ -16,10 +16,9 @@ use crate::input::Input;
 /// The parameters that change no response: the number of pods, the pace at which they are replaced, and who may set what.
 const EXEMPT_PARAMETERS: [&str; 5] = ["autoscaling", "disruption", "locked", "replicas", "rollout"];
 /// The beginnings of the parameters that are compared as a part of the configuration, or by `trust`.
-const COMPARED_PARAMETERS: [&str; 7] = [
+const COMPARED_PARAMETERS: [&str; 6] = [
     "dataPlane.clientAddress",
     "dataPlane.forwardClientCertificate",
-    "dataPlane.logLevel",
     "dataPlane.proxyProtocol",
     "dataPlane.trustedProxies",
     "service.loadBalancerSourceRanges",

@@ -28,7 +28,6 @@ const FIELDS: &[(&str, &[Trait])] = &[
     ("dataPlane.connections", &[OfDeployment]),
     ("dataPlane.connectionsPerClient", &[OfDeployment]),
     ("dataPlane.drainSeconds", &[OfDeployment]),
-    ("dataPlane.logLevel", &[NeedsPods]),
     ("dataPlane.metricsPort", &[NeedsPods]),
     ("dataPlane.proxyProtocol", &[OfDeployment]),
     ("dataPlane.shutdownDelaySeconds", &[NeedsPods]),

@@ -3,7 +3,6 @@
 use serde_json::Value;
 
 use super::fields::Trait;
-use super::{DEPRECATED_LOG_LEVEL, LOG_LEVEL, TELEMETRY};
 
 /// Returns a field of a Gateway's own parameters that only those of a class may set.
 pub(super) fn class_only(gateway: &Value) -> Option<&'static str> {
@@ -14,7 +13,7 @@ pub(super) fn class_only(gateway: &Value) -> Option<&'static str> {
 pub(super) fn violation<'a>(class: &'a Value, gateway: &Value) -> Option<&'a str> {
     let locked = class.get("locked").and_then(Value::as_array).into_iter().flatten();
     let locked = locked.filter_map(Value::as_str).map(whole);
-    let locked = locked.flat_map(|field| [Some(field), counterpart(field), other_spelling(class, field)]);
+    let locked = locked.flat_map(|field| [Some(field), counterpart(field)]);
     locked.flatten().find(|field| value(gateway, field).is_some())
 }
 
@@ -39,19 +38,6 @@ fn counterpart(field: &str) -> Option<&'static str> {
             "dataPlane.trustedProxies" => Some("dataPlane.clientAddress.hops"),
             _ => None,
         },
-    }
-}
-
-/// Returns the other spelling of the log level, if a locked field is the log level or contains it.
-///
-/// A lock on all of `dataPlane` covers the level only if the class sets it there. Other classes with that lock leave `telemetry` to
-/// their Gateways, which must not lose their acceptance because of a spelling that nobody uses.
-fn other_spelling(class: &Value, field: &str) -> Option<&'static str> {
-    match field {
-        TELEMETRY | LOG_LEVEL => Some(DEPRECATED_LOG_LEVEL),
-        DEPRECATED_LOG_LEVEL => Some(LOG_LEVEL),
-        "dataPlane" => value(class, DEPRECATED_LOG_LEVEL).map(|_| LOG_LEVEL),
-        _ => None,
     }
 }
 
@@ -91,20 +77,5 @@ mod tests {
         let tracing = |field: &str| json!({ "telemetry": { "tracing": { field: {} } } });
         assert!(violation("telemetry.tracing.samplingRate.numerator", tracing("routes")).is_some());
         assert!(violation("telemetry.tracing.provider.protocol", tracing("provider")).is_some());
-    }
-
-    #[test]
-    fn locked_log_level_holds_for_both_spellings() {
-        let level = |parent: &str| json!({ parent: { "logLevel": "Debug" } });
-        let (old, new) = (level("dataPlane"), level("telemetry"));
-        for locked in ["telemetry", "telemetry.logLevel", "dataPlane.logLevel"] {
-            let class = json!({ "locked": [locked] });
-            assert!(violation(&class, &old).is_some() && violation(&class, &new).is_some(), "{locked}");
-            assert_eq!(violation(&class, &json!({ "dataPlane": { "workers": 1 } })), None, "{locked}");
-        }
-        let mut class = json!({ "locked": ["dataPlane"] });
-        assert_eq!((violation(&class, &old), violation(&class, &new)), (Some("dataPlane"), None));
-        class["dataPlane"] = json!({ "logLevel": "Warn" });
-        assert_eq!(violation(&class, &new), Some("telemetry.logLevel"));
     }
 }

@@ -14,7 +14,7 @@ pub(crate) mod without_cluster;
 use k8s_openapi::api::core::v1::Affinity;
 use postern_api::kinds::parse;
 use postern_api::types::{
-    LogLevel, OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
+    OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
 };
 use postern_config::ObjectKey;
 use serde::de::DeserializeOwned;
@@ -33,10 +33,6 @@ const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
 /// The field with the settings of logs, traces and metrics.
 const TELEMETRY: &str = "telemetry";
-/// The log level of data planes.
-const LOG_LEVEL: &str = "telemetry.logLevel";
-/// Its earlier spelling, which stored objects still have.
-const DEPRECATED_LOG_LEVEL: &str = "dataPlane.logLevel";
 /// Mappings that are one value, and replaced as a whole. The headers for one collector must not reach another.
 const ATOMIC: [&str; 3] = ["clientAddress", "provider", "samplingRate"];
 
@@ -158,9 +154,6 @@ fn merged_over(
     }
     let mut merged: PosternParametersSpec =
         parse(&Value::Object(merged)).expect("what is well-formed stays so when it is merged");
-    if let Some(level) = gateway.iter().chain(&class).find_map(|it| log_level(it.spec)) {
-        merged.telemetry.get_or_insert_default().log_level = Some(level);
-    }
     if class.as_ref().is_some_and(backends::forbids_unverified_tls) {
         backends::forbid_unverified_tls(&mut merged);
     }
@@ -190,12 +183,6 @@ fn as_base(mut spec: PosternParametersSpec, proxies: Option<&[Value]>) -> Map<St
         Ok(Value::Object(fields)) => fields,
         _ => Map::new(),
     }
-}
-
-/// Returns the log level that a spec sets, in the current spelling or else in the deprecated one.
-fn log_level(spec: &Value) -> Option<LogLevel> {
-    let level = |field| parse(locked::value(spec, field)?).ok();
-    level(LOG_LEVEL).or_else(|| level(DEPRECATED_LOG_LEVEL))
 }
 
 /// Merges mappings key by key, unless they are one value; everything else is replaced, lists too.

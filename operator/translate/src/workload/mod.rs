@@ -203,15 +203,13 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     let class = class.and_then(Value::as_object).into_iter().flatten();
     let of_pods = class.filter(|(field, _)| !Trait::KeepsPods.is_of(field));
     let mut of_pods: BTreeMap<_, _> = of_pods.map(|(field, value)| (field.as_str(), value.clone())).collect();
-    // The deprecated `dataPlane.logLevel` belongs to `telemetry`. HTTP/3 changes only pods that have host ports.
-    let http3 = (!of_pods.contains_key("daemonSet")).then_some("http3");
-    for field in http3.into_iter().chain(["logLevel"]) {
-        if let Some(Value::Object(fields)) = of_pods.get_mut("dataPlane")
-            && fields.remove(field).is_some()
-            && fields.is_empty()
-        {
-            of_pods.remove("dataPlane");
-        }
+    // HTTP/3 changes only pods that have host ports.
+    if !of_pods.contains_key("daemonSet")
+        && let Some(Value::Object(fields)) = of_pods.get_mut("dataPlane")
+        && fields.remove("http3").is_some()
+        && fields.is_empty()
+    {
+        of_pods.remove("dataPlane");
     }
     if let Some(patch) =
         of_pods.remove("patches").and_then(|mut it| it.get_mut("deployment").map(Value::take))
@@ -354,11 +352,6 @@ mod tests {
         assert_eq!(of_data_plane(json!({ "http3": {} })), revision("a:1", json!({})));
         let on_nodes = json!({ "daemonSet": {}, "dataPlane": { "http3": {} } });
         assert_ne!(revision("a:1", on_nodes), revision("a:1", json!({ "daemonSet": {} })));
-        assert_eq!(of_data_plane(json!({ "logLevel": "Debug" })), revision("a:1", json!({})));
-        assert_eq!(
-            of_data_plane(json!({ "logLevel": "Debug", "workers": 2 })),
-            of_data_plane(json!({ "workers": 2 }))
-        );
     }
 
     #[test]

@@ -29,7 +29,7 @@ gateways:
   shop/old-past-new:
     addresses: ""
     conditions:
-      Accepted: "False/InvalidParameters: `spec.dataPlane.logLevel` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
+      Accepted: "False/InvalidParameters: `spec.telemetry.logLevel` of PosternParameters is locked by the parameters of the GatewayClass: remove it to use the value from the class"
       Programmed: "False/Invalid: The Gateway is not accepted: see the condition Accepted"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
     listeners:
@@ -41,5 +41,3 @@ gateways:
           Programmed: "False/Invalid: The Gateway is not accepted: see its condition Accepted"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
-notes:
-- "PosternParameters infra/old: `dataPlane.logLevel` takes effect only in the pods and the Service that run a Gateway on a cluster"

@@ -97,7 +97,3 @@ gateways:
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved"
         supportedKinds: GRPCRoute, HTTPRoute
-notes:
-- "PosternParameters infra/old: `dataPlane.logLevel` takes effect only in the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters shop/debug-old-over-new: `dataPlane.logLevel` takes effect only in the pods and the Service that run a Gateway on a cluster"
-- "PosternParameters shop/info-of-both: `dataPlane.logLevel` takes effect only in the pods and the Service that run a Gateway on a cluster"

@@ -10,6 +10,7 @@ mod data_plane;
 mod existing_service;
 mod ingress_metrics;
 mod listener_sets;
+mod migration;
 mod quantity;
 mod rollout;
 mod scaling;
@@ -50,8 +51,8 @@ pub struct Parameters {
     /// Name, namespace and generation.
     #[serde(default)]
     pub metadata: ObjectMeta,
-    /// A [`PosternParametersSpec`], if it is valid.
-    #[serde(default)]
+    /// A [`PosternParametersSpec`], if it is valid. Deprecated fields are replaced by their successors.
+    #[serde(default, deserialize_with = "migration::migrated")]
     pub spec: Value,
 }
 

@@ -16,8 +16,8 @@ use crate::describe::{self, backend_refs, service_of};
 use crate::diff::fields;
 
 /// The parameters of data planes that no request depends on.
-const OF_OPERATION: [&str; 7] =
-    ["accessLog", "adminPort", "drainSeconds", "logLevel", "metricsPort", "shutdownDelaySeconds", "workers"];
+const OF_OPERATION: [&str; 6] =
+    ["accessLog", "adminPort", "drainSeconds", "metricsPort", "shutdownDelaySeconds", "workers"];
 
 /// The facts of one version.
 pub(super) struct Facts<'t> {

@@ -4,6 +4,7 @@ mod cache;
 mod fields;
 mod forms;
 mod own_kinds;
+mod parameters;
 mod rules;
 mod total;
 mod versions;

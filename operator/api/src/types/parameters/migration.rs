@@ -1,0 +1,48 @@
+//! Moves the deprecated `dataPlane.logLevel` of parameters to `telemetry.logLevel` while they are read, so no other code knows it.
+
+use serde::{Deserialize, Deserializer};
+use serde_json::{Map, Value};
+
+/// Reads a spec. A malformed part stays as it is, so that validation can name it.
+pub(super) fn migrated<'de, D: Deserializer<'de>>(from: D) -> Result<Value, D::Error> {
+    let mut spec = Value::deserialize(from)?;
+    if let Value::Object(fields) = &mut spec {
+        let had_level = move_level(fields).is_some();
+        if let Some(Value::Array(locked)) = fields.get_mut("locked") {
+            move_locks(locked, had_level);
+        }
+    }
+    Ok(spec)
+}
+
+/// Returns `None` if the spec sets no level in `dataPlane`. A level in `telemetry` takes precedence.
+fn move_level(spec: &mut Map<String, Value>) -> Option<()> {
+    let data_plane = spec.get_mut("dataPlane")?.as_object_mut()?;
+    let level = data_plane.remove("logLevel")?;
+    if data_plane.is_empty() {
+        spec.remove("dataPlane");
+    }
+    if level.is_null() {
+        return None;
+    }
+    let telemetry = spec.entry("telemetry").or_insert(Value::Null);
+    if (telemetry.is_null() || telemetry.is_object()) && telemetry["logLevel"].is_null() {
+        telemetry["logLevel"] = level;
+    }
+    Some(())
+}
+
+/// A lock on all of `dataPlane` follows the level only if the class `had_level` there. Other classes with that lock leave all of
+/// `telemetry` to their Gateways.
+fn move_locks(locked: &mut Vec<Value>, had_level: bool) {
+    const LEVEL: &str = "telemetry.logLevel";
+    for field in locked.iter_mut() {
+        if *field == "dataPlane.logLevel" {
+            *field = LEVEL.into();
+        }
+    }
+    let has = |name: &str| locked.iter().any(|field| field == name);
+    if had_level && has("dataPlane") && !has(LEVEL) {
+        locked.push(LEVEL.into());
+    }
+}
