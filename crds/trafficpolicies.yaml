@@ -695,8 +695,6 @@ spec:
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
               rule: "!has(self.enforce) || self.enforce.all(f, (f == 'timeouts' && has(self.timeouts)) || (f == 'balancing' && has(self.balancing)) || (f == 'retry' && has(self.retry)) || (f == 'requestBody' && has(self.requestBody)) || (f == 'requestBuffer' && has(self.requestBuffer)) || (f == 'compression' && has(self.compression)) || (f == 'responseHeaders' && has(self.responseHeaders)) || (f == 'errorResponses' && has(self.errorResponses)) || (f == 'useClientProtocol' && has(self.useClientProtocol)) || (f == 'cache' && has(self.cache)))"
-            - message: "version 0.1.0 ignores a policy that enforces balancing, cache or useClientProtocol: move requestBody to a second policy, so that a rollback keeps the limit"
-              rule: "!(has(self.requestBody) && has(self.enforce) && self.enforce.exists(f, f in ['balancing', 'cache', 'useClientProtocol']))"
           status:
             description: The state of the object, as controllers report it.
             properties:

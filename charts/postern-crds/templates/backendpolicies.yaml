@@ -507,8 +507,6 @@ spec:
                 (has(self.targetSelectors) && size(self.targetSelectors) > 0)
             - message: enforce can only name settings that this policy sets
               rule: "!has(self.enforce) || self.enforce.all(f, (f == 'loadBalancing' && has(self.loadBalancing)) || (f == 'health' && has(self.health)) || (f == 'limits' && has(self.limits)) || (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || (f == 'protocol' && has(self.protocol)) || (f == 'fallback' && has(self.fallback)))"
-            - message: "version 0.1.0 ignores a policy that enforces fallback: move tls to a second policy, so that a rollback keeps TLS"
-              rule: "!(has(self.tls) && has(self.enforce) && self.enforce.exists(f, f == 'fallback'))"
           status:
             description: The state of the object, as controllers report it.
             properties:

@@ -26,7 +26,7 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, UnknownF
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::BACKEND_ENFORCE, rules::TLS_AFTER_ROLLBACK]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::BACKEND_ENFORCE]))]
 pub struct BackendPolicySpec {
     /// The Services, ServiceImports and XBackends that the policy applies to. `sectionName` is the name of a port, or its number
     /// if no port has that name. Default: none.

@@ -43,12 +43,6 @@ rules! {
         (f == 'connection' && has(self.connection)) || (f == 'tls' && has(self.tls)) || \
         (f == 'protocol' && has(self.protocol)) || (f == 'fallback' && has(self.fallback)))",
         "enforce can only name settings that this policy sets";
-    LIMIT_AFTER_ROLLBACK = "!(has(self.requestBody) && has(self.enforce) && \
-        self.enforce.exists(f, f in ['balancing', 'cache', 'useClientProtocol']))",
-        "version 0.1.0 ignores a policy that enforces balancing, cache or useClientProtocol: move requestBody to a second policy, \
-         so that a rollback keeps the limit";
-    TLS_AFTER_ROLLBACK = "!(has(self.tls) && has(self.enforce) && self.enforce.exists(f, f == 'fallback'))",
-        "version 0.1.0 ignores a policy that enforces fallback: move tls to a second policy, so that a rollback keeps TLS";
 
     ACCESS_TARGETS = "self.all(t, t.kind in ['Gateway', 'ListenerSet', 'HTTPRoute', 'GRPCRoute', 'TCPRoute', 'TLSRoute', 'UDPRoute'] && \
         (!has(t.group) || t.group == 'gateway.networking.k8s.io'))",

@@ -30,7 +30,7 @@ use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference, Quantity
     printcolumn(name = "Target", type_ = "string", json_path = ".spec.targetRefs[*].name")
 )]
 #[serde(rename_all = "camelCase")]
-#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::TRAFFIC_ENFORCE, rules::LIMIT_AFTER_ROLLBACK]))]
+#[schemars(extend("x-kubernetes-validations" = [rules::HAS_TARGET, rules::TRAFFIC_ENFORCE]))]
 pub struct TrafficPolicySpec {
     /// The Gateways, ListenerSets, HTTPRoutes and GRPCRoutes that the policy applies to. `sectionName` names a listener or a
     /// rule. Default: none.

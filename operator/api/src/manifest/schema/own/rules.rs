@@ -33,13 +33,6 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     }),
     (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
     (cel::BACKEND_ENFORCE, enforced_but_not_set),
-    (cel::LIMIT_AFTER_ROLLBACK, |spec| {
-        let is_ignored = enforces_any(spec, &["balancing", "cache", "useClientProtocol"]);
-        violated(is_ignored && spec.has("requestBody")).within("requestBody")
-    }),
-    (cel::TLS_AFTER_ROLLBACK, |spec| {
-        violated(enforces_any(spec, &["fallback"]) && spec.has("tls")).within("tls")
-    }),
     (cel::ACCESS_TARGETS, |targets| {
         other_targets(targets, &AccessPolicySpec::TARGET_KINDS.map(|kind| (GROUP, kind)))
     }),
@@ -189,10 +182,6 @@ fn other_targets(targets: &Node, supported: &[(&str, &str)]) -> Vec<RelativePath
             target.text("kind") == Some(kind) && target.text("group").is_none_or(|it| it == *group)
         })
     })
-}
-
-fn enforces_any(spec: &Node, settings: &[&str]) -> bool {
-    spec.items("enforce").iter().filter_map(Node::as_text).any(|name| settings.contains(&name))
 }
 
 fn enforced_but_not_set(spec: &Node) -> Vec<RelativePath> {

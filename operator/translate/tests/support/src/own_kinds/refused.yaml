@@ -87,9 +87,6 @@ TrafficPolicy:
 - [spec.timeouts.idle, a duration such as, {timeouts: {idle: 1d}}]
 - [spec.timeouts.backendRequest, cannot be longer, {timeouts: {request: 1s, backendRequest: 2s}}]
 - ["spec.enforce[0]", enforce can only name, {enforce: [useClientProtocol], retry: {}}]
-- [spec.requestBody, a rollback keeps the limit, {enforce: [cache], cache: {}, requestBody: {max: 1Mi}}]
-- [spec.requestBody, a rollback keeps the limit, {enforce: [balancing], balancing: {}, requestBody: {max: 1Mi}}]
-- [spec.requestBody, a rollback keeps the limit, {enforce: [useClientProtocol], useClientProtocol: true, requestBody: {max: 1Mi}}]
 - ["spec.retry.codes[0]", at least 400, {retry: {codes: [200]}}]
 - [spec.requestBody.max, a size in bytes, {requestBody: {max: 10m}}]
 - [spec.requestBody.max, at least 0, {requestBody: {max: -1}}]
@@ -131,7 +128,6 @@ BackendPolicy:
 - ["spec.tls.fingerprints[0]", a SHA-256 fingerprint, {tls: {verify: Pinned, fingerprints: ["9f:86"]}}]
 - [spec.protocol, unsupported value, {protocol: HTTP3}]
 - ["spec.enforce[0]", enforce can only name, {enforce: [protocol]}]
-- [spec.tls, a rollback keeps TLS, {enforce: [fallback], fallback: {name: standby, port: 80}, tls: {verify: None}}]
 HTTPFilter:
 - ["spec.setHeaders.request[0]", exactly one of from and value, {type: SetHeaders, setHeaders: {request: [{name: a}]}}]
 - ["spec.setHeaders.request[0]", only be set for response headers,

@@ -88,7 +88,7 @@ spec:
     kind: ListenerSet
     matchLabels: {example.com/team: red}
     matchExpressions: [{key: tier, operator: NotIn, values: [test, ""]}, {key: public, operator: Exists}]
-  enforce: [timeouts, retry, requestBody, requestBuffer, compression, responseHeaders, errorResponses]
+  enforce: [timeouts, retry, requestBody, requestBuffer, compression, responseHeaders, errorResponses, balancing, cache, useClientProtocol]
   timeouts: {request: 30s, backendRequest: 10s, idle: 0s}
   retry: {attempts: 2, codes: [502, 503], backoff: 50ms,
     conditions: {reset: true, timeout: true, invalidResponse: true, nonIdempotent: true}}
@@ -126,7 +126,7 @@ spec:
   - {group: "", kind: Service, name: app, sectionName: http}
   - {group: multicluster.x-k8s.io, kind: ServiceImport, name: app}
   targetSelectors: [{kind: XBackend, matchLabels: {team: red}}]
-  enforce: [loadBalancing, health, limits, connection, tls, protocol]
+  enforce: [loadBalancing, health, limits, connection, tls, protocol, fallback]
   fallback: {group: "", kind: Service, name: standby, namespace: spare, port: 80}
   protocol: HTTP2
   loadBalancing:
