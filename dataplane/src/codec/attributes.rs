@@ -80,8 +80,8 @@ impl<'a> Attributes<'a> {
     }
 }
 
-/// Returns the attribute that a header stands for in served Ingresses. All releases remove these names from every request, so an
-/// older data plane finds no value, where it would refuse a rule with the attribute itself (design/ingresses.md).
+/// Returns the attribute that a header stands for. Only operators and saved configurations of 0.3.0 use these names, which no
+/// request can have.
 fn of_certificate(name: &HeaderName) -> Option<RequestAttribute> {
     Some(match name.as_str().strip_prefix("ssl_client_")? {
         "certificate" => RequestAttribute::Certificate,
@@ -123,6 +123,7 @@ mod tests {
         for (name, value) in [
             ("client.address", Some("192.0.2.7")),
             ("client.port", None),
+            ("http.request.header.ssl_client_verify", Some("NONE")),
             ("server.address", Some("shop.example")),
             ("server.port", Some("443")),
             ("url.scheme", Some("https")),

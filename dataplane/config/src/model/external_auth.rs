@@ -23,8 +23,7 @@ pub struct ExternalAuth {
     /// Whether it is sent the first `max_body` bytes of a larger body, which is then not rejected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub sends_prefix: bool,
-    /// Whether it is a filter of a backendRef. Data planes of release 0.1.0 would ask the service without the request's body
-    /// there, and this field makes them refuse the rule instead.
+    /// Has no effect, and translation never sets it. Operators and saved configurations of 0.3.0 have it, so it is still accepted.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub of_backend_ref: bool,
 }

@@ -8,8 +8,8 @@ pub struct Capabilities {
     pub writes_manifests: bool,
     /// Whether an Ingress can lead to policies for the Services of other namespaces. Somebody has to apply those.
     pub configures_foreign_services: bool,
-    /// Whether the result can have fields that data planes of version 0.1.0 refuse (design/ingresses.md).
-    pub may_use_new_fields: bool,
+    /// Whether the Service with the error pages gets the headers of clients, which include their credentials.
+    pub shows_clients_to_error_pages: bool,
     /// Whether Ingresses of all namespaces share hosts and Services, and the ConfigMap can let them share Secrets.
     pub shares_namespaces: bool,
     /// Whether the settings of a class and its ConfigMap configure its Gateway, and its health check is served.
@@ -45,7 +45,7 @@ impl Capabilities {
         Self {
             writes_manifests: !is_served,
             configures_foreign_services: !is_served,
-            may_use_new_fields: is_drop_in || !is_served,
+            shows_clients_to_error_pages: is_drop_in || !is_served,
             shares_namespaces: is_drop_in,
             configures_gateway: is_drop_in,
             knows_controller: is_drop_in,

@@ -307,7 +307,7 @@ impl<'a> Server<'a> {
     /// Returns the `tls.options` for the versions and algorithms that its Ingresses ask for.
     pub(super) fn tls_options(&self, options: &Options) -> BTreeMap<String, String> {
         let mut own = self.snippet().as_ref().map(|snippet| snippet.tls.clone()).unwrap_or_default();
-        if let Some(list) = self.ciphers.filter(|_| options.mode.may_use_new_fields) {
+        if let Some(list) = self.ciphers {
             own.insert("ssl-ciphers".into(), list.into());
         }
         TlsSettings::of_host(own, options)

@@ -89,7 +89,7 @@ impl<'a> Source<'a> {
                 verdicts.push((name.clone(), Verdict::Changed(HAS_COUNTERPART.into())));
                 return Some((&**name, &**value, Place::OtherController));
             }
-            // ingress-nginx with its default prefix serves such an Ingress, and so did version 0.1.0.
+            // ingress-nginx with its default prefix serves such an Ingress.
             if usual != strict && !options.mode.knows_controller {
                 verdicts.push((name.clone(), Verdict::Changed(UNKNOWN_PREFIX.into())));
             }
@@ -265,13 +265,9 @@ fn of_own(name: &str, value: &str, annotations: &Annotations<'_>, options: &Opti
             "the pods of a canary are chosen with the settings of the main Ingress".into(),
         )),
         true => Some(Verdict::Unneeded("ingress-nginx ignores it on a canary".into())),
-        false if name == "ssl-ciphers" && !is_off(value) => {
-            Some(Verdict::Changed(if options.mode.may_use_new_fields {
-                "only its suites with ECDHE and AES-GCM or ChaCha20 that the Gateway has are accepted".into()
-            } else {
-                "connections use the ciphers of the Gateway: it is applied only with --ingress-drop-in".into()
-            }))
-        }
+        false if name == "ssl-ciphers" && !is_off(value) => Some(Verdict::Changed(
+            "only its suites with ECDHE and AES-GCM or ChaCha20 that the Gateway has are accepted".into(),
+        )),
         false if name == "enable-access-log" && options.mode.names_origins => Some(Verdict::Kept),
         false => global::of_setting(name, value, annotations, options)
             .or_else(|| catalog::verdict_among(name, value, annotations)),

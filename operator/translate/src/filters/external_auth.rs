@@ -9,7 +9,7 @@ use postern_config::access::header_list::Patterns;
 use postern_config::routing::path;
 use postern_config::{AppProtocol, AuthService, ExternalAuth, GrpcAuthService, HttpAuthService};
 
-use super::{Context, Position, check_patterns, known, path_text, unsupported};
+use super::{Context, check_patterns, known, path_text, unsupported};
 use crate::refusal::Refusal;
 
 /// The largest `forwardBody.maxSize`. A data plane holds that much in memory for each request that waits for a decision.
@@ -39,14 +39,13 @@ pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> R
     let (backend, app_protocol) = (context.backend)(&wanted.backend_ref)?;
     // gRPC needs HTTP/2, whatever the Service says.
     let protocol = if let AuthService::Grpc(_) = service { AppProtocol::H2c } else { app_protocol };
-    let of_backend_ref = context.position == Position::Backend;
     Ok(ExternalAuth {
         backend,
         protocol,
         service,
         max_body: max_body(wanted)?,
         sends_prefix: false,
-        of_backend_ref,
+        of_backend_ref: false,
     })
 }
 

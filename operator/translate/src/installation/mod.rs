@@ -18,8 +18,7 @@ use crate::snapshot::{Annotations, ClassSettings, Settings};
 /// Returns the settings of a Gateway: those of its first class that has its own, or else the common ones. `None` if it serves no
 /// class with annotations.
 ///
-/// Values of version 0.2.0 have no `version`, and an upgrade of the chart can leave such an entry beside newer ones. So a class with
-/// a `version` comes first.
+/// A class with a `version` comes first, because the other classes of its Gateway can leave that out.
 pub(crate) fn of<'a>(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<&'a ClassSettings> {
     let annotations = inputs.settings.annotations.as_ref().filter(|_| inputs.settings.hosts.ingresses)?;
     let is_named = |class: &IngressClass| gateway_of(class).as_ref() == Some(gateway);

@@ -60,8 +60,9 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> T
     let from = Referrer { kind: BackendTlsPolicySpec::KIND, namespace: &key.namespace };
     let references = &policy.spec.validation.ca_certificate_refs;
     let authorities = match references.first().filter(|_| key.is_converted()) {
-        Some(only) => {
-            authorities::of_ingress(inputs, from, &ObjectKey::new(from.namespace, only.name.as_str()))
+        // The annotation `proxy-ssl-secret` of a served Ingress names it.
+        Some(secret) => {
+            authorities::of_secret(inputs, from, &ObjectKey::new(from.namespace, secret.name.as_str()), false)
         }
         None => authorities::resolve(inputs, from, references, Reason::InvalidKind),
     };

@@ -141,24 +141,6 @@ pub(crate) fn of_secret(
     refused(Reason::InvalidCACertificateRef.because(problem))
 }
 
-/// Returns the CAs of `proxy-ssl-secret` of a served Ingress. Version 0.1.0 read them from a ConfigMap with the name of the Secret,
-/// which therefore comes first without the drop-in switch.
-pub(crate) fn of_ingress(inputs: &Inputs<'_>, from: Referrer<'_>, key: &ObjectKey) -> Authorities {
-    if inputs.settings.mode().may_use_new_fields
-        || key.namespace != from.namespace
-        || inputs.object::<ConfigMap>(key).is_none()
-    {
-        return of_secret(inputs, from, key, false);
-    }
-    let copy = AuthorityReference {
-        group: String::new(),
-        kind: CONFIG_MAP.kind.into(),
-        name: key.name.clone(),
-        namespace: None,
-    };
-    resolve(inputs, from, &[copy], Reason::InvalidKind)
-}
-
 fn follow(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,

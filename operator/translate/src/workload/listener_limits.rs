@@ -45,7 +45,7 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     account
 }
 
-/// Returns the record of a ServiceAccount. One that an earlier release has written has none.
+/// Returns the record of a ServiceAccount, if it has one.
 pub fn recorded(account: &ObjectMeta) -> Option<String> {
     account.annotations.as_ref()?.get(ANNOTATION).cloned()
 }

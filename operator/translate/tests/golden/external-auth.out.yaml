@@ -174,7 +174,6 @@ configs:
             - filters:
               - backend: infra/auth:80
                 maxBody: 10
-                ofBackendRef: true
                 protocol: http1
                 service:
                   type: http

@@ -25,11 +25,11 @@ configs:
     routePolicies:
       "HTTPRoute/a/ingress:admin:shop.example":
         route:
-        - a/ingress:admin::proxy
+        - a/ingress:admin::body
         - a/ingress:admin::traffic
       "HTTPRoute/a/ingress:shop:shop.example":
         route:
-        - a/ingress:shop::proxy
+        - a/ingress:shop::body
         - a/ingress:shop::traffic
     routes:
       "HTTPRoute/a/ingress:admin:shop.example":
@@ -131,42 +131,42 @@ configs:
               type: PathPrefix
               value: /
     trafficPolicies:
-      "a/ingress:admin::proxy":
-        buffersOnlyWithoutLength: true
-        requestBuffer: 1048576
-        retry:
-          "on":
-            attempts: 2
-            conditions:
-              reset: true
-              timeout: true
-      "a/ingress:admin::traffic":
-        computedHeaders:
-        - name: strict-transport-security
-          value: max-age=31536000; includeSubDomains
-          when:
-            attribute: url.scheme
-            pattern: https
+      "a/ingress:admin::body":
         requestBody: 1048576
-        responseHeaders: {}
-      "a/ingress:shop::proxy":
+      "a/ingress:admin::traffic":
         buffersOnlyWithoutLength: true
-        requestBuffer: 8388608
-        retry:
-          "on":
-            attempts: 2
-            conditions:
-              reset: true
-              timeout: true
-      "a/ingress:shop::traffic":
         computedHeaders:
         - name: strict-transport-security
           value: max-age=31536000; includeSubDomains
           when:
             attribute: url.scheme
             pattern: https
-        requestBody: 8388608
+        requestBuffer: 1048576
         responseHeaders: {}
+        retry:
+          "on":
+            attempts: 2
+            conditions:
+              reset: true
+              timeout: true
+      "a/ingress:shop::body":
+        requestBody: 8388608
+      "a/ingress:shop::traffic":
+        buffersOnlyWithoutLength: true
+        computedHeaders:
+        - name: strict-transport-security
+          value: max-age=31536000; includeSubDomains
+          when:
+            attribute: url.scheme
+            pattern: https
+        requestBuffer: 8388608
+        responseHeaders: {}
+        retry:
+          "on":
+            attempts: 2
+            conditions:
+              reset: true
+              timeout: true
 gateways:
   infra/web:
     addresses: "127.0.0.1"

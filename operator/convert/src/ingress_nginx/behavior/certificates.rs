@@ -108,12 +108,7 @@ fn report(draft: &mut Draft<'_>, source: &Source<'_>, mode: &str) {
     };
     judge(draft, source, SECRET, of_secret);
     judge(draft, source, PASSES, Verdict::Kept);
-    let of_depth = if draft.options.mode.may_use_new_fields {
-        Verdict::Kept
-    } else {
-        changed("chains are limited to this length only with --ingress-drop-in")
-    };
-    judge(draft, source, "auth-tls-verify-depth", of_depth);
+    judge(draft, source, "auth-tls-verify-depth", Verdict::Kept);
 }
 
 /// Returns the expression for whole subjects. nginx searches the subject for the value.
@@ -144,10 +139,7 @@ fn error_page(draft: &mut Draft<'_>, source: &Source<'_>, is_reached: bool) -> O
 /// Returns the entries that replace what a request says about its certificate, on a host where nginx vouches for that.
 pub(super) fn headers(draft: &Draft<'_>) -> Vec<Value> {
     let Some(source) = draft.server.clients_of else { return Vec::new() };
-    // During an upgrade, older data planes have to serve the Ingresses that they served before (design/ingresses.md).
-    let prefix =
-        if draft.options.mode.may_use_new_fields { "tls.client." } else { "http.request.header.ssl_client_" };
-    let value = |part: &str| format!("%{{{prefix}{part}}}");
+    let value = |part: &str| format!("%{{tls.client.{part}}}");
     let whole = if source.annotations.is_on(PASSES, false) { value("certificate") } else { String::new() };
     vec![
         entry("ssl-client-cert", &whole),

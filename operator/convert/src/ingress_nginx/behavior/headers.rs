@@ -308,13 +308,12 @@ fn host(draft: &mut Draft<'_>) {
     if !is_plain || !sample.parse::<Authority>().is_ok_and(is_whole) {
         return draft.refuse("upstream-vhost", "use a hostname or an address, with or without a port");
     }
-    let name = value.split(':').next().unwrap_or_default().to_ascii_lowercase();
-    let is_hostname = matches!(name.parse(), Ok(Hostname::Exact(_)));
-    // Older data planes skip `Host` in SetHeaders, and still send this name.
-    if is_hostname {
-        rewrite_host(draft, &name);
-    }
-    if !is_hostname || name != value {
+    // A URLRewrite takes only a hostname in lower case.
+    if matches!(value.parse(), Ok(Hostname::Exact(_)))
+        && !value.contains(|it: char| it == ':' || it.is_ascii_uppercase())
+    {
+        rewrite_host(draft, &value);
+    } else {
         draft.filters.push(forwarding::filter("host", vec![entry("Host", &value)]));
     }
 }

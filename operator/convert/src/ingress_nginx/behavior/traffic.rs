@@ -133,12 +133,6 @@ fn compression(draft: &mut Draft<'_>) -> Option<Value> {
     let encodings: Vec<&str> = used.iter().map(|(encoding, _, _)| *encoding).collect();
     let mut settings = json!({ "encodings": encodings, "types": types, "minBytes": min_bytes });
     match options.setting("gzip-disable").filter(|_| *family == "gzip").map(without_gzip) {
-        Some(_) if !options.mode.may_use_new_fields => {
-            draft.change(
-                "gzip-disable",
-                "all clients can get gzip: it is applied only with --ingress-drop-in",
-            );
-        }
         Some(Ok(clients)) => settings["withoutGzip"] = serde_json::to_value(clients).unwrap_or_default(),
         Some(Err(why)) => draft.change("gzip-disable", format!("all clients can get gzip: {why}")),
         None => {}

@@ -232,24 +232,20 @@ impl Objects<'_> {
 
 /// Returns the kind, the end of the name and the `spec` of each policy.
 ///
-/// An older data plane serves a route without a TrafficPolicy that it refuses (design/operator.md). So the body limit of a served Ingress
-/// shares no policy with newer fields. With the switch, most other settings can have those.
+/// A data plane of the previous release serves a route without a TrafficPolicy that it refuses (design/operator.md). So the body
+/// limit of a served Ingress shares no policy with settings that can get new fields.
 fn policies<'p>(
     policies: &'p Policies,
     options: &Options,
 ) -> impl Iterator<Item = (&'static str, &'static str, Fields<'p>)> + use<'p> {
     let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", fields(spec)));
     let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", fields(spec)));
-    let (suffix, names) = match options.mode.may_use_new_fields {
-        true => ("body", &["requestBody"][..]),
-        false => ("proxy", &["balancing", "requestBuffer", "retry"][..]),
-    };
     let (apart, rest): (Fields<'_>, Fields<'_>) = policies
         .traffic
         .iter()
-        .partition(|(name, _)| !options.mode.writes_manifests && names.contains(&name.as_str()));
+        .partition(|(name, _)| !options.mode.writes_manifests && name.as_str() == "requestBody");
     let traffic =
-        [("traffic", rest), (suffix, apart), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
+        [("traffic", rest), ("body", apart), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
             .into_iter()
             .filter(|(_, spec)| !spec.is_empty());
     access.chain(limits).chain(traffic.map(|(suffix, spec)| ("TrafficPolicy", suffix, spec)))

@@ -255,6 +255,12 @@ fn chain_of_a_client_has_at_most_as_many_cas_as_nginx_allows() {
             |chain| present(&site, running.https, [name; 2], Some(chain)).expect("a response").status;
         assert_eq!([&short, &long].map(status), expected, "{name}");
     }
+    // Without the switch, an invalid certificate ends the handshake.
+    let running = site.serve("depth-annotations", ANNOTATIONS);
+    for (name, expected) in [("a", [Some(200), None]), ("b", [Some(200); 2])] {
+        let status = |chain| present(&site, running.https, [name; 2], Some(chain)).map(|it| it.status);
+        assert_eq!([&short, &long].map(status), expected, "{name}");
+    }
 }
 
 #[test]

@@ -107,17 +107,13 @@ fn tls(inputs: &Inputs<'_>, filter: &ObjectKey, wanted: &BackendFilterTls) -> Re
     let key = ObjectKey::new(secret.namespace.as_deref().unwrap_or(namespace), secret.name.as_str());
     let from = Referrer { kind: OwnFilterSpec::KIND, namespace };
     let unresolved = |refusal: Refusal| Reason::ReferenceUnresolved.because(refusal.message);
-    // Version 0.1.0 served such an Ingress without reading its Secret.
-    let is_optional = filter.is_converted() && !inputs.settings.mode().separates_backends;
     if wanted.verify {
-        let authorities = if is_optional {
-            authorities::of_ingress(inputs, from, &key)
-        } else {
-            authorities::of_secret(inputs, from, &key, false)
-        };
+        let authorities = authorities::of_secret(inputs, from, &key, false);
         authorities.require_one().map_err(unresolved)?;
         tls.authorities = authorities.found;
     }
+    // Without the drop-in switch, an Ingress that verifies nothing is served without the client certificate that it cannot get.
+    let is_optional = filter.is_converted() && !inputs.settings.mode().separates_backends;
     let permitted = inputs.permit(from, SECRET, &key);
     if is_optional && (permitted.is_err() || inputs.object::<Secret>(&key).is_none()) {
         return Ok(tls);

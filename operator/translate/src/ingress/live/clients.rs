@@ -75,8 +75,7 @@ impl ClientCa {
         let revocation_lists = lists.iter().map(|(key, _)| key.clone()).collect();
         // As in nginx, the handshake then succeeds, and the policy of the routes responds with 400.
         let insecure_fallback = inputs.settings.mode().replaces_nginx && self.mode != Mode::Optional;
-        // Older data planes would refuse the hosts that they serve today (design/ingresses.md).
-        let verify_depth = inputs.settings.mode().may_use_new_fields.then_some(self.depth);
+        let verify_depth = Some(self.depth);
         Ok(HostClients {
             validation: ClientValidation { revocation_lists, insecure_fallback, verify_depth, ..validation },
             authorities: found.authorities.found.into_iter().chain(lists).collect(),

@@ -91,10 +91,8 @@ fn conflict_about_the_protocol_never_gives_cleartext_to_the_ingress_that_asks_fo
 
 #[test]
 fn tls_of_an_ingress_with_a_secret_covers_other_routes_to_its_service() {
-    let copy = config_map("a/ca", &json!({ "ca.crt": "@certificate ca.test" }));
     for (verify, holder, authorities) in [
         ("on", certificate("a/ca"), vec!["Secret/a/ca"]),
-        ("on", copy, vec!["ConfigMap/a/ca"]),
         ("off", certificate("a/ca"), vec![]),
         ("off", certificate("a/unrelated"), vec![]),
     ] {
@@ -105,6 +103,29 @@ fn tls_of_an_ingress_with_a_secret_covers_other_routes_to_its_service() {
         assert_eq!(["shop.test/", "written.test/"].map(|url| answer(&translation, 80, url)), ["a/web"; 2]);
         for backend in config(&translation).backends.values() {
             assert_eq!(backend.tls.as_ref().expect("it has TLS").authorities, authorities);
+        }
+    }
+}
+
+#[test]
+fn config_map_with_the_name_of_the_secret_has_no_effect() {
+    let verified =
+        [HTTPS, ("proxy-ssl-secret", "a/ca"), ("proxy-ssl-verify", "on"), ("proxy-ssl-name", "x.test")];
+    for data in [json!({ "ca.crt": "@certificate other.test" }), json!({ "LOG_LEVEL": "info" })] {
+        let mut snapshot = cluster(&[
+            ingress("a/shop", "shop.test/", "web", &verified),
+            route("a/written", "written.test", "a/web"),
+            config_map("a/ca", &data),
+        ]);
+        let without_secret = translate(&snapshot);
+        assert!(config(&without_secret).authorities.is_empty(), "{data}");
+        assert_eq!(answer(&without_secret, 80, "shop.test/"), "500", "{data}");
+
+        put(&mut snapshot, &certificate("a/ca"));
+        let translation = translate(&snapshot);
+        assert_eq!(["shop.test/", "written.test/"].map(|url| answer(&translation, 80, url)), ["a/web"; 2]);
+        for backend in config(&translation).backends.values() {
+            assert_eq!(backend.tls.as_ref().expect("it has TLS").authorities, ["Secret/a/ca"], "{data}");
         }
     }
 }

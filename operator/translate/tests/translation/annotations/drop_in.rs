@@ -425,19 +425,27 @@ fn host_cannot_have_a_curve_that_its_listener_forbids() {
 }
 
 #[test]
-fn fields_that_older_data_planes_refuse_need_the_switch() {
+fn only_the_headers_for_error_pages_need_the_switch() {
     let data = json!({ "use-gzip": "true", "gzip-disable": "msie6" });
-    let shop =
-        ingress("a/shop", "shop.test/", "web", &[("auth-tls-secret", "a/ca"), ("ssl-ciphers", "AES256")]);
+    let annotations = [
+        ("auth-tls-secret", "a/ca"),
+        ("ssl-ciphers", "AES256"),
+        ("auth-url", "http://next.a.svc/"),
+        ("auth-cache-key", "$http_x_key"),
+        ("custom-http-errors", "404"),
+        ("default-backend", "next"),
+    ];
+    let shop = ingress("a/shop", "shop.test/", "web", &annotations);
     let mut snapshot = cluster(&[shop, certificate("a/ca"), config_map("nginx/settings", &data)]);
     settings(&mut snapshot).common.config_map = Some(key("nginx/settings"));
     for is_drop_in in [false, true] {
         settings(&mut snapshot).is_drop_in = is_drop_in;
         let sent = serde_json::to_string(config(&translate(&snapshot))).expect("it is JSON");
-        assert!(sent.contains("minBytes"), "{sent}");
-        assert_eq!(
-            ["withoutGzip", "verifyDepth", "cipherSuites"].map(|field| sent.contains(field)),
-            [is_drop_in; 3]
-        );
+        for field in
+            ["withoutGzip", "verifyDepth", "cipherSuites", "lifetimes", "tls.client.", "errorResponses"]
+        {
+            assert!(sent.contains(field), "{field}: {sent}");
+        }
+        assert_eq!(sent.contains("transparent"), is_drop_in, "{sent}");
     }
 }

@@ -17,7 +17,7 @@ fn body_settings(translation: &Translation) -> Vec<(Option<u64>, Option<u64>)> {
 #[test]
 fn data_plane_that_refuses_the_buffer_still_has_the_body_limit() {
     let translation = translated(&[ingress("a/app", "x.test/", "web", &[])]);
-    assert_eq!(body_settings(&translation), [(None, MIB), (MIB, None)]);
+    assert_eq!(body_settings(&translation), [(MIB, None), (None, MIB)]);
 }
 
 #[test]

@@ -20,12 +20,8 @@ pub(in crate::ingress_nginx::behavior) fn settings(
     lifetimes: Option<&str>,
 ) -> Option<Value> {
     // The header that the user's name is read from is always part of the key.
-    let key = match draft.template(&key.replace("$remote_user", "$http_authorization")) {
-        // During an upgrade, older data planes would refuse the policy, and with it all requests.
-        Ok(_) if !draft.options.mode.may_use_new_fields => Err("use --ingress-drop-in".to_owned()),
-        key => key,
-    };
-    let key = key
+    let key = draft
+        .template(&key.replace("$remote_user", "$http_authorization"))
         .map_err(|fix| draft.change(name, format!("the responses of the service are not cached: {fix}")))
         .ok()?;
     let parse =

@@ -184,11 +184,9 @@ fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, 
             target["sectionName"] = name.into();
         }
     }
-    // Version 0.1.0 asked for a copy of the CA in a ConfigMap. Without one, translation reads the Secret.
-    let kind = if options.mode.may_use_new_fields { "Secret" } else { "ConfigMap" };
     let validation = Value::from_iter([
         ("hostname", Value::from(tls.hostname.as_deref()?)),
-        ("caCertificateRefs", Value::from(vec![named(kind, &secret.name)])),
+        ("caCertificateRefs", Value::from(vec![named("Secret", &secret.name)])),
     ]);
     Some(Value::from_iter([("targetRefs", Value::from(vec![target])), ("validation", validation)]))
 }

@@ -27,9 +27,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
         draft.change("custom-http-errors", what);
         return None;
     };
-    // An upgrade must not begin to send the credentials of clients there, in cleartext. Older data planes would also refuse the
-    // policy, and with it the body limit.
-    let is_transparent = draft.options.mode.may_use_new_fields;
+    let is_transparent = draft.options.mode.shows_clients_to_error_pages;
     let what = if is_transparent {
         "the Service with the pages gets no request body, and few headers of a refused request; if it fails, its page \
          exceeds 256 KiB, or a snippet returns the status, the client gets the original response"
