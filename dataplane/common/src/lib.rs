@@ -12,7 +12,7 @@ mod token_bucket;
 pub use backoff::Backoff;
 pub use key_exchange::with_post_quantum;
 pub use lock::lock;
-pub use log_filter::{MOVED_MODULES, log_filter, log_variable};
+pub use log_filter::{log_filter, log_variable};
 pub use process::ProcessStats;
 pub use sockets::{file_limit, raise_file_limit, with_ipv4_fallback};
 pub use token_bucket::TokenBucket;

@@ -53,7 +53,7 @@ pub const RELEASE: &str = env!("CARGO_PKG_VERSION");
 /// The state that a data plane reports.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct ClientState {
-    /// Its release. Older ones than 0.1.0 report none.
+    /// Its release.
     pub release: String,
     /// The version that it serves, if any.
     pub version: Option<Version>,
@@ -124,7 +124,8 @@ pub fn hello(state: &ClientState, held: &Inventory) -> Vec<Report> {
     let mut parts = parts.all;
     let last = parts.last_mut().expect("there is always a part");
     let held = std::mem::take(&mut last.held);
-    *last = Report { held, ..report(state) };
+    // An operator of 0.3.0 sends heartbeats only on request.
+    *last = Report { held, wants_heartbeats: true, ..report(state) };
     parts
 }
 

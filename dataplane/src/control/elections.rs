@@ -11,7 +11,7 @@ use postern_common::lock;
 use postern_config::wire::{Bid, Ruling};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
-use tonic::{Code, Status, Streaming};
+use tonic::{Status, Streaming};
 
 use super::channel::Client;
 use super::plane::Plane;
@@ -24,9 +24,8 @@ const RULING_TIMEOUT: Duration = Duration::from_secs(3);
 /// The bids that wait to be sent to one replica, and those that wait for their rulings.
 const QUEUE: usize = 1024;
 const WINDOW: usize = 64;
-/// The pause before a stream is opened again, and the same for an operator that holds no elections.
+/// The pause before a stream is opened again.
 const PAUSE: Duration = Duration::from_millis(200);
-const UNSUPPORTED_PAUSE: Duration = Duration::from_secs(30);
 
 /// Makes the replicas the arbiters of a plane, from its first login until it is dropped.
 pub(super) fn start(plane: &Plane, replicas: Replicas) {
@@ -57,7 +56,7 @@ async fn attend_all(arbiters: Arc<Arbiters>, replicas: Replicas) {
 async fn attend(arbiters: &Arbiters, address: SocketAddr, client: Client) -> SocketAddr {
     let Err(error) = try_attend(arbiters, address, client).await;
     tracing::debug!(%error, %address, "no elections at this replica of the operator");
-    sleep(if error.code() == Code::Unimplemented { UNSUPPORTED_PAUSE } else { PAUSE }).await;
+    sleep(PAUSE).await;
     address
 }
 

@@ -15,7 +15,7 @@ use postern_common::Backoff;
 use postern_config::wire::{self, Relayed, SILENCE_TIMEOUT, Told};
 use tokio::sync::{mpsc, watch};
 use tokio::time::{MissedTickBehavior, interval, sleep, sleep_until, timeout};
-use tonic::{Code, Status};
+use tonic::Status;
 
 use super::channel::Client;
 use super::plane::Plane;
@@ -44,8 +44,6 @@ enum Alone {
     Unconnected,
     #[error("no replica of the operator that this pod reaches is the leader")]
     NoLeader,
-    #[error("the operator is too old to share counts: upgrade it")]
-    Unsupported,
     #[error("the operator did not respond in time")]
     Silent,
     #[error("more keys were admitted than can be told")]
@@ -56,7 +54,7 @@ enum Alone {
 
 impl From<Status> for Alone {
     fn from(status: Status) -> Self {
-        if status.code() == Code::Unimplemented { Self::Unsupported } else { Self::Ended(status) }
+        Self::Ended(status)
     }
 }
 

@@ -129,7 +129,7 @@ impl Stream {
     pub async fn snapshot_with(&mut self, state: &ClientState) -> Result<Result<Snapshot, Status>, Error> {
         let (mut bytes, mut whole) = (Vec::new(), IncomingUpdate::default());
         loop {
-            let part = match timeout(TIMEOUT, self.updates.message()).await? {
+            let part = match timeout(TIMEOUT, self.next_part()).await? {
                 Ok(Some(part)) => part,
                 Ok(None) => return Ok(Err(Status::ok("the stream ended"))),
                 Err(status) => return Ok(Err(status)),
@@ -144,9 +144,19 @@ impl Stream {
         }
     }
 
-    /// Returns whether the stream stays open without a message for this time.
+    /// Returns whether the stream stays open without an update for this time.
     pub async fn is_quiet(&mut self, time: Duration) -> bool {
-        timeout(time, self.updates.message()).await.is_err()
+        timeout(time, self.next_part()).await.is_err()
+    }
+
+    /// Returns the next message that is no heartbeat.
+    async fn next_part(&mut self) -> Result<Option<Update>, Status> {
+        loop {
+            let message = self.updates.message().await?;
+            if message.as_ref().is_none_or(|it| it.heartbeat.is_none()) {
+                return Ok(message);
+            }
+        }
     }
 }
 

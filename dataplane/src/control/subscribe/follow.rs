@@ -98,8 +98,7 @@ impl Subscriber {
         mut client: Client,
     ) -> Result<Subscription, ChannelError> {
         let credential = channel.credential()?;
-        let mut hello = wire::hello(&self.state.borrow(), &self.held.inventory);
-        hello.iter_mut().for_each(|part| part.wants_heartbeats = true);
+        let hello = wire::hello(&self.state.borrow(), &self.held.inventory);
         let (reports, mut sent) = mpsc::channel(8);
         let outgoing = stream::iter(hello).chain(stream::poll_fn(move |cx| sent.poll_recv(cx)));
         let mut request = Request::new(outgoing);
@@ -117,15 +116,14 @@ impl Subscriber {
         let Subscription { address, reports, mut updates, entry } = subscription;
         let (mut incoming, mut retry) =
             (IncomingUpdate::default(), tokio::time::interval(PORT_RETRY_INTERVAL));
-        // An older operator sends no heartbeat, and nothing at all while the configuration is current.
-        let (mut has_heartbeats, mut compare_at) = (false, Instant::now() + wire::HEARTBEAT_INTERVAL);
+        let (mut is_first, mut compare_at) = (true, Instant::now() + wire::HEARTBEAT_INTERVAL);
         let before = self.freshness;
         loop {
             tokio::select! {
                 part = updates.message() => {
                     let Some(part) = part? else { return Ok(None) };
                     if let Some(heartbeat) = part.heartbeat {
-                        if !std::mem::replace(&mut has_heartbeats, true) && is_staler(heartbeat.age(), before) {
+                        if std::mem::take(&mut is_first) && is_staler(heartbeat.age(), before) {
                             self.set_freshness(before);
                             return Err(ChannelError::Stale(heartbeat.age()));
                         }
@@ -140,16 +138,13 @@ impl Subscriber {
                     }
                     // Heartbeats wait behind a large update, so its time is no silence.
                     let Freshness { heard, age, .. } = self.freshness;
-                    self.note_contact(age.filter(|_| has_heartbeats).map(|age| age + heard.elapsed()));
+                    self.note_contact(age.map(|age| age + heard.elapsed()));
                     if !is_complete {
                         continue;
                     }
                 }
                 _ = retry.tick() => if !self.retry_ports().await { continue },
                 () = tokio::time::sleep_until(compare_at) => {
-                    if !has_heartbeats {
-                        self.note_contact(None);
-                    }
                     compare_at = Instant::now() + COMPARE_INTERVAL;
                     let Some(better) = self.replicas.better_than(address, self.freshness) else { continue };
                     if let Some(next) = self.move_to(channel, better).await {

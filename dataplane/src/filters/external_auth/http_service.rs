@@ -8,7 +8,6 @@ use super::body::{PARTIAL_BODY, SentBody};
 use super::spellings::{remove_all_untrusted, remove_untrusted};
 use super::{FilteredRequest, cookies};
 use crate::codec::RequestHeader;
-use crate::codec::fault::Fault;
 use crate::codec::forwarding::is_forwarding_header;
 use crate::codec::headers::lists;
 use crate::codec::local_reply::LocalReply;
@@ -22,9 +21,6 @@ pub(super) struct HttpService {
     pub(super) request_headers: HeaderList,
     /// Headers of its response that the backend gets.
     response_headers: HeaderList,
-    /// Whether a control header is listed among them. Translation rejects that, but a configuration that an older release has
-    /// sent or saved may have one.
-    lists_control_header: bool,
 }
 
 impl HttpService {
@@ -40,20 +36,7 @@ impl HttpService {
             path_prefix: settings.path_prefix.clone(),
             request_headers,
             response_headers: HeaderList::new(&settings.response_headers),
-            lists_control_header: settings
-                .response_headers
-                .iter()
-                .any(|it| HttpAuthService::is_control_header(it)),
         }
-    }
-
-    /// Fails if the Gateway API requires these settings to be rejected.
-    pub(super) fn check(&self) -> Result<(), Fault> {
-        if self.lists_control_header {
-            tracing::debug!("allowedResponseHeaders of an ExternalAuth lists a control header");
-            return Err(Fault::InvalidRule);
-        }
-        Ok(())
     }
 
     pub(super) fn request(&self, request: &FilteredRequest<'_>, body: SentBody) -> Callout {

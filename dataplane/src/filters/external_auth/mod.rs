@@ -224,10 +224,9 @@ impl ExternalAuth {
     /// Fails if the settings cannot be followed.
     fn check(&self) -> Result<(), Fault> {
         match &self.service {
-            Service::Http(service) => service.check(),
             Service::Forward(service) => service.check(),
             Service::AuthRequest(service) => service.check(),
-            Service::Grpc(_) => Ok(()),
+            Service::Http(_) | Service::Grpc(_) => Ok(()),
         }
     }
 

@@ -1,7 +1,7 @@
 //! The cookies of logins: takes them out of requests, reads them, and writes `Set-Cookie`.
 //!
 //! A name is `postern-login-ID-PART`, after a prefix on HTTPS. The parts are `0`, `1` and so on for the pieces of a session, `seen`
-//! for the time of its latest request, `live` and `ended` for its ID, and `flow-NAME` for each login in progress.
+//! for the time of its latest request, `live` for its ID, and `flow-NAME` for each login in progress.
 
 use std::time::Duration;
 

@@ -271,8 +271,7 @@ fn binding(policy: &str, settings: &Oidc) -> [u8; 32] {
     seal::digest(fixed.into_iter().chain(parameters).chain(settings.session.cookie_domain.as_deref()))
 }
 
-/// Returns the digest of the settings that decide who can speak for the issuer. A change ends the sessions that hold it. It
-/// is not part of [`binding`], under which earlier releases open sessions too.
+/// Returns the digest of the settings that decide who can speak for the issuer. A change ends the sessions that hold it.
 fn provider_digest(settings: &Oidc) -> u64 {
     let LoginEndpoints { authorization, token, keys, user_info, end_session: _ } = &settings.endpoints;
     let backend = settings.provider.backend.as_ref().map(ToString::to_string);

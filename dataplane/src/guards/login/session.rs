@@ -30,8 +30,6 @@ const PURPOSE: &str = "session";
 const SEEN: &str = "seen";
 /// The cookie with the ID of a session. Only a callback sets it, so no response that arrives after a logout restores the session.
 const LIVE: &str = "live";
-/// The cookie with the ID of a session that needs no [`LIVE`] and was logged out.
-const ENDED: &str = "ended";
 
 /// What a login has established. Times are milliseconds since 1970. It is not `Debug`, since it holds tokens.
 ///
@@ -57,13 +55,10 @@ pub(crate) struct Session {
     /// Present if it is forwarded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) access_token: Option<String>,
-    /// Whether it is valid only beside the cookie [`LIVE`].
-    #[serde(default)]
+    /// Always true. Without it, data planes of 0.3.0 would accept the session without the cookie [`LIVE`].
     pub(super) needs_mark: bool,
     /// The digest of the way to the provider by which its tokens came.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) provider: Option<u64>,
-    #[serde(default)]
+    pub(super) provider: u64,
     pub(super) user_info: Arc<UserInfo>,
     /// About the bytes that it takes in memory.
     #[serde(skip)]
@@ -120,7 +115,7 @@ impl Login {
             cache.insert(opened.salt, Arc::clone(&session));
             Some(session)
         })?;
-        if session.provider.is_some_and(|digest| digest != self.provider_digest) {
+        if session.provider != self.provider_digest {
             return None;
         }
         let seen = self.settings.session.idle.and_then(|_| {
@@ -141,14 +136,9 @@ impl Login {
             true => !visit.navigates,
             false => session.refresh_token.is_some(),
         };
-        let is_marked = |part: &str| {
-            let id = self
-                .session_cookies(visit)
-                .get(part)
-                .and_then(|id| str::from_utf8(id).ok()?.parse::<u64>().ok());
-            id == Some(session.id)
-        };
-        let is_live = if session.needs_mark { is_marked(LIVE) } else { !is_marked(ENDED) };
+        let live =
+            self.session_cookies(visit).get(LIVE).and_then(|id| str::from_utf8(id).ok()?.parse::<u64>().ok());
+        let is_live = live == Some(session.id);
         let is_valid = is_live && !is_idle && (now < session.expires || goes_on);
         (is_valid && !self.time_left(session).is_zero()).then_some(presented)
     }
@@ -227,11 +217,6 @@ impl Login {
     pub(crate) fn forget(&self, visit: &Visit, out: &mut Vec<HeaderValue>) {
         let cookies = self.session_cookies(visit);
         cookies.delete_pieces(1, out);
-        if let Some(Presented { session, .. }) =
-            self.open(visit).filter(|presented| !presented.session.needs_mark)
-        {
-            cookies.set(ENDED, &session.id.to_string(), self.time_left(&session), out);
-        }
         if cookies.get(SEEN).is_some() {
             cookies.delete(SEEN, out);
         }

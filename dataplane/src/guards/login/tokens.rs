@@ -9,6 +9,7 @@ use serde_json::{Map, Value};
 
 use super::flow::Proof;
 use super::session::MAX_WEIGHT;
+use super::user_info::UserInfo;
 use super::visit::now;
 use super::{Login, Session, seal};
 use crate::guards::provider::{Configuration, Issuer, Rejection, object_size};
@@ -106,8 +107,8 @@ impl Login {
             id_token: None,
             access_token: None,
             needs_mark: true,
-            provider: None,
-            user_info: Arc::default(),
+            provider: self.provider_digest,
+            user_info: Arc::new(UserInfo::Unasked),
             weight: 0,
         };
         self.with_tokens(empty, tokens, config).await
@@ -197,7 +198,6 @@ impl Login {
         session.refresh_token = text("refresh_token")
             .or(session.refresh_token)
             .filter(|_| !self.settings.session.never_refreshes);
-        session.provider = Some(self.provider_digest);
         session.access_token = text("access_token").filter(|_| forwards == Some(ForwardedToken::Access));
         if forwards == Some(ForwardedToken::Access)
             && session.access_token.as_ref().is_none_or(|it| HeaderValue::from_str(it).is_err())

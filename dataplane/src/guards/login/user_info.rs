@@ -29,12 +29,9 @@ const RETRY_AFTER: Duration = Duration::from_secs(30);
 const OUTAGE_GRACE: Duration = Duration::from_secs(5 * 60);
 
 /// What a session has of UserInfo. It is stored in cookies.
-#[derive(Debug, Default, Deserialize, Serialize)]
+#[derive(Debug, Deserialize, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum UserInfo {
-    /// Its tokens come from a release that never asks.
-    #[default]
-    Unsupported,
     /// The ID token had all claims that were used.
     Unasked,
     /// With the time, in milliseconds since 1970.
@@ -74,8 +71,6 @@ impl Completeness {
     ) -> Option<Doubt> {
         let known = self.0.as_deref()?;
         let may_be_missing = |name: &str| match known {
-            // An upgrade ends no session. That release has no policies that inherit.
-            UserInfo::Unsupported => policy.inherits_identity,
             UserInfo::Unasked | UserInfo::Failed(_) => true,
             UserInfo::Answered { left_out, .. } => left_out.iter().any(|outer| is_within(name, outer)),
         };

@@ -1,6 +1,5 @@
 //! What Gateway API v1.7.1 asks of ExternalAuth, in each place where the filter can be: a listener, a rule and a backendRef.
 
-use postern_config::HttpAuthService;
 use postern_dataplane_support::blocking::{Backend, Gateway, config, rule};
 use serde_json::{Value, json};
 
@@ -27,7 +26,6 @@ pub fn gateway(place: &str, filters: &[Value], auth: &Backend, backend: &Backend
     Gateway::with(|_| (), config)
 }
 
-/// The filter is written as release 0.1.0 has saved it, where it meant that all headers are copied.
 #[test]
 fn without_a_list_no_header_is_copied_and_the_client_cannot_forge_one() {
     let auth = service(
@@ -72,18 +70,6 @@ fn header_that_the_services_connection_header_names_is_not_copied() {
         let received = &backend.received()[0];
         assert_eq!((received.header("x-user"), received.header("x-group")), (vec![], vec!["a"]), "{place}");
     }
-}
-
-/// Translation rejects these lists, but an older operator or a saved configuration may have them.
-#[test]
-fn list_with_a_control_header_lets_no_request_pass() {
-    let (auth, backend) = (service(ALLOWED), Backend::echo());
-    let names = HttpAuthService::CONTROL_HEADERS.into_iter().chain(["content_length"]);
-    for (name, place) in names.zip(PLACES.into_iter().cycle()) {
-        let filters = [filter(json!({ "responseHeaders": ["x-user", name] }))];
-        assert_eq!(gateway(place, &filters, &auth, &backend).ask(GET).status, 500, "{name} at {place}");
-    }
-    assert!(backend.received().is_empty());
 }
 
 #[test]

@@ -4,7 +4,7 @@ use postern_dataplane_support::blocking::Gateway;
 use postern_dataplane_support::provider::ISSUER;
 use serde_json::json;
 
-use super::{Browser, NAVIGATION, World, location, until, url};
+use super::{NAVIGATION, World, location, until, url};
 
 #[test]
 fn navigation_logs_in_again_if_the_refresh_fails() {
@@ -49,27 +49,6 @@ fn late_response_undoes_no_logout_and_replaces_no_user() {
     assert_eq!(browser.fetch(&gateway).status, 200);
     browser.keep(&late);
     assert_eq!(browser.fetch(&gateway).status, 401);
-}
-
-#[test]
-fn session_of_an_earlier_release_lasts_until_its_logout() {
-    // It began in 1970 with the refresh token `r`, and has no cookie `live`.
-    const COOKIE: &str = "1.AQABAgMEBQYHCAkKCwwNDg8QERITFBUWF-9l98Zm33JHElidjuQpO5T4iPJO\
-        wcS3dw9xgUWd4LtImphPxrjeUd_Z-fgcpOUpOULSTSJI8_AqDiRiJ_SFBj-8DRvwoX9zEb1\
-        DlJbPrsjADyOC_jr6YIGzt6Oqqln15CZcVHyqJjZixT2axBWTSutqu8O6erO7BZC_GPD43e0";
-    let (world, mut browser) = (World::new(), Browser::default());
-    world.provider.state().refresh_tokens.insert("r".into());
-    let session = json!({ "ttl": 1_u64 << 43, "keys": [vec![7; 32]] });
-    let gateway = world
-        .gateway(json!({ "parameters": [["prompt", "login"]], "forwards": "access", "session": session }));
-    browser.cookies.insert("postern-login-8c221d4250da-0".into(), COOKIE.into());
-    let late = browser.fetch(&gateway);
-    assert_eq!([late.status, browser.fetch(&gateway).status], [200, 200]);
-    browser.open(&gateway, "/oauth2/logout");
-    browser.keep(&late);
-    assert_eq!((browser.fetch(&gateway).status, browser.parts()), (401, vec!["0", "ended"]));
-    world.attempt(&mut browser, &gateway);
-    assert_eq!(browser.fetch(&gateway).status, 200);
 }
 
 #[test]

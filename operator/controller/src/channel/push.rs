@@ -381,7 +381,7 @@ impl Session {
         let mut rate_limit = ReportRateLimit::default();
         let mut next_heartbeat = Instant::now();
         loop {
-            if first.wants_heartbeats && next_heartbeat <= Instant::now() {
+            if next_heartbeat <= Instant::now() {
                 self.send_heartbeat().await?;
                 next_heartbeat = Instant::now() + wire::HEARTBEAT_INTERVAL;
             }
@@ -397,7 +397,7 @@ impl Session {
             }
             tokio::select! {
                 () = sleep_until(ack_deadline.unwrap_or_else(Instant::now)), if ack_deadline.is_some() => return Err(late()),
-                () = sleep_until(next_heartbeat), if first.wants_heartbeats => {}
+                () = sleep_until(next_heartbeat) => {}
                 () = self.updates.closed() => return Ok(()),
                 changed = self.desired.changed() => if changed.is_err() { return Ok(()) },
                 Some(()) = async { self.own.as_mut()?.changed().await.ok() } => {}

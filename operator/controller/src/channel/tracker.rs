@@ -382,9 +382,7 @@ impl Peer {
     }
 
     /// Records the state that the data plane reported.
-    pub fn report(&self, mut state: ClientState) {
-        // An older data plane serves as well with keys of its own, so that is nothing for statuses, Events or alerts.
-        state.refused.retain(|key, _| !matches!(key, ResourceKey::TicketKeys(_)));
+    pub fn report(&self, state: ClientState) {
         let mut gateways = lock(&self.tracker.gateways);
         if let Some(tracked) = gateways.get_mut(&self.gateway) {
             if let Some(peer) = tracked.peers.get_mut(&self.number) {

@@ -59,7 +59,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
             (ListenerSetSpec::KIND, &objects.listener_sets.get(&set)?.metadata)
         }
-        // Older data planes refuse them during every upgrade. The statuses of the policies say so, and nobody has anything to mend.
+        // Older data planes refuse those with a new field until they are replaced, and the statuses of the policies say so.
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
         | ResourceKey::AccessPolicy(_)
@@ -70,15 +70,13 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::RoutePolicies(_) => return None,
         // They serve the listener with its other groups until they are replaced.
         ResourceKey::ListenerGroups(_) => return None,
-        // They present the certificates of the listener until they are replaced.
-        ResourceKey::WildcardCertificates(_) => return None,
-        // They treat cookies as they always have until they are replaced.
-        ResourceKey::DomainLogin(_) => return None,
         ResourceKey::Listener(_)
         | ResourceKey::Backend(_)
         | ResourceKey::Balancing(_)
         | ResourceKey::Zones(_)
         | ResourceKey::Certificate(_)
+        | ResourceKey::WildcardCertificates(_)
+        | ResourceKey::DomainLogin(_)
         | ResourceKey::Authority(_)
         | ResourceKey::AccessLog(_)
         | ResourceKey::Metrics(_)

@@ -94,11 +94,7 @@ impl Source {
         let mut listed = Listed::default();
         for source in sources {
             source.add_to(&mut listed, &namespace).await.inspect_err(|error| {
-                // Log filters may name the released target.
-                tracing::debug!(
-                    target: "postern_controller::watch::order::backlog",
-                    kind = source.kind, namespace, %error, "cannot confirm that a watch is current"
-                );
+                tracing::debug!(kind = source.kind, namespace, %error, "cannot confirm that a watch is current");
                 // The watch would not notice the loss of this permission, since it is resumed without a list.
                 if matches!(error, kube::Error::Api(status) if status.code == 403) {
                     source.restart();

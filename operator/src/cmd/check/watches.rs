@@ -56,7 +56,7 @@ impl Scrape {
         self.judge(NAME, format!("{with_ages} of {} operator replicas checked", self.replicas), stale)
     }
 
-    /// Returns `None` if no replica reports its waiting changes, as older releases do not.
+    /// Returns `None` if no replica reports its waiting changes.
     fn waiting_changes(&self) -> Option<Check> {
         let seen = match self.metrics.iter().filter_map(|(_, text)| longest_wait(text)).max()? {
             0 => "no change is waiting".to_owned(),

@@ -145,23 +145,3 @@ fn loop_compiles_every_crate_unoptimized() {
     names.retain(|name| settings.contains(&format!("\n{name}.opt-level")));
     assert!(names.is_empty(), "optimizing these crates would slow down the first build: {names:?}");
 }
-
-#[test]
-fn released_log_targets_lead_to_modules_that_log() {
-    let folders: BTreeMap<_, _> =
-        crates().into_iter().map(|it| (package_name(&it).replace('-', "_"), it)).collect();
-    for (released, present) in postern_common::MOVED_MODULES {
-        let (name, module) = present.split_once("::").unwrap_or((present, "main"));
-        let path = format!("{}/src/{}", folders[name], module.replace("::", "/"));
-        let file = [format!("{path}.rs"), format!("{path}/mod.rs")]
-            .into_iter()
-            .find(|it| Path::new(ROOT).join(it).exists());
-        let logs = file.is_some_and(|file| {
-            ["error!(", "warn!(", "info!(", "debug!(", "trace!("].iter().any(|it| read(&file).contains(it))
-        });
-        assert!(
-            logs,
-            "`{present}` logs nothing: say in MOVED_MODULES where the lines of `{released}` are written"
-        );
-    }
-}

@@ -61,9 +61,7 @@ impl Order {
             let kinds = batch.stuck_on.clone();
             if !kinds.is_empty() && !self.stuck.contains_key(namespace) {
                 let changes = batch.names().count();
-                // Log filters may name the released target.
                 tracing::warn!(
-                    target: "postern_controller::watch::order::rounds",
                     ?kinds,
                     changes,
                     namespace,

@@ -6,7 +6,7 @@ use postern_config::{Config, Inventory};
 use postern_controller::channel::Limits;
 use tonic::Code;
 
-use super::world::{self, Client, World, within};
+use super::world::{self, Client, World, next_update, within};
 
 /// Returns a data plane that has acknowledged its first configuration.
 async fn follower(world: &World, token: &str) -> Client {
@@ -57,10 +57,10 @@ async fn further_stream_on_the_same_connection_ends_the_one_that_it_replaces() {
         request.metadata_mut().insert("authorization", channel.credential().expect("a token"));
         let mut updates =
             within("subscribing", client.subscribe(request)).await.expect("a stream").into_inner();
-        assert!(matches!(within("an update", updates.message()).await, Ok(Some(_))));
+        assert!(matches!(within("an update", next_update(&mut updates)).await, Ok(Some(_))));
         streams.push(updates);
     }
-    let ended = within("the end", streams[0].message()).await;
+    let ended = within("the end", next_update(&mut streams[0])).await;
     assert_eq!(ended.err().map(|status| status.code()), Some(Code::Aborted));
 }
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_config::{Config, VersionedConfig};
+use postern_config::Config;
 use postern_dataplane::{Plane, Subscriber};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
@@ -150,11 +150,6 @@ async fn ready_pod_is_absent_until_it_reports_or_becomes_unready() {
     for (token, is_absent) in [("shop@a", true), ("shop@b", false)] {
         let mut client = Client::new(&world, token).await;
         let update = client.update().await;
-        assert_eq!(
-            update.version,
-            VersionedConfig::new(&listens(80)).version.as_str(),
-            "an older data plane gets no heartbeat"
-        );
         client.acknowledge(&update).await;
         clients.push(client);
         world.generation(1).await;

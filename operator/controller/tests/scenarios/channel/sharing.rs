@@ -3,15 +3,11 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
-use futures::stream::{self, BoxStream, StreamExt};
-use hyper_util::rt::{TokioExecutor, TokioIo};
-use hyper_util::service::TowerToHyperService;
-use postern_config::wire::{self, Bid, ConfigServer, ConfigService, Relayed, Report, Ruling, Told, Update};
-use postern_config::{Config, Inventory, VersionedConfig};
-use postern_controller::channel::Authority;
+use futures::stream::{self, StreamExt};
+use postern_config::Config;
+use postern_config::wire::{Bid, Told};
 use postern_dataplane::{Channel, Plane, Subscriber, last_good};
 use postern_dataplane_support::{ConfigBuilder, rule};
 use serde_json::json;
@@ -19,11 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
-use tokio_rustls::TlsAcceptor;
-use tonic::{Code, Request, Response, Status, Streaming};
-use tracing::{Event, Level};
-use tracing_subscriber::layer::{Context, Layer, SubscriberExt};
-use tracing_subscriber::util::SubscriberInitExt;
+use tonic::Code;
 
 use super::plane;
 use super::stalls::{let_run, repeat_after_stalls};
@@ -222,80 +214,4 @@ async fn connection_without_a_subscription_cannot_share_or_bid() {
     assert_eq!(refused.err().map(|status| status.code()), Some(Code::Unauthenticated));
     let refused = client.elect(stream::pending::<Bid>()).await;
     assert_eq!(refused.err().map(|status| status.code()), Some(Code::Unauthenticated));
-}
-
-/// Sends a configuration, and counts the attempts to share.
-pub struct OldOperator(pub Arc<AtomicUsize>, pub Config);
-
-impl OldOperator {
-    /// Serves one connection at the returned address, with a CA that replaces that of the world.
-    pub async fn start(self, world: &World) -> SocketAddr {
-        let authority = Authority::new(&["127.0.0.1".into()], SystemTime::now()).expect("certificates");
-        std::fs::write(world.folder.join("ca.crt"), authority.bundle()).expect("a file");
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-        let address = listener.local_addr().expect("an address");
-        let tls = TlsAcceptor::from(authority.server_config().expect("a certificate"));
-        tokio::spawn(async move {
-            let (stream, _) = listener.accept().await.expect("a connection");
-            let stream = TokioIo::new(tls.accept(stream).await.expect("TLS"));
-            let service = TowerToHyperService::new(ConfigServer::new(self));
-            let server = hyper::server::conn::http2::Builder::new(TokioExecutor::new());
-            tokio::spawn(server.serve_connection(stream, service));
-        });
-        address
-    }
-}
-
-#[tonic::async_trait]
-impl ConfigService for OldOperator {
-    type SubscribeStream = BoxStream<'static, Result<Update, Status>>;
-    type ShareStream = stream::Empty<Result<Relayed, Status>>;
-    type ElectStream = stream::Empty<Result<Ruling, Status>>;
-
-    async fn elect(&self, _: Request<Streaming<Bid>>) -> Result<Response<Self::ElectStream>, Status> {
-        Err(Status::unimplemented("this operator holds no elections"))
-    }
-
-    async fn subscribe(
-        &self,
-        reports: Request<Streaming<Report>>,
-    ) -> Result<Response<Self::SubscribeStream>, Status> {
-        let update = wire::update(&Inventory::default(), &VersionedConfig::new(&self.1));
-        let rest = reports.into_inner().filter_map(async |_| None);
-        Ok(Response::new(stream::iter(update).map(Ok).chain(rest).boxed()))
-    }
-
-    async fn share(&self, _: Request<Streaming<Told>>) -> Result<Response<Self::ShareStream>, Status> {
-        self.0.fetch_add(1, Relaxed);
-        Err(Status::unimplemented(""))
-    }
-}
-
-struct Warnings(Arc<AtomicUsize>);
-
-impl<S: tracing::Subscriber> Layer<S> for Warnings {
-    fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
-        let metadata = event.metadata();
-        if *metadata.level() == Level::WARN && metadata.target().ends_with("sharing") {
-            self.0.fetch_add(1, Relaxed);
-        }
-    }
-}
-
-#[tokio::test]
-async fn operator_that_cannot_share_causes_one_warning() {
-    let (attempts, warnings) = <(Arc<AtomicUsize>, Arc<AtomicUsize>)>::default();
-    let _log = tracing_subscriber::registry().with(Warnings(Arc::clone(&warnings))).set_default();
-    let world = World::start().await;
-    let address = OldOperator(Arc::clone(&attempts), limited("one")).start(&world).await;
-    let replica = Replica::start_at(address, world.channel("shop"), Link::Open).await;
-
-    let tried = async {
-        while attempts.load(Relaxed) < 8 {
-            sleep(Duration::from_millis(50)).await;
-        }
-    };
-    within("eight attempts", tried).await;
-    replica.reaches([1, 1, 1]).await;
-    assert_eq!((replica.admits(40).await, warnings.load(Relaxed)), (30, 1));
 }

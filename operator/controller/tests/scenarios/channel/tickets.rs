@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use k8s_openapi::ByteString;
-use postern_config::wire::{self, ClientState, Update};
+use postern_config::wire::Update;
 use postern_config::{Config, TicketKeys, VersionedConfig};
 use postern_controller::channel::{TicketSeeds, TicketStore};
 use postern_controller_support::Cluster;
@@ -54,15 +54,13 @@ async fn each_gateway_with_certificates_gets_ticket_keys_of_its_own() {
 }
 
 #[tokio::test]
-async fn rotation_of_ticket_keys_and_their_refusal_change_no_version_and_no_status() {
+async fn rotation_of_ticket_keys_changes_no_version_and_no_status() {
     let (mut world, config) = (World::start().await, https(&CertificateAuthority::new()));
     world.tickets.send_replace(seeds());
     world.publish(1, config.clone(), Config::default());
-    let mut older = Client::new(&world, "shop").await;
-    let first = older.update().await;
-    let refused = [(KEY.to_owned().into(), "its kind is not supported".into())].into();
-    let report = wire::report(&ClientState { refused, ..Client::state(&first) });
-    older.report(report.clone()).await;
+    let mut client = Client::new(&world, "shop").await;
+    let first = client.update().await;
+    client.acknowledge(&first).await;
     world.generation(1).await;
     world
         .acknowledged(|it| it.is_some_and(|it| it.refused.is_empty() && it.refused_listeners.is_empty()))
@@ -72,10 +70,10 @@ async fn rotation_of_ticket_keys_and_their_refusal_change_no_version_and_no_stat
     for hours in [6, 12] {
         let next = world.tickets.borrow().rotated(SystemTime::now() + hours * HOUR).expect("random numbers");
         world.tickets.send_replace(next);
-        let update = older.update().await;
+        let update = client.update().await;
         assert_eq!((update.set.len(), keys(&update).map(|it| it.keys.len())), (1, Some(3)));
         assert_eq!(update.version, VersionedConfig::new(&config).version.as_str());
-        older.report(report.clone()).await;
+        client.acknowledge(&update).await;
     }
     assert_eq!(acknowledgements.has_changed().ok(), Some(false));
     assert!(world.telemetry.text().lines().any(|line| line == "postern_config_rejects_total 0"));

@@ -334,7 +334,7 @@ impl Client {
 
     /// Returns the next update, or how the stream ended.
     pub async fn next(&mut self) -> Result<Option<Update>, Ended> {
-        within("an update", self.updates.message()).await.map_err(Ended)
+        within("an update", next_update(&mut self.updates)).await.map_err(Ended)
     }
 
     pub fn state(update: &Update) -> ClientState {
@@ -348,6 +348,16 @@ impl Client {
 
     pub async fn report(&self, report: Report) {
         self.reports.send(report).await.expect("the stream is open");
+    }
+}
+
+/// Returns the next message that is no heartbeat.
+pub async fn next_update(updates: &mut Streaming<Update>) -> Result<Option<Update>, Status> {
+    loop {
+        let message = updates.message().await?;
+        if message.as_ref().is_none_or(|it| it.heartbeat.is_none()) {
+            return Ok(message);
+        }
     }
 }
 

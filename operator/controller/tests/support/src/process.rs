@@ -59,14 +59,10 @@ impl Process {
         let config = json!({ "current-context": "it", "clusters": [{ "name": "it", "cluster": { "server": server } }],
             "contexts": [{ "name": "it", "context": { "cluster": "it" } }] });
         std::fs::write(&kubeconfig, config.to_string())?;
-        let help = Command::new(program).args(["operator", "--help"]).output()?.stdout;
         let mut command = Command::new(program);
         command.args(["operator", "--image=postern"]);
         command.args(["--admin=127.0.0.1:0", "--channel-address=127.0.0.1:0"]);
-        // Earlier releases have none of these.
-        for (option, value) in [("--routes-per-namespace", "=100000"), ("--ingress", "")] {
-            command.args(String::from_utf8_lossy(&help).contains(option).then(|| format!("{option}{value}")));
-        }
+        command.args(["--routes-per-namespace=100000", "--ingress"]);
         command.env_clear().env("KUBECONFIG", &kubeconfig).env("RUST_LOG", "error").args(flags);
         let mut process = Self::start(&mut command)?;
         process.kubeconfig = Some(kubeconfig);

@@ -18,7 +18,7 @@ use tokio::time::sleep;
 
 use self::login::{Browser, EXPIRY, Provider};
 use super::plane;
-use super::sharing::{Link, OldOperator, forward};
+use super::sharing::{Link, forward};
 use super::stalls::repeat_after_stalls;
 use super::world::{World, free_port, within};
 
@@ -232,13 +232,4 @@ async fn pod_refreshes_while_the_operator_is_away_and_tells_the_next_one() {
         assert_eq!(site.refreshes(), 1);
     })
     .await;
-}
-
-#[tokio::test]
-async fn pod_refreshes_under_an_operator_without_elections() {
-    let site = Site::start().await;
-    let operator = OldOperator(Arc::default(), site.provider.config(1)).start(&site.worlds[0]).await;
-    let pods = [Pod::start(site.worlds[0].channel("shop"), &[(operator, Link::Open)]).await];
-    race(&pods[0].browsers(1).await[0], &pods).await;
-    assert_eq!((site.refreshes(), pods[0].plane.arbiters()), (1, 0));
 }
