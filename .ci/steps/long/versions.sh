@@ -18,19 +18,11 @@ bundles() {
   GATEWAY_API=v1.4.1 POSTERN_KUBERNETES=1.30.3 on_node bundles e2e/run bundles
 }
 
-# Checks policies, also with the programs of version 0.1.0, and with a data plane of the last revision that had no policies.
-policies() {
-  local released=c1fc5307 older=e00905a6
-  if git cat-file -e "$released^{commit}" 2>/dev/null; then
-    PROFILE=release on_node policies e2e/run "policies --from $released" "policies --from $older older access"
-  else
-    on_node policies e2e/run policies
-    echo "policies with an older data plane and a rollback, since this clone lacks the revision $released" >>"$unchecked"
-  fi
-}
+# Checks Postern's own policies and filters on a real API server.
+policies() { on_node policies e2e/run policies; }
 
 # Upgrades from the last release and rolls back: with guards, logins and Ingresses, and then with lasting connections and layer 4.
 upgrade() {
-  local last=0d233805
+  local last=bb4f25d7
   PROFILE=release on_node upgrade e2e/run "policies --from $last upgrade" "loss --from $last chart-upgraded"
 }

@@ -96,9 +96,9 @@ objectSelector: {}
   expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "postern.serviceAccountName" . }}'
 {{- end -}}
 
-{{/* The namespaces in which the operator may create nothing, as JSON. The default is for `helm upgrade --reuse-values`. */}}
+{{/* The namespaces in which the operator may create nothing, as JSON. */}}
 {{- define "postern.systemNamespaces" -}}
-{{- $refused := dig "systemNamespaces" (list "kube-system" "kube-public" "kube-node-lease") .Values.admissionPolicy }}
+{{- $refused := .Values.admissionPolicy.systemNamespaces | default list }}
 {{- range .Values.rbac.gatewayNamespaces }}
 {{- $refused = without $refused . }}
 {{- end }}

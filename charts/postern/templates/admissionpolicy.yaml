@@ -98,7 +98,7 @@ spec:
         && !(has(variables.pod.volumes) && variables.pod.volumes.exists(it, has(it.hostPath)))
       message: data planes must not use hostNetwork, hostPID, hostIPC or hostPath volumes
     {{- $hostPorts := list }}
-    {{- range concat (dig "hostPorts" (list 80 443) .Values.admissionPolicy) (($parameters.daemonSet | default dict).ports | default list) }}
+    {{- range concat (.Values.admissionPolicy.hostPorts | default list) (($parameters.daemonSet | default dict).ports | default list) }}
     {{- $hostPorts = append $hostPorts (int .) }}
     {{- end }}
     - expression: >-

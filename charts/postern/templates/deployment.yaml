@@ -9,8 +9,7 @@ metadata:
 spec:
   replicas: {{ .Values.operator.replicas }}
   revisionHistoryLimit: {{ .Values.operator.revisionHistoryLimit }}
-  {{- /* The value is missing after an upgrade with --reuse-values, and `default` would replace 0. */}}
-  minReadySeconds: {{ kindIs "invalid" .Values.operator.minReadySeconds | ternary 40 .Values.operator.minReadySeconds }}
+  minReadySeconds: {{ int .Values.operator.minReadySeconds }}
   strategy: {{- toYaml .Values.operator.strategy | nindent 4 }}
   selector:
     matchLabels: {{- include "postern.selectorLabels" . | nindent 6 }}
@@ -74,7 +73,6 @@ spec:
             {{- end }}
             {{- if or .Values.ingress.enabled .Values.ingress.dropIn }}
             - --ingress
-            {{- /* `helm upgrade --reuse-values` keeps the values of a release that had no such key. */}}
             {{- $annotations := .Values.ingress.annotations | default dict }}
             {{- if or $annotations.enabled .Values.ingress.dropIn }}
             - --ingress-annotations

@@ -11,23 +11,17 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::TIMEOUT;
-use super::fixture::{Fixture, HOST, IN_EFFECT, api, request, secret, target};
+use super::fixture::{Fixture, HOST, IN_EFFECT, api, secret, target};
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
-use crate::report::{Report, print_line};
+use crate::report::Report;
 use crate::request::get;
-use crate::skew::data_plane;
 
 const POLICY: (&str, &str) = ("AccessPolicy", "partners");
 const GUARDED: &str = "guarded.test";
 const KEY: &str = "marked-key-of-acme";
 
-/// Runs this part. `older` is an image with a data plane of a version without AccessPolicies.
-pub async fn run(
-    cluster: &Cluster,
-    report: &mut Report,
-    namespace: &str,
-    older: Option<&str>,
-) -> Result<(), Error> {
+/// Runs this part.
+pub async fn run(cluster: &Cluster, report: &mut Report, namespace: &str) -> Result<(), Error> {
     let fixture = Fixture::create(cluster, namespace).await?;
     let (sent, admitted) = (Cell::new(0), Cell::new(0));
     let without_key = async {
@@ -38,7 +32,7 @@ pub async fn run(
         }
     };
     tokio::select! {
-        changed = changes(&fixture, report, older) => changed?,
+        changed = changes(&fixture, report) => changed?,
         () = without_key => {}
     }
     let what = format!("none of {} requests without a key has reached the backend", sent.get());
@@ -46,7 +40,7 @@ pub async fn run(
     Ok(())
 }
 
-async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>) -> Result<(), Error> {
+async fn changes(fixture: &Fixture<'_>, report: &mut Report) -> Result<(), Error> {
     let Fixture { cluster, namespace, address } = *fixture;
     let keyed = async || Ok::<_, Error>(status(address, KEY).await);
     let keyless = async || Ok::<_, Error>(fixture.get(GUARDED, "/").await.status);
@@ -99,20 +93,7 @@ async fn changes(fixture: &Fixture<'_>, report: &mut Report, older: Option<&str>
     report.equal("the policy holds without the operator", (keyless().await?, keyed().await?), (401, 200));
     write_key(fixture, "another").await?;
     report.eventually("a new operator follows the Secret", TIMEOUT, 401, keyed).await?;
-    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await?;
-
-    let Some(image) = older else {
-        print_line("        not checked: the data plane of an older version, which --older IMAGE names");
-        return Ok(());
-    };
-    let ip =
-        data_plane(cluster, namespace, "older", |pod| pod["containers"][0]["image"] = image.into()).await?;
-    let of_older = async |host| Ok::<_, Error>(request(SocketAddr::new(ip, 80), host, "/").await.status);
-    report
-        .eventually("an older data plane serves the open route", TIMEOUT, 200, async || of_older(HOST).await)
-        .await?;
-    report.equal("and responds with 500 on the protected one", of_older(GUARDED).await?, 500);
-    Ok(())
+    cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await
 }
 
 /// Returns the status of a request with a key, or 0 if there is no response.

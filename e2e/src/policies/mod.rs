@@ -9,7 +9,6 @@ mod older;
 pub mod provider;
 mod references;
 mod refreshes;
-mod rollback;
 mod secrets;
 mod status;
 mod tokens;
@@ -30,10 +29,10 @@ pub struct Options {
     /// The parts to run; all but `refreshes` and `upgrade` when none is named
     #[arg(value_enum)]
     parts: Vec<Part>,
-    /// An image of a version without policies, for the parts `older`, `access`, `tokens` and `rollback`, or of one with them for `upgrade`
+    /// An image of the previous release, for the part `upgrade`
     #[arg(long, value_name = "NAME:TAG")]
     older: Option<String>,
-    /// The folder with the charts of that version, for the parts `rollback` and `upgrade`
+    /// The folder with the charts of that release
     #[arg(long, value_name = "FOLDER", requires = "older")]
     older_charts: Option<PathBuf>,
 }
@@ -47,7 +46,7 @@ enum Part {
     Status,
     /// A deleted ConfigMap keeps its last content
     References,
-    /// A data plane that does not know policies
+    /// A data plane refuses a policy
     Older,
     /// An AccessPolicy fails closed
     Access,
@@ -55,9 +54,7 @@ enum Part {
     Tokens,
     /// Events, statuses and logs have no secrets
     Secrets,
-    /// A rule that requires its policy stays closed in a version without policies
-    Rollback,
-    /// Guards, sessions and Ingresses hold during an upgrade from a release with policies, and the rollback
+    /// Guards, sessions and Ingresses hold during an upgrade from the previous release, and the rollback
     Upgrade,
     /// Three replicas lose no session with single-use refresh tokens
     Refreshes,
@@ -86,11 +83,10 @@ pub async fn run(cluster: &Cluster, report: &mut Report, options: &Options) -> R
                 Part::Validation => validation::run(cluster, report, namespace).await,
                 Part::Status => status::run(cluster, report, namespace).await,
                 Part::References => references::run(cluster, report, namespace).await,
-                Part::Older => older::run(cluster, report, namespace, options.older.as_deref()).await,
-                Part::Access => access::run(cluster, report, namespace, options.older.as_deref()).await,
-                Part::Tokens => tokens::run(cluster, report, namespace, options.older.as_deref()).await,
+                Part::Older => older::run(cluster, report, namespace).await,
+                Part::Access => access::run(cluster, report, namespace).await,
+                Part::Tokens => tokens::run(cluster, report, namespace).await,
                 Part::Secrets => secrets::run(cluster, report, namespace).await,
-                Part::Rollback => rollback::run(cluster, report, namespace, release).await,
                 Part::Upgrade => upgrade::run(cluster, report, namespace, release).await,
                 Part::Refreshes => refreshes::run(cluster, report, namespace).await,
                 Part::Limits => limits::run(cluster, report, namespace).await,

@@ -11,13 +11,12 @@ use postern_dataplane_support::provider::KEY;
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
-use super::fixture::{Fixture, HOST, IN_EFFECT, WORKLOAD, api, request, secret, target};
+use super::fixture::{Fixture, HOST, IN_EFFECT, WORKLOAD, api, secret, target};
 use super::provider::{CLIENT, CLIENT_SECRET, Mode, Provider, claims, cookies, issuer, key_set, log_in};
 use super::{TIMEOUT, secrets};
 use crate::cluster::{Cluster, Error, OPERATOR, OPERATOR_NAMESPACE};
-use crate::report::{Report, print_line};
+use crate::report::Report;
 use crate::request::get;
-use crate::skew::data_plane;
 
 const KIND: &str = "AccessPolicy";
 /// The names of the policies and their routes. The first three verify tokens, with keys that are discovered through a Service,
@@ -47,13 +46,8 @@ struct Reference {
     users: &'static [&'static str],
 }
 
-/// Runs this part. `older` is an image with a data plane of a version without AccessPolicies.
-pub async fn run(
-    cluster: &Cluster,
-    report: &mut Report,
-    namespace: &str,
-    older: Option<&str>,
-) -> Result<(), Error> {
+/// Runs this part.
+pub async fn run(cluster: &Cluster, report: &mut Report, namespace: &str) -> Result<(), Error> {
     let fixture = Fixture::create(cluster, namespace).await?;
     let ip = fixture.own_ip().await?;
     let elsewhere = &format!("{namespace}-provider");
@@ -71,7 +65,7 @@ pub async fn run(
         }
     };
     tokio::select! {
-        changed = cluster.with_namespace(elsewhere, matrix.change(report, older)) => changed?,
+        changed = cluster.with_namespace(elsewhere, matrix.change(report)) => changed?,
         () = strangers => {}
     }
     let what = format!("none of {} requests without a valid credential has reached the backend", sent.get());
@@ -90,7 +84,7 @@ fn host(name: &str) -> String {
 }
 
 impl Matrix<'_> {
-    async fn change(&self, report: &mut Report, older: Option<&str>) -> Result<(), Error> {
+    async fn change(&self, report: &mut Report) -> Result<(), Error> {
         self.create(report).await?;
         self.break_references(report).await?;
         self.break_provider(report).await?;
@@ -100,7 +94,7 @@ impl Matrix<'_> {
         let header = token.split('.').next().unwrap_or_default();
         let cookie = session.split(['=', ';']).max_by_key(|part| part.len()).unwrap_or_default();
         secrets::check_unseen(&self.fixture, report, &[header, cookie]).await?;
-        self.replace_pods(report, older).await
+        self.replace_pods(report).await
     }
 
     /// Creates the routes together with their policies, and only then what those refer to.
@@ -211,7 +205,7 @@ impl Matrix<'_> {
         Ok(())
     }
 
-    async fn replace_pods(&self, report: &mut Report, older: Option<&str>) -> Result<(), Error> {
+    async fn replace_pods(&self, report: &mut Report) -> Result<(), Error> {
         let Fixture { cluster, namespace, .. } = self.fixture;
         cluster.kill_pods(OPERATOR_NAMESPACE, OPERATOR).await?;
         self.expect(report, "the policies hold without the operator", ISSUER, ADMITTED).await?;
@@ -219,19 +213,7 @@ impl Matrix<'_> {
         cluster.wait_for_rollout(OPERATOR_NAMESPACE, OPERATOR).await?;
         cluster.wait_for_rollout(namespace, WORKLOAD).await?;
         self.expect(report, "a new data plane of a new operator accepts the same session", ISSUER, ADMITTED)
-            .await?;
-
-        let Some(image) = older else {
-            print_line("        not checked: the data plane of an older version, which --older IMAGE names");
-            return Ok(());
-        };
-        let ip = data_plane(cluster, namespace, "older", |pod| pod["containers"][0]["image"] = image.into())
-            .await?;
-        let address = SocketAddr::new(ip, 80);
-        let open = async || Ok(request(address, HOST, "/").await.status);
-        report.eventually("an older data plane serves the open route", TIMEOUT, 200, open).await?;
-        report.equal("and responds with 500 on the protected ones", statuses(address, &[]).await, CLOSED);
-        Ok(())
+            .await
     }
 
     /// Checks that the routes come to respond like this to requests with the session and with a valid token of an issuer.

@@ -1,4 +1,4 @@
-//! An upgrade from a release that has policies, and the rollback, under load with guards, logins and served Ingresses. Both times,
+//! An upgrade from the previous release, and the rollback, under load with guards, logins and served Ingresses. Both times,
 //! the data planes of one release follow the operator of the other before they are replaced.
 
 mod traffic;

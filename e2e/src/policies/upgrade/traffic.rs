@@ -47,14 +47,11 @@ impl Case {
         ])
     }
 
-    /// Returns the requests that the policies of `newer.yaml` stop, and one that an unknown field must not stop.
-    pub fn of_newer_policies() -> [Self; 4] {
-        let too_large =
-            |host| Self { host, header: Some(("Content-Length", "2048".to_owned())), status: 413 };
+    /// Returns the requests that the policies of `newer.yaml` stop, and one that they let pass.
+    pub fn of_newer_policies() -> [Self; 3] {
         [
             Self { host: "cached.test", header: None, status: 200 },
-            too_large("cached.test"),
-            too_large("limited.test"),
+            Self { host: "cached.test", header: Some(("Content-Length", "2048".to_owned())), status: 413 },
             // The backend has no TLS, so only a request in cleartext would succeed.
             Self { host: "encrypted.test", header: None, status: 502 },
         ]
