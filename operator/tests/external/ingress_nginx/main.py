@@ -137,8 +137,6 @@ class Comparison:
         for proxy, result in results.items():
             verdicts = {it["verdict"] for it in running.verdicts.get(proxy, []) if it["ingress"] == key}
             is_unsupported, is_changed = "unsupported" in verdicts, "changed" in verdicts
-            # The verdicts of `live` are those of the conversion, which has the cache that `live` lacks.
-            is_changed |= proxy == "live" and "auth-cache-key" in case.annotations
             is_served = any(it.is_served for it in clients[proxy].exchanges.values())
             if result == case.expected:
                 for ingress in case.ingresses() if proxy != "nginx" else ():
