@@ -92,7 +92,8 @@ quotas:
   listeners: 5000
   # -- Maximum bytes of certificates and keys in referenced Secrets and ConfigMaps per namespace. The default is 64 MiB
   secretBytes: 67108864
-  # -- The same for all namespaces together. Beyond it, the largest namespaces get equal shares. 0 sets no limit
+  # -- The same for all namespaces together. Beyond it, the largest namespaces get equal shares. 0 stands for a quarter of the
+  # operator's memory limit
   totalSecretBytes: 0
 
 leaderElection:

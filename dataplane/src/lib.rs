@@ -30,7 +30,7 @@ mod tls;
 
 pub use self::control::{Applied, Channel, ChannelError, OpenRequests, Plane, Subscriber, last_good};
 pub use self::listen::DrainingSocket;
-pub use self::net::own_cgroups;
+pub use self::net::{memory_limit, own_cgroups};
 pub use self::settings::{
     AccessLogOutput, Arguments, Binds, BoundPorts, Challenges, ClientAddress, Dns, ForwardedCertificate,
     IngressHeaders, Limits, Location, Options, ProxyProtocolPorts, Settings,

@@ -21,7 +21,7 @@ pub fn gateway(name: &str, class: &str) -> Value {
 /// Returns the spec of parameters with which pods are replaced within seconds. That suffices behind the node's own load balancer,
 /// and suites that test something else need not wait for the defaults.
 pub fn quick_parameters() -> Value {
-    json!({ "dataPlane": { "shutdownDelaySeconds": 3 }, "rollout": { "minReadySeconds": 0 } })
+    json!({ "dataPlane": { "shutdownDelaySeconds": 3, "drainSeconds": 10 }, "rollout": { "minReadySeconds": 0 } })
 }
 
 /// Returns PosternParameters with this spec and a Gateway that refers to them, as YAML.

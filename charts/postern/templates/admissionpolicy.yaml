@@ -137,13 +137,14 @@ spec:
         && has(it.configMap.items) && it.configMap.items.all(item, item.key == 'ca.crt')
         || it.name == 'token' && has(it.projected) && it.projected.sources.all(source, has(source.serviceAccountToken)
         && has(source.serviceAccountToken.audience) && source.serviceAccountToken.audience == 'postern')
-        || it.name == 'state' && has(it.emptyDir)
+        || it.name in ['state', 'uploads'] && has(it.emptyDir)
         || variables.before.exists(old, has(old.volumes) && it in old.volumes))
-      message: the volumes of data planes are limited to their CA bundle, a token for the audience postern, and an emptyDir
+      message: the volumes of data planes are limited to their CA bundle, a token for the audience postern, and emptyDirs
     # A ConfigMap that is mounted over the program would replace it.
     - expression: >-
         variables.own.all(it, !has(it.volumeDevices) && (!has(it.volumeMounts) || it.volumeMounts.all(mount,
-        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern']
+        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern',
+        'uploads:/tmp']
         || variables.earlier.exists(old, has(old.volumeMounts) && mount in old.volumeMounts))))
       message: data planes must mount their volumes at the default paths
     # A data plane sends the file that POSTERN_TOKEN names to its operator.

@@ -16,6 +16,10 @@ pub const MIRRORS: RangeInclusive<i64> = 1..=65_536;
 pub const HEALTH_CHECKS: RangeInclusive<i64> = 1..=65_536;
 /// The memory for request bodies, compression or the cache, in bytes. Less would be a mistyped unit, such as 32m for 32Mi.
 pub const BUFFERED_BYTES: RangeInclusive<i64> = 1024..=1 << 40;
+/// The largest request body that is spooled to a file for an Ingress, in bytes. All such files together have at most twice as much.
+pub const MAX_SPOOLED_BODY: u64 = 8 * 1024 * 1024 * 1024;
+/// The default of `dataPlane.drainSeconds` where clients are refused during a drain, because the next pod has to wait for its end.
+pub const SHORT_DRAIN: i32 = 10;
 
 /// Headers that decide what a message is, where it goes or who has sent it.
 const RESERVED_HEADERS: [&str; 19] = [

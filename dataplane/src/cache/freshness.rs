@@ -62,6 +62,9 @@ impl Freshness {
         let mut initial_age = stated_age(headers).map_or(Duration::ZERO, |age| age + (received - sent));
         let explicit = explicit_lifetime(response, &control, date);
         let lifetime = match explicit {
+            // Express sends `public, max-age=0` with every file. A 304 for the next user would release the headers of this one,
+            // and even the body if the tags of their files are equal.
+            Some(Duration::ZERO) if terms.has_credentials() => return Err(Reason::Credentials),
             Some(lifetime) => {
                 // `Date` has whole seconds, so a fraction is no sign of age.
                 let apparent = now.duration_since(date).unwrap_or_default().as_secs();
@@ -166,11 +169,13 @@ fn bans_gateways(headers: &HeaderMap) -> bool {
     bans("cdn-cache-control")
         || bans("surrogate-control")
         || headers.get_all("x-accel-expires").iter().any(|seconds| seconds == "0")
+        // Its body is not the resource, and each request has to ask whether it may have that.
+        || headers.contains_key("x-accel-redirect")
 }
 
-/// RFC 9111 section 3.5 also accepts `must-revalidate` and `s-maxage=0`, but applications send those with personal responses.
+/// RFC 9111 section 3.5 also accepts `must-revalidate`, but applications send that with personal responses.
 fn is_for_all(control: &CacheControl) -> bool {
-    control.public() || matches!(control.s_maxage(), Ok(Some(1..)))
+    control.public() || matches!(control.s_maxage(), Ok(Some(_)))
 }
 
 fn mentions(headers: &HeaderMap, name: HeaderName, word: &str) -> bool {

@@ -1,5 +1,7 @@
 //! What the client of a request used: its address, the scheme and the port. Behind a proxy, they differ from the connection's.
 
+use std::net::IpAddr;
+
 use http::{HeaderMap, HeaderName};
 use memchr::memrchr;
 use postern_config::Scheme;
@@ -15,6 +17,8 @@ use crate::settings::Settings;
 pub(crate) struct Arrival {
     /// The address of the client, from where `Settings::client_address` says.
     pub(crate) client: Client,
+    /// Whether `client` is a node or a proxy that stands for a client with an unknown address. No list of addresses admits that.
+    pub(crate) is_stand_in: bool,
     /// The scheme of the client's URL.
     pub(crate) scheme: Scheme,
     /// The port that the client has connected to.
@@ -27,7 +31,7 @@ impl Arrival {
     /// Describes a client that has connected to a listener itself.
     #[inline]
     pub(crate) fn direct(client: Client, scheme: Scheme, port: u16) -> Self {
-        Self { client, scheme, port, listener: (scheme, port) }
+        Self { client, is_stand_in: false, scheme, port, listener: (scheme, port) }
     }
 
     /// Describes the peer of a connection as the client.
@@ -51,6 +55,11 @@ impl Arrival {
         if scheme == self.scheme { self.port } else { port_of_host(head, scheme) }
     }
 
+    /// Returns the address for which a guard may spare the client a check; `None` if it is not known.
+    pub(crate) fn own_address(&self) -> Option<IpAddr> {
+        (!self.is_stand_in).then_some(self.client.ip)
+    }
+
     /// Changes the number that other services are told for the listener. URLs keep the client's port.
     pub(crate) fn renumber_listener(&mut self, port: u16) {
         self.listener.1 = port;
@@ -58,7 +67,7 @@ impl Arrival {
 
     /// Returns it with the scheme and the port of the listener, which are nginx's `$scheme` and `$server_port`.
     pub(crate) fn at_listener(self) -> Self {
-        Self::direct(self.client, self.listener.0, self.listener.1)
+        Self { scheme: self.listener.0, port: self.listener.1, ..self }
     }
 }
 

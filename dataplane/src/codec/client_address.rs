@@ -50,6 +50,25 @@ pub(crate) fn find(settings: &Settings, headers: &HeaderMap) -> Option<Client> {
     }
 }
 
+/// Returns whether the headers report a client, and [`find`] has `found` no more than a proxy. A proxy that reports nobody sends
+/// its own request, such as a health check. In place of ingress-nginx the proxy counts as the client, as it does there.
+pub(crate) fn is_unreadable(settings: &Settings, headers: &HeaderMap, found: Option<Client>) -> bool {
+    if settings.ingress_headers.is_some() {
+        return false;
+    }
+    match found {
+        None => {
+            headers.contains_key(FOR)
+                || settings.client_address.header().is_some_and(|name| headers.contains_key(name))
+        }
+        Some(client) => {
+            settings.client_address == ClientAddress::TrustedProxies
+                && settings.trusts(client.ip)
+                && entries(headers).rev().take(MAX_ENTRIES).any(|entry| parse(entry).is_none())
+        }
+    }
+}
+
 /// Returns the entries of all lines of `X-Forwarded-For`.
 #[inline]
 pub(crate) fn entries(headers: &HeaderMap) -> impl DoubleEndedIterator<Item = &[u8]> {

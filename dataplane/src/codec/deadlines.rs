@@ -37,6 +37,10 @@ pub(crate) struct Deadlines {
     moved: AtomicU64,
     /// How many of them are progress.
     least: AtomicU64,
+    /// What the client had used of its timeout when the last of them moved.
+    waited_at_bytes: AtomicU64,
+    /// Whether bytes have moved that `waited_at_bytes` does not account for yet.
+    has_new_bytes: AtomicBool,
     /// The [`Turn`] that `since` belongs to.
     turn: AtomicU8,
     /// Whether the response goes on only when the client has taken more of it.
@@ -45,6 +49,8 @@ pub(crate) struct Deadlines {
     awaits_sender: AtomicBool,
     /// Whether request and response are both open, and neither side owes the next message.
     is_duplex: AtomicBool,
+    /// Whether any part of the request body is progress, however small it is.
+    accepts_heartbeats: AtomicBool,
     /// [`WATCHED`] or [`SILENT`] while a [`SilenceWatch`] takes the idle timeout of the backend, and otherwise 0.
     silence: AtomicU8,
     /// Whether there is a `revocation`, so that finding none takes no lock.
@@ -187,10 +193,13 @@ impl Deadlines {
             client_waited: AtomicU64::new(0),
             moved: AtomicU64::new(0),
             least: AtomicU64::new(1),
+            waited_at_bytes: AtomicU64::new(0),
+            has_new_bytes: AtomicBool::new(false),
             turn: AtomicU8::new(Turn::Backend as u8),
             awaits_reader: AtomicBool::new(false),
             awaits_sender: AtomicBool::new(false),
             is_duplex: AtomicBool::new(false),
+            accepts_heartbeats: AtomicBool::new(false),
             silence: AtomicU8::new(0),
             has_claim: AtomicBool::new(false),
             revocation: Mutex::default(),
@@ -206,6 +215,7 @@ impl Deadlines {
         self.set_request(now, whole);
         self.start_attempt(None);
         self.is_duplex.store(false, Relaxed);
+        self.accepts_heartbeats.store(false, Relaxed);
         self.set_idle(now, idle);
     }
 
@@ -322,6 +332,27 @@ impl Deadlines {
     /// Records that a peer has sent or taken a part of what the gateway waits for. Only enough of it starts the idle timeout anew.
     pub(crate) fn record_bytes(&self, count: u64) {
         self.moved.store(self.moved.load(Relaxed).saturating_add(count), Relaxed);
+        if count > 0 {
+            self.has_new_bytes.store(true, Relaxed);
+        }
+        // Otherwise a sender could keep a response in memory that it does not read.
+        let is_awaited = count > 0 && self.awaits_sender.load(Relaxed) && !self.awaits_reader();
+        if is_awaited && self.accepts_heartbeats.load(Relaxed) {
+            self.record_activity();
+        }
+    }
+
+    /// Returns whether a client whose timeout has expired was still sending, but too little.
+    ///
+    /// Any steady trickle has bytes in the second half of the timeout. Those in the first half may be the last before a pause.
+    pub(crate) fn is_trickle(&self) -> bool {
+        self.moved.load(Relaxed) > 0
+            && self.waited_at_bytes.load(Relaxed) >= self.client_timeout.load(Relaxed) / 2
+    }
+
+    /// Lifts the minimum rate of the request body, so that only a pause counts against its sender.
+    pub(crate) fn accept_heartbeats(&self) {
+        self.accepts_heartbeats.store(true, Relaxed);
     }
 
     /// Returns for how long the exchange has been waiting for nothing but the backend.
@@ -373,6 +404,9 @@ impl Deadlines {
         if has_progress || self.turn.load(Relaxed) != turn as u8 {
             self.begin_turn(turn, has_progress);
         }
+        if !has_progress && self.has_new_bytes.load(Relaxed) {
+            self.note_bytes(turn);
+        }
         let (client, backend) = (self.client_timeout.load(Relaxed), self.backend_timeout.load(Relaxed));
         let timeout = match turn {
             Turn::Backend => backend,
@@ -384,10 +418,21 @@ impl Deadlines {
         self.since.load(Relaxed).saturating_add(timeout)
     }
 
+    /// Records when bytes have moved that are too few to be progress.
+    fn note_bytes(&self, turn: Turn) {
+        let in_turn = match turn {
+            Turn::Client => self.elapsed(Instant::now()).saturating_sub(self.since.load(Relaxed)),
+            Turn::Backend | Turn::Connect | Turn::Either => 0,
+        };
+        self.waited_at_bytes.store(self.client_waited.load(Relaxed).saturating_add(in_turn), Relaxed);
+        self.has_new_bytes.store(false, Relaxed);
+    }
+
     fn begin_turn(&self, turn: Turn, has_progress: bool) {
         let (now, since) = (self.elapsed(Instant::now()), self.since.load(Relaxed));
         if has_progress {
             self.moved.store(0, Relaxed);
+            self.has_new_bytes.store(false, Relaxed);
             self.client_waited.store(0, Relaxed);
         } else if self.turn.load(Relaxed) == Turn::Client as u8 {
             let waited = self.client_waited.load(Relaxed).saturating_add(now.saturating_sub(since));
@@ -505,6 +550,41 @@ mod tests {
             }
         };
         assert_eq!(expiry(NO_TIMEOUT, trickle).await, Some(210));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn few_bytes_are_a_trickle_only_if_they_keep_coming() {
+        for (pauses, expected) in [(&[][..], false), (&[1], false), (&[3, 3, 3], true), (&[9], true)] {
+            let (deadlines, limits) =
+                (Deadlines::new(), Limits { client_idle: seconds(10), ..Limits::default() });
+            deadlines.start(Instant::now(), None, IdleTimeout::of_client(&limits));
+            deadlines.set_awaits_sender(true);
+            let sending = async {
+                for pause in pauses {
+                    sleep(seconds(*pause)).await;
+                    deadlines.record_bytes(1);
+                }
+            };
+            let timer = pin!(sleep(Duration::ZERO));
+            let ((), expired) = tokio::join!(biased; sending, deadlines.expired(timer));
+            assert_eq!((expired, deadlines.is_trickle()), (Expired::Idle, expected), "{pauses:?}");
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn heartbeats_are_progress_unless_the_client_has_to_read() {
+        for (awaits_reader, expected) in [(false, 30), (true, 10)] {
+            let heartbeats = async |deadlines: &Deadlines, _: &Limits| {
+                deadlines.accept_heartbeats();
+                deadlines.set_awaits_reader(awaits_reader);
+                deadlines.suspend_attempt();
+                for _ in 0..5 {
+                    sleep(seconds(4)).await;
+                    deadlines.record_bytes(1);
+                }
+            };
+            assert_eq!(expiry(NO_TIMEOUT, heartbeats).await, Some(expected));
+        }
     }
 
     #[tokio::test(start_paused = true)]

@@ -14,8 +14,10 @@ pub(crate) enum Fault {
     Malformed(&'static str),
     /// 431: the head exceeds the limit.
     HeadTooLarge,
-    /// 408: the head, or the next part of the body, did not arrive in time.
+    /// 408: the head did not arrive in time, or the body arrives below the minimum rate.
     ClientTooSlow,
+    /// 408: the body has stopped arriving.
+    ClientSilent,
     /// 405: the method is not supported.
     Method,
     /// 501: the transfer coding is not supported.
@@ -93,6 +95,8 @@ pub(crate) enum Fault {
     Unreadable(String),
     /// 502: the endpoint has reset the stream with this code. A gRPC call is reset with the same.
     Reset(Reason),
+    /// 502: the `X-Accel-Redirect` of the endpoint is not followed, for this reason.
+    InternalRedirect(&'static str),
     /// 504: a timeout of the rule expired, that of the request or that of an attempt.
     Timeout,
     /// 504: no data moved for too long while the endpoint was expected to act.
@@ -109,7 +113,7 @@ impl Fault {
 
     /// Returns whether either side has taken too long.
     pub(crate) fn is_timeout(&self) -> bool {
-        matches!(self, Self::Timeout | Self::Idle | Self::ClientTooSlow)
+        matches!(self, Self::Timeout | Self::Idle | Self::ClientTooSlow | Self::ClientSilent)
     }
 
     /// Returns the status of the response; `None` if the client is gone.
@@ -117,7 +121,7 @@ impl Fault {
         Some(match self {
             Self::Malformed(_) => StatusCode::BAD_REQUEST,
             Self::HeadTooLarge => StatusCode::REQUEST_HEADER_FIELDS_TOO_LARGE,
-            Self::ClientTooSlow => StatusCode::REQUEST_TIMEOUT,
+            Self::ClientTooSlow | Self::ClientSilent => StatusCode::REQUEST_TIMEOUT,
             Self::Method => StatusCode::METHOD_NOT_ALLOWED,
             Self::TransferCoding => StatusCode::NOT_IMPLEMENTED,
             Self::Version => StatusCode::HTTP_VERSION_NOT_SUPPORTED,
@@ -143,7 +147,9 @@ impl Fault {
             Self::Overload | Self::StreamRefused | Self::ConnectionLimit | Self::BackendLimit => {
                 StatusCode::SERVICE_UNAVAILABLE
             }
-            Self::Connect(_) | Self::Tls(_) | Self::Reset(_) => StatusCode::BAD_GATEWAY,
+            Self::Connect(_) | Self::Tls(_) | Self::Reset(_) | Self::InternalRedirect(_) => {
+                StatusCode::BAD_GATEWAY
+            }
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Unreadable(_) => {
                 StatusCode::BAD_GATEWAY
             }
@@ -159,7 +165,7 @@ impl Fault {
             Self::Unauthenticated | Self::CertificateRevoked => Code::Unauthenticated,
             Self::AddressDenied | Self::CsrfDenied | Self::Forbidden => Code::PermissionDenied,
             Self::ClientGone => Code::Cancelled,
-            Self::ClientTooSlow | Self::Timeout | Self::Idle => Code::DeadlineExceeded,
+            Self::ClientTooSlow | Self::ClientSilent | Self::Timeout | Self::Idle => Code::DeadlineExceeded,
             Self::HeadTooLarge | Self::BodyTooLarge => Code::ResourceExhausted,
             Self::RateLimited(_) | Self::ConcurrencyLimited(_) => Code::ResourceExhausted,
             Self::NoRoute | Self::Method | Self::TransferCoding | Self::Version => Code::Unimplemented,
@@ -179,7 +185,7 @@ impl Fault {
             Self::BufferFull | Self::BackendLimit | Self::ProviderUnavailable | Self::LimitService => {
                 Code::Unavailable
             }
-            Self::Connect(_) | Self::Tls(_) => Code::Unavailable,
+            Self::Connect(_) | Self::Tls(_) | Self::InternalRedirect(_) => Code::Unavailable,
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Unreadable(_) => {
                 Code::Unavailable
             }
@@ -198,6 +204,7 @@ impl Fault {
             Self::Malformed(_) => "malformed_request",
             Self::HeadTooLarge => "head_too_large",
             Self::ClientTooSlow => "client_too_slow",
+            Self::ClientSilent => "client_silent",
             Self::Method => "method_not_served",
             Self::TransferCoding => "coding_not_served",
             Self::Version => "version_not_served",
@@ -233,6 +240,7 @@ impl Fault {
             | Self::Upstream(_)
             | Self::Unreadable(_)
             | Self::Reset(_) => "upstream",
+            Self::InternalRedirect(_) => "internal_redirect",
             Self::Timeout => "timeout",
             Self::Idle => "idle",
             Self::ClientGone => "client_gone",
@@ -250,6 +258,7 @@ impl Fault {
             | Self::Unprocessed(cause)
             | Self::Upstream(cause)
             | Self::Unreadable(cause) => Some(cause),
+            Self::InternalRedirect(cause) => Some(cause),
             Self::Reset(reason) => Some(reason.description()),
             _ => None,
         }
@@ -267,6 +276,7 @@ impl Fault {
             Self::Malformed(_)
                 | Self::HeadTooLarge
                 | Self::ClientTooSlow
+                | Self::ClientSilent
                 | Self::Method
                 | Self::TransferCoding
                 | Self::Version
@@ -281,7 +291,7 @@ impl fmt::Display for Fault {
         f.write_str(match self {
             Self::Malformed(what) => what,
             Self::HeadTooLarge => "the request line or headers are too large",
-            Self::ClientTooSlow => "the request did not arrive in time",
+            Self::ClientTooSlow | Self::ClientSilent => "the request did not arrive in time",
             Self::Method => "the method is not supported",
             Self::TransferCoding => "the transfer coding is not supported",
             Self::Version => "the HTTP version is not supported",
@@ -314,6 +324,7 @@ impl fmt::Display for Fault {
             Self::Stale(_) | Self::Unprocessed(_) | Self::Upstream(_) | Self::Unreadable(_) => {
                 "the backend sent an invalid response"
             }
+            Self::InternalRedirect(_) => "the backend named a path that cannot be served",
             Self::Reset(_) => "the backend reset the request",
             Self::Timeout | Self::Idle => "the backend did not respond in time",
             Self::ClientGone => "the client has disconnected",

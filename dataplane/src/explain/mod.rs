@@ -152,7 +152,8 @@ impl Explainer {
         let Some(chain) = chain else { return Vec::new() };
         let mut verdicts = Verdicts::new(&chain, client, |_| false);
         for policy in &chain.policies {
-            if let Err(fault) = verdicts.screen(policy) {
+            let by_rules = || client.map_or(Ok(()), |client| policy.screen_connection(client));
+            if let Err(fault) = verdicts.screen(policy).and_then(|()| by_rules()) {
                 verdicts.refuse(policy, None, fault.reason());
                 if !policy.settings.audits {
                     return verdicts.judgments;

@@ -6,7 +6,7 @@ use bytes::BytesMut;
 use http::{HeaderMap, Method, Version, header};
 use postern_config::access::Claims;
 use postern_config::routing::{TextMatcher, TextPattern};
-use postern_config::{Authentication, ClientValidation, Method as Kind, Scheme};
+use postern_config::{Audiences, Authentication, ClientValidation, Method as Kind, Scheme};
 use serde_json::{Map, Value};
 
 use super::UNKNOWN;
@@ -72,6 +72,8 @@ pub(super) enum Unaccepted {
     Issuer(String),
     #[error("the claim `aud` does not name {}", .0.join(" or "))]
     Audience(Vec<String>),
+    #[error("the token has the claim `aud`, and `audiences` is not set")]
+    UnexpectedAudience,
     #[error("the listener verifies certificates with other CAs")]
     OtherAuthorities,
     #[error("--user, which stands for the subject of the certificate, does not match `subjectPattern`")]
@@ -200,13 +202,13 @@ impl Identity<'_> {
         match &method.method {
             Kind::Jwt(jwt) => Some(self.token(&jwt.provider.issuer, &jwt.audiences)),
             Kind::Oidc(login) => {
-                Some(self.token(&login.provider.issuer, std::slice::from_ref(&login.client_id)))
+                Some(self.token(&login.provider.issuer, &Audiences::Listed(vec![login.client_id.clone()])))
             }
             Kind::Basic(_) | Kind::ApiKey(_) | Kind::ClientCertificate | Kind::ClientCertificateOf(_) => None,
         }
     }
 
-    fn token(self, issuer: &str, audiences: &[String]) -> Result<Claims, Unaccepted> {
+    fn token(self, issuer: &str, audiences: &Audiences) -> Result<Claims, Unaccepted> {
         if !self.is_given() {
             return Err(Unaccepted::NoToken);
         }
@@ -217,11 +219,16 @@ impl Identity<'_> {
         if claims.entry("iss").or_insert_with(|| issuer.into()) != issuer {
             return Err(Unaccepted::Issuer(issuer.into()));
         }
-        if let Some(first) = audiences.first() {
-            let given = claims.entry("aud").or_insert_with(|| first.as_str().into());
-            let given = given.as_array().map_or(std::slice::from_ref(&*given), Vec::as_slice);
-            if !audiences.iter().any(|wanted| given.iter().any(|given| given == wanted)) {
-                return Err(Unaccepted::Audience(audiences.into()));
+        if let Audiences::Listed(listed) = audiences {
+            if let Some(first) = listed.first() {
+                claims.entry("aud").or_insert_with(|| first.as_str().into());
+            }
+            if !audiences.accept(claims.get("aud")) {
+                return Err(if listed.is_empty() {
+                    Unaccepted::UnexpectedAudience
+                } else {
+                    Unaccepted::Audience(listed.clone())
+                });
             }
         }
         Ok(Claims::of_token(claims))

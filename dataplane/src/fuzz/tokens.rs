@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use http::{HeaderValue, Uri};
+use postern_config::Audiences;
 use postern_config::access::{Claims, key_set};
 use ring::hmac;
 use serde_json::json;
@@ -17,8 +18,9 @@ const SECRET: [u8; 32] = [7; 32];
 /// The time, in seconds since 1970.
 const NOW: f64 = 1000.0;
 
-static RULES: LazyLock<Rules> =
-    LazyLock::new(|| Rules::new(ISSUER, &["a".into()], &[], Duration::ZERO).expect("valid rules"));
+static RULES: LazyLock<Rules> = LazyLock::new(|| {
+    Rules::new(ISSUER, Audiences::Listed(vec!["a".into()]), &[], Duration::ZERO).expect("valid rules")
+});
 
 fn signed(header: &[u8], claims: &[u8], secret: &[u8]) -> Vec<u8> {
     let message = [header, claims].map(|it| BASE64_URL_SAFE_NO_PAD.encode(it)).join(".");

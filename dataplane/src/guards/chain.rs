@@ -60,7 +60,11 @@ impl Chain {
                 let sources = guards
                     .iter()
                     .map(|heir| guards.iter().position(|guard| Some(guard.name) == heir.identity_from));
-                (guards.iter().map(|guard| find(guard.name)).collect(), sources.collect())
+                let policies = guards.iter().map(|guard| match guard.obstacle {
+                    Some(obstacle) => Arc::new(Policy::closed(guard.name, guard.policy.closed_by(obstacle))),
+                    None => find(guard.name),
+                });
+                (policies.collect(), sources.collect())
             }
             Err(cause) => (Box::from([unmet(cause)]), Box::from([None])),
         };
@@ -96,7 +100,7 @@ impl Chain {
         refusal: &mut Refusal,
     ) -> Result<(), Fault> {
         for policy in &self.policies {
-            if let Err(fault) = policy.screen(client)
+            if let Err(fault) = policy.screen_connection(client)
                 && refusal.record(policy, fault.reason(), metrics)
             {
                 return Err(fault);
@@ -107,7 +111,7 @@ impl Chain {
 
     /// Returns whether a policy refuses the connections of a client. Counts nothing.
     pub(crate) fn refuses(&self, client: IpAddr) -> bool {
-        self.policies.iter().any(|it| !it.settings.audits && it.screen(client).is_err())
+        self.policies.iter().any(|it| !it.settings.audits && it.screen_connection(client).is_err())
     }
 }
 

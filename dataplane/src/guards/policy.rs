@@ -109,6 +109,17 @@ impl Policy {
         Self { name: name.into(), fault: Some(cause), ..Self::default() }
     }
 
+    /// Compiles a policy that has a fault and no check. It refuses all requests that are not exempt.
+    pub(super) fn closed(name: &str, settings: AccessPolicy) -> Self {
+        Self {
+            name: name.into(),
+            checks: Checks::new(&settings).unwrap_or_default(),
+            fault: settings.fault.as_ref().map(|fault| fault.message.clone()),
+            settings: Arc::new(settings),
+            ..Self::default()
+        }
+    }
+
     /// Returns whether a request may have to wait for it.
     pub(super) fn may_wait(&self) -> bool {
         self.external.is_some()
@@ -157,6 +168,12 @@ impl Policy {
                 remove_header(request, &name);
             }
         }
+    }
+
+    /// Applies all that can be checked of a connection or a datagram.
+    pub(crate) fn screen_connection(&self, client: IpAddr) -> Result<(), Fault> {
+        self.screen(client)?;
+        if self.checks.admits_connection(client) { Ok(()) } else { Err(Fault::AddressDenied) }
     }
 
     /// Applies what needs no more than the address of the client.

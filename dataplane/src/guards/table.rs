@@ -6,7 +6,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock};
 
 use foldhash::{HashMap, HashSet};
-use postern_config::{AccessPolicy, BackendKey, Config, Guards, PolicyName, SharedMap};
+use postern_config::access::HeaderList;
+use postern_config::{AccessPolicy, BackendKey, Config, Guards, PolicyName, RouteName, SharedMap};
 
 use super::login::{self, Jar};
 use super::provider::Providers;
@@ -23,6 +24,10 @@ pub(crate) struct GuardTable {
     listeners: Arc<HashMap<Box<str>, usize>>,
     /// Whether any policy writes a header.
     pub(crate) writes_headers: bool,
+    /// Whether the chain of any rule can depend on more of its listener than the policies.
+    depends_on_listeners: bool,
+    /// The compiled `Config::identity_headers`.
+    identity_headers: SharedMap<RouteName, Arc<Vec<Removal>>>,
     /// The [`login::owner`] of the cookies of each login; `None` if there is none.
     logins: Option<Arc<HashSet<Vec<u8>>>>,
     /// Whether a backend is another Gateway that needs the cookies of its login.
@@ -33,12 +38,15 @@ pub(crate) struct GuardTable {
     of_rules: RwLock<HashMap<ChainKey, Arc<Chain>>>,
 }
 
+/// The listener and the index of a rule, and the headers that it removes there.
+type Removal = (String, usize, HeaderList);
+
 /// What tells the chains of rules apart.
 #[derive(Eq, Hash, PartialEq)]
 struct ChainKey {
     /// The index of the listener, if it names a policy.
     listener: Option<usize>,
-    /// The address of its settings, if the rule matches headers, which the listener's filters may write.
+    /// The address of its settings, if they matter: its filters may write a header that is read, and it may hide clients.
     filters: Option<usize>,
     /// The ID of the rule's guards.
     rule: u64,
@@ -91,7 +99,21 @@ impl GuardTable {
             true => cookie_owners(config),
             false => self.logins.clone(),
         };
+        let mut identity_headers = self.identity_headers.clone();
+        for change in self.config.identity_headers.changes(&config.identity_headers) {
+            let Some(entries) = change.new else {
+                identity_headers.remove(change.key);
+                continue;
+            };
+            let removals = entries
+                .iter()
+                .map(|entry| (entry.listener.clone(), entry.rule, HeaderList::new(&entry.names)));
+            identity_headers.insert(change.key.clone(), Arc::new(removals.collect()));
+        }
         Self {
+            depends_on_listeners: !config.hidden_clients.is_empty()
+                || writes_headers && config.listeners.values().any(|listener| !listener.filters.is_empty()),
+            identity_headers,
             config: Arc::clone(config),
             policies,
             of_listeners: listeners.iter().map(|_| OnceLock::new()).collect(),
@@ -109,6 +131,28 @@ impl GuardTable {
     pub(crate) fn take_cookies(&self, request: &mut RequestHeader) -> Option<Jar> {
         let logins = self.logins.as_ref()?;
         Jar::take(request, |owner| logins.contains(owner))
+    }
+
+    /// Returns the headers that the backend of a rule trusts, and that no guard of this rule writes.
+    #[inline]
+    pub(crate) fn identity_headers(
+        &self,
+        listener: &str,
+        route: &RouteName,
+        rule: usize,
+    ) -> Option<&HeaderList> {
+        if self.identity_headers.is_empty() {
+            return None;
+        }
+        let mut removals = self.identity_headers.get(route)?.iter();
+        removals.find(|(name, index, _)| *index == rule && name == listener).map(|(.., headers)| headers)
+    }
+
+    /// Returns whether the requests of a port have the address of a node or a proxy in place of the client's.
+    #[inline]
+    pub(crate) fn hides_clients(&self, port: u16) -> bool {
+        let all = &self.config.hidden_clients;
+        !all.is_empty() && all.values().any(|hidden| hidden.of_requests.contains(&port.into()))
     }
 
     /// Returns the policies with a login that another Gateway applies behind a backend, which is named `namespace/name:port`.
@@ -142,7 +186,8 @@ impl GuardTable {
         let Some(rule) = rule else {
             return Some(Arc::clone(self.of_listeners[index?].get_or_init(compile)));
         };
-        let settings = rule.matched.first().and_then(|_| self.config.listeners.get(listener));
+        let matters = self.depends_on_listeners || !rule.matched.is_empty();
+        let settings = if matters { self.config.listeners.get(listener) } else { None };
         let key = ChainKey {
             listener: index,
             filters: settings.map(|settings| Arc::as_ptr(settings).addr()),

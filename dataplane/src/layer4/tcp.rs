@@ -138,6 +138,10 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     if let Tls::Cancel { request, .. } = &connection.tls {
         return cancel(&endpoint, request, shared.settings.limits.handshake).await;
     }
+    if matches!(connection.tls, Tls::Passthrough(_)) {
+        connection.conn.set_passthrough();
+        endpoint.set_passthrough();
+    }
     let connected = Instant::now();
     lineage.observe(&in_flight, Outcome::Begun, &shared.dialer);
     let idle = shared.settings.limits.tunnel_idle;

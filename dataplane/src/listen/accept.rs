@@ -108,6 +108,9 @@ fn accept(listener: &Socket) -> io::Result<(std::net::TcpStream, SocketAddr)> {
 
 fn admit(worker: &WorkerContext, tcp: std::net::TcpStream, client: SocketAddr, port: u16, drain: &Drain) {
     let shared = worker.shared();
+    if !shared.settings.source_ranges.admit(client.ip()) {
+        return refusals::connection(&shared.metrics, "source_ranges", port, client);
+    }
     if shared.overload.stops(Step::Connections) {
         return refusals::connection(&shared.metrics, "overload", port, client);
     }

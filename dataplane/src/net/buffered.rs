@@ -26,6 +26,8 @@ pub(crate) struct Buffered {
     pub(crate) bytes_read: u64,
     /// Whether the last read suggests that much more has arrived: see [`is_bulk`].
     pub(super) is_bulk: bool,
+    /// Whether the peer encrypts what it sends, and the gateway does not decrypt it.
+    pub(super) is_passthrough: bool,
     /// The timer of [`Buffered::poll_broken`]. Boxed, since few connections need it.
     next_probe: Option<Pin<Box<Sleep>>>,
     /// Watches the kernel's receive buffer, if the container has a memory limit.
@@ -94,6 +96,7 @@ impl Buffered {
             out: WriteBuffer::default(),
             bytes_read: 0,
             is_bulk: false,
+            is_passthrough: false,
         }
     }
 

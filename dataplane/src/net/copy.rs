@@ -168,7 +168,7 @@ async fn copy(from: &Conn, to: &Conn) -> Result<(), CopyError> {
         let mut buffer = BytesMut::new();
         let mut spliced = 0;
         let mut is_open = poll_fn(|cx| {
-            spliced = from.splice(&to, u64::MAX, &mut buffer, cx)?;
+            spliced = from.splice(&to, &mut buffer, cx)?;
             match spliced + buffer.len() {
                 0 => pin!(from.read_up_to(room, &mut buffer)).poll(cx),
                 _ => Poll::Ready(Ok(true)),

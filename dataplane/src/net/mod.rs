@@ -35,8 +35,8 @@ pub(crate) use self::inbound::{
 };
 pub(crate) use self::limits::{ClientPermit, Connections, Permit, Refused, client_key};
 pub(crate) use self::log_limit::{LogLimit, LogLimits};
-pub use self::overload::own_cgroups;
-pub(crate) use self::overload::{Overload, Step, memory_limit};
+pub(crate) use self::overload::{Overload, Step};
+pub use self::overload::{memory_limit, own_cgroups};
 pub(crate) use self::socket::{MAX_HELLO, Socket, limit_unsent, notice_vanished};
 pub(crate) use self::spare::recycle;
 pub(crate) use self::stream::{Attachment, Conn};

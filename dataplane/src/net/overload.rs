@@ -193,7 +193,7 @@ fn read_bytes(file: &Path) -> Option<u64> {
 }
 
 /// Returns the lowest memory limit of these control groups in bytes, if any has one.
-pub(crate) fn memory_limit(groups: &[PathBuf]) -> Option<u64> {
+pub fn memory_limit(groups: &[PathBuf]) -> Option<u64> {
     groups.iter().filter_map(|group| VERSIONS.iter().find_map(|version| version.limit(group))).min()
 }
 

@@ -1,4 +1,6 @@
-//! Passes bytes from one cleartext connection to another through a pipe, without copying them (design/memory.md).
+//! Passes the bytes of TLS passthrough from one connection to another through a pipe, without copying them (design/memory.md).
+//!
+//! Cleartext is always copied. A sender on this machine may pass the pages of a file, which would change under a slow receiver.
 //!
 //! A pipe is lent for one step that never waits, and is empty afterwards. So no connection holds one, however slow its peer is.
 
@@ -59,30 +61,23 @@ impl Slot {
 }
 
 impl Conn {
-    /// Returns whether the connection has no TLS that the gateway terminates.
-    pub(crate) fn is_cleartext(&self) -> bool {
-        matches!(self.io().transport, Transport::Tcp(_))
+    /// Records that the peer encrypts what it sends, and the gateway does not decrypt it. Only such bytes are spliced.
+    pub(crate) fn set_passthrough(&self) {
+        self.io().is_passthrough = true;
     }
 
-    /// Passes up to `most` bytes that have arrived on to another connection, without waiting, and returns their number. Those
-    /// that the receiver does not take at once are left in `rest`, as if they were read. So is the first byte beyond `most`,
-    /// which shows that the peer has sent more.
+    /// Passes bytes that have arrived on to another connection, without waiting, and returns their number. Those that the
+    /// receiver does not take at once are left in `rest`, as if they were read.
     ///
-    /// Does nothing after a small read, if bytes wait in `rest` or in a buffer of the connections, if one of them has TLS, or if
-    /// there is no pipe. An ordinary read has to follow then, and also decides whether the stream is empty or has ended: `splice`
+    /// Does nothing without [`Self::set_passthrough`], after a small read, if bytes wait in `rest` or in a buffer, or if there
+    /// is no pipe. An ordinary read has to follow then, and also decides whether the stream is empty or has ended: `splice`
     /// says the same at urgent data. Fails if this connection has. A failure of the receiver shows when `rest` is written to it.
-    pub(crate) fn splice(
-        &self,
-        to: &Self,
-        most: u64,
-        rest: &mut BytesMut,
-        cx: &mut Context<'_>,
-    ) -> io::Result<usize> {
+    pub(crate) fn splice(&self, to: &Self, rest: &mut BytesMut, cx: &mut Context<'_>) -> io::Result<usize> {
         let mut from = self.io();
-        if !from.is_bulk {
+        if !(from.is_passthrough && from.is_bulk) {
             return Ok(0);
         }
-        step(&POOL, &mut from, &mut to.io(), most, rest, cx)
+        step(&POOL, &mut from, &mut to.io(), rest, cx)
     }
 }
 
@@ -91,7 +86,6 @@ fn step(
     pool: &[Mutex<Slot>],
     from: &mut Buffered,
     to: &mut Buffered,
-    most: u64,
     rest: &mut BytesMut,
     cx: &mut Context<'_>,
 ) -> io::Result<usize> {
@@ -107,8 +101,7 @@ fn step(
     let Some(mut slot) = pool.iter().find_map(|slot| slot.try_lock().ok()) else { return Ok(0) };
     let Some((mut reader, writer)) = slot.take() else { return Ok(0) };
 
-    let most = usize::try_from(most).unwrap_or(usize::MAX);
-    let room = most.saturating_add(1).min(step_size(receiver, from.meter.as_ref()));
+    let room = step_size(receiver, from.meter.as_ref());
     if let Some(meter) = &mut from.meter {
         meter.prepare_read(room, &sender.tcp().into());
     }
@@ -133,7 +126,7 @@ fn step(
     }
 
     let before = receiver.sent();
-    let sent = receiver.splice_from(reader.as_fd(), count.min(most));
+    let sent = receiver.splice_from(reader.as_fd(), count);
     let passed = (receiver.sent() - before) as usize;
     let mut left = BytesMut::zeroed(count - passed);
     reader.read_exact(&mut left)?;
@@ -200,14 +193,14 @@ mod tests {
         }
 
         /// Sends one packet, and returns what a step has passed on and what it has left.
-        async fn pass(&mut self, pool: &[Mutex<Slot>], bytes: &[u8], most: u64) -> (usize, BytesMut) {
+        async fn pass(&mut self, pool: &[Mutex<Slot>], bytes: &[u8]) -> (usize, BytesMut) {
             self.sender.write_all(bytes).await.expect("open");
             // Gives the task a new budget.
             tokio::task::yield_now().await;
             poll_fn(|cx| {
                 let (mut from, mut rest) = (self.from.io(), BytesMut::new());
                 ready!(from.socket().tcp().poll_peek(cx, &mut ReadBuf::new(&mut [0]))).expect("open");
-                let passed = step(pool, &mut from, &mut self.to.io(), most, &mut rest, cx).expect("open");
+                let passed = step(pool, &mut from, &mut self.to.io(), &mut rest, cx).expect("open");
                 Poll::Ready((passed, rest))
             })
             .await
@@ -221,10 +214,10 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn step_counts_its_bytes_and_passes_none_beyond_the_length() {
+    async fn step_counts_its_bytes() {
         let (pool, mut path) = ([Mutex::new(Slot::Unused)], Path::new().await);
-        assert_eq!(path.pass(&pool, b"bodyNEXT", 4).await, (4, BytesMut::from("N")));
-        assert_eq!((path.from.bytes_read(), path.to.bytes_sent()), (5, 4));
+        assert_eq!(path.pass(&pool, b"body").await, (4, BytesMut::new()));
+        assert_eq!((path.from.bytes_read(), path.to.bytes_sent()), (4, 4));
         path.receive(b"body").await;
     }
 
@@ -233,10 +226,10 @@ mod tests {
         let (pool, mut other) = ([Mutex::new(Slot::Unused)], Path::new().await);
         let (mut stalled, mut gone) = (Path::new().await, Path::new().await);
         gone.to.close().await.expect("open");
-        assert_eq!(gone.pass(&pool, b"lost", u64::MAX).await, (0, BytesMut::from("lost")));
+        assert_eq!(gone.pass(&pool, b"lost").await, (0, BytesMut::from("lost")));
         let mut total = 0;
         let rest = loop {
-            let (passed, rest) = stalled.pass(&pool, &[b's'; 16 * 1024], u64::MAX).await;
+            let (passed, rest) = stalled.pass(&pool, &[b's'; 16 * 1024]).await;
             total += passed as u64;
             if !rest.is_empty() {
                 break rest;
@@ -244,7 +237,7 @@ mod tests {
             assert!(passed > 0 && total < 64 << 20, "{passed} after {total} bytes");
         };
         assert_eq!((stalled.to.bytes_sent(), stalled.from.bytes_read()), (total, total + rest.len() as u64));
-        assert_eq!(other.pass(&pool, b"own", u64::MAX).await, (3, BytesMut::new()));
+        assert_eq!(other.pass(&pool, b"own").await, (3, BytesMut::new()));
         other.receive(b"own").await;
     }
 
@@ -254,25 +247,28 @@ mod tests {
         let size = |path: &Path| step_size(path.to.io().socket(), None);
         assert_eq!(size(&path), SMALL_STEP);
         for _ in 0..4 * PIPE_SIZE / piece.len() {
-            assert_eq!(path.pass(&pool, &piece, u64::MAX).await.0, piece.len());
+            assert_eq!(path.pass(&pool, &piece).await.0, piece.len());
             path.receive(&piece).await;
         }
         assert_eq!(size(&path), PIPE_SIZE);
-        while path.pass(&pool, &piece, u64::MAX).await == (piece.len(), BytesMut::new()) {}
+        while path.pass(&pool, &piece).await == (piece.len(), BytesMut::new()) {}
         assert_eq!(size(&path), SMALL_STEP);
     }
 
     #[tokio::test]
     async fn nothing_is_taken_while_all_pipes_are_lent() {
         let (pool, mut path) = ([Mutex::new(Slot::Unused)], Path::new().await);
-        assert_eq!(path.pass(&pool, b"ab", 0).await, (0, BytesMut::from("a")));
+        path.sender.write_all(b"a").await.expect("open");
+        poll_fn(|cx| path.from.io().socket().tcp().poll_peek(cx, &mut ReadBuf::new(&mut [0])))
+            .await
+            .expect("open");
         let (mut rest, mut cx) = (BytesMut::new(), Context::from_waker(Waker::noop()));
         let mut pass =
-            || step(&pool, &mut path.from.io(), &mut path.to.io(), 1, &mut rest, &mut cx).expect("open");
+            || step(&pool, &mut path.from.io(), &mut path.to.io(), &mut rest, &mut cx).expect("open");
         let lent = pool[0].lock().expect("no panic");
-        assert_eq!((pass(), path.from.bytes_read()), (0, 1));
+        assert_eq!((pass(), path.from.bytes_read()), (0, 0));
         drop(lent);
-        assert_eq!((pass(), path.from.bytes_read()), (1, 2));
+        assert_eq!((pass(), path.from.bytes_read()), (1, 1));
     }
 
     #[test]

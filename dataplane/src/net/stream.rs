@@ -315,7 +315,7 @@ impl Conn {
     }
 
     /// Returns whether the end of the stream that a read has found was a reset by the peer.
-    pub(super) fn has_ended_by_reset(&self) -> bool {
+    pub(crate) fn has_ended_by_reset(&self) -> bool {
         self.io().has_ended_by_reset()
     }
 

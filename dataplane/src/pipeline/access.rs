@@ -31,6 +31,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
     /// that gets it instead of a backend, if one owns its path.
     pub(super) async fn guard(&mut self, chain: &Chain, state: &State) -> Result<Option<OwnService>, Stop> {
         self.begin(Step::Guards);
+        self.doubt_address(state);
         let mut limits = self.limits(chain, state, &self.shared.metrics);
         self.screen(chain)?;
         if let Some(limits) = &mut limits {
@@ -46,6 +47,13 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             self.effects.note(Event::Waived(Waiver::NothingToCheck));
         }
         Ok(None)
+    }
+
+    /// Notes it if the address of the request is known not to be the client's.
+    fn doubt_address(&mut self, state: &State) {
+        let is_unreadable = self.passage.sender.as_ref().is_some_and(|sender| sender.is_unreadable);
+        self.passage.filters.arrival.is_stand_in =
+            is_unreadable || state.guards.hides_clients(self.inbound.port);
     }
 
     /// Checks the client's address for all policies, and then answers a CORS preflight request.
@@ -86,7 +94,12 @@ impl<E: Effects> Pipeline<'_, '_, E> {
     }
 
     pub(super) fn check_address(&self, policy: &Policy) -> Result<(), Fault> {
-        self.effects.screen(policy, self.passage.filters.arrival.client.ip)
+        let arrival = &self.passage.filters.arrival;
+        self.effects.screen(policy, arrival.client.ip)?;
+        if arrival.is_stand_in && policy.settings.refuses_by_address(false) {
+            return Err(Fault::AddressDenied);
+        }
+        Ok(())
     }
 
     /// Records that a check of a policy has failed. Stops unless the policy only audits.

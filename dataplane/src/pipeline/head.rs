@@ -82,7 +82,11 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             identity.write_into(head);
         }
         self.passage.rewrites = Rewrites::normalized(head);
-        self.effects.accepted(state);
+        match self.passage.redirected() {
+            // The head keeps the client's URL, as `$request_uri` does in nginx.
+            Some(redirected) => self.passage.rewrites.path_and_query = Some(redirected.target.clone()),
+            None => self.effects.accepted(state),
+        }
         Ok(())
     }
 }

@@ -72,8 +72,13 @@ impl ConnectionIdentity {
         };
         let id = settings.request_id.as_ref();
         let id = id.map(|name| (name.clone(), request_id::of(sent, name, inbound.is_trusted_proxy)));
-        let sender =
-            Box::new(Sender { forwarded, request_id: id.as_ref().map(|(_, id)| id.clone()), cache: None });
+        let is_unreadable = self.believes_headers && client_address::is_unreadable(settings, sent, forwarded);
+        let sender = Box::new(Sender {
+            forwarded,
+            is_unreadable,
+            request_id: id.as_ref().map(|(_, id)| id.clone()),
+            cache: None,
+        });
         let owns_client_cert = settings.client_certificate != ForwardedCertificate::None;
         let untrusted = settings.client_address.header().filter(|_| !self.believes_headers).cloned();
         (Identity { certificate, id, headers, forwarded_for, untrusted, owns_client_cert }, sender)

@@ -45,7 +45,8 @@ impl Counting<'_> {
 }
 
 impl Passage<'_> {
-    /// Lets a fetch of the cache hold the request's places in limits on concurrent requests. They are free once both have ended.
+    /// Lets a fetch of the cache, or a redirected request, hold the places in limits on concurrent requests. They are free once both
+    /// have ended.
     pub(crate) fn share_permits(&mut self, fetch: &mut Passage<'_>) {
         if !self.permits.is_empty() {
             self.filters.extensions.insert(Arc::<[Permit]>::from(std::mem::take(&mut self.permits)));
@@ -65,7 +66,8 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         state: &'s State,
         metrics: &'s Metrics,
     ) -> Option<Limits<'s>> {
-        let table = state.limits.as_ref()?;
+        // A request counts once, however often its backends redirect it.
+        let table = state.limits.as_ref().filter(|_| self.passage.redirected().is_none())?;
         let matched = self.passage.matched;
         let listener = matched.map(|matched| &*matched.listener).or(self.passage.listener.as_deref())?;
         let covering = table.covering(listener, matched.map(|matched| &*matched.action.rule))?;

@@ -29,6 +29,7 @@ pub(crate) use self::backend::{Destination, OwnedDestination};
 pub(crate) use self::cache::CacheRequest;
 pub(crate) use self::effects::{Effects, Proof};
 pub(crate) use self::identity::ConnectionIdentity;
+pub(crate) use self::ingresses::redirect::{ACCEL_REDIRECT, OUTSIDE_OF_INGRESS};
 pub(crate) use self::limits::Counting;
 pub(crate) use self::select::MatchedRoute;
 pub use self::trace::Step;

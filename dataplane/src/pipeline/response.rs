@@ -8,6 +8,7 @@ use http::header::RETRY_AFTER;
 use http::{HeaderMap, StatusCode};
 use postern_config::ErrorSource;
 
+use super::ingresses::redirect::Redirected;
 use crate::backend::persistence::Session;
 use crate::codec::fault::Fault;
 use crate::codec::headers::{ResponseHead, ResponseHeaders};
@@ -53,6 +54,7 @@ impl<'a> Response<'a> {
     /// Runs the steps. `session` is that of the client, if it needs a token to stay on this endpoint.
     #[inline]
     pub(crate) fn run(&mut self, passed: &PassedFilters<'_>, session: Option<(&Session, SocketAddr)>) {
+        self.follow_redirects(passed);
         self.filter(passed);
         // After the filters: a header modifier cannot end the session.
         self.keep_session(session);
@@ -64,6 +66,15 @@ impl<'a> Response<'a> {
     #[inline]
     pub(crate) fn headers(&self) -> ResponseHeaders<'_> {
         self.changed.as_ref().map_or(self.original, ResponseHeaders::Map)
+    }
+
+    /// Adds the headers of the responses whose `X-Accel-Redirect` has led to this one.
+    #[inline]
+    fn follow_redirects(&mut self, passed: &PassedFilters<'_>) {
+        if let Some(redirected) = passed.extensions.get::<Redirected>() {
+            let is_error = self.status >= StatusCode::BAD_REQUEST;
+            redirected.add_to(self.changed.get_or_insert_with(|| self.original.to_map()), is_error);
+        }
     }
 
     /// Applies gRPC-Web, the headers of TrafficPolicies, the filters and the cookies of logins.

@@ -11,6 +11,7 @@ use super::{Effects, Pipeline, Step};
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::target;
 use crate::guards::Chain;
+use crate::guards::withheld::Withheld;
 use crate::net::Inbound;
 use crate::settings::Settings;
 use crate::state::local::{self, Local};
@@ -71,6 +72,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         let request =
             routing::Request { host: &host, path, query, method: &head.method, headers: &head.headers };
         let selected = listener.select(&request).map_err(|routing::TooLong| Fault::HeadTooLarge)?;
+        if self.forwarding.follows_nginx {
+            self.passage.confine_redirect(selected.as_ref().map(|selected| selected.candidate.route()))?;
+        }
         let Some(selected) = selected else { return Ok(None) };
         if listener.is_ambiguous(&request, selected.candidate) {
             return Err(Fault::Malformed(
@@ -93,6 +97,10 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
             guards,
         });
         self.passage.matched = Some(matched);
+        let (route, rule) = (selected.candidate.route(), selected.action.rule.index);
+        if let Some(trusted) = state.guards.identity_headers(listener.name(), route, rule) {
+            Withheld::take(trusted, self.effects.head_mut(), &mut self.passage.filters.extensions);
+        }
         self.effects.matched(matched, selected.candidate, self.passage);
         Ok(Some(matched))
     }

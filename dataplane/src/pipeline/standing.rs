@@ -46,7 +46,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let spared = if self.is_exempt(policy) {
             Standing::Exempt
         } else if !policy.settings.trusted_addresses.is_empty()
-            && policy.checks.trusts(self.passage.filters.arrival.client.ip)
+            && self.passage.filters.arrival.own_address().is_some_and(|address| policy.checks.trusts(address))
         {
             Standing::Trusted
         } else {

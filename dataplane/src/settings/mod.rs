@@ -37,6 +37,8 @@ pub struct Settings {
     pub workers: usize,
     /// The addresses to bind the listener ports to.
     pub binds: Binds,
+    /// The peers that may reach those ports.
+    pub source_ranges: postern_config::access::SourceRanges,
     /// Adds `x-postern-route`, which names the matched rule, to responses.
     pub route_header: bool,
     /// Lists the hostnames of the routes in the 404 response to a request for another host. Only for development: anyone can read it.
@@ -154,8 +156,10 @@ pub enum ForwardedCertificate {
 /// How the hostnames of backends outside of the cluster are resolved.
 #[derive(Clone, Debug)]
 pub struct Dns {
-    /// The server to ask; `None` for those in `/etc/resolv.conf`.
-    pub server: Option<SocketAddr>,
+    /// The folder with the files `resolv.conf` and `hosts`.
+    pub folder: PathBuf,
+    /// The servers to ask, in this order; those of `resolv.conf` if there are none.
+    pub servers: Vec<SocketAddr>,
     /// Whether a hostname may lead to this machine. Do not allow it where others choose the hostnames.
     pub allow_loopback: bool,
     /// The most hostnames that are asked for at the same time. Never 0.
@@ -306,6 +310,7 @@ impl Default for Settings {
         Self {
             workers: workers::count(None, None),
             binds: Binds::default(),
+            source_ranges: Default::default(),
             route_header: false,
             name_hosts: false,
             redirect_to_bound_ports: false,
@@ -335,7 +340,8 @@ impl Default for Settings {
 impl Default for Dns {
     fn default() -> Self {
         Self {
-            server: None,
+            folder: "/etc".into(),
+            servers: Vec::new(),
             allow_loopback: true,
             // Each takes a socket for each family.
             lookups: 32,

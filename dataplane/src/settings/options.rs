@@ -28,7 +28,7 @@ pub struct Options {
     /// The pod's CPU limit in whole cores, rounded up. It caps the default number of workers, as the cgroup's limit does
     #[arg(long, env = "POSTERN_CPU_LIMIT", value_name = "CORES")]
     cpu_limit: Option<usize>,
-    /// Seconds that open connections may take to finish when their port closes or the data plane stops (default: 10)
+    /// Seconds that open connections may take to finish when their port closes or the data plane stops (default: 60)
     #[arg(long, env = "POSTERN_DRAIN", value_name = "SECONDS")]
     drain: Option<u64>,
     /// Maximum number of client connections (default: about half of the limit on open files)

@@ -67,6 +67,8 @@ pub(crate) struct Report<'a> {
 pub(crate) struct Sender {
     /// The client, if proxies have named it in `X-Forwarded-For`.
     pub(crate) forwarded: Option<Client>,
+    /// Whether proxies have reported a client, and its address cannot be read.
+    pub(crate) is_unreadable: bool,
     pub(crate) request_id: Option<HeaderValue>,
     /// `None` without a cache policy.
     pub(crate) cache: Option<CacheOutcome>,

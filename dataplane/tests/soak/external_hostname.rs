@@ -65,7 +65,7 @@ impl DnsServer {
 
     fn settings(&self, allow_loopback: bool) -> Settings {
         Settings {
-            dns: Dns { server: Some(self.address), allow_loopback, ..Dns::default() },
+            dns: Dns { servers: vec![self.address], allow_loopback, ..Dns::default() },
             ..settings([80])
         }
     }

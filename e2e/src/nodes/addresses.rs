@@ -23,17 +23,17 @@ pub async fn run(cluster: &Cluster, report: &mut Report, namespace: &str) -> Res
     let fixture = create(cluster, namespace, &parameters).await?;
     let policies = api(cluster, namespace, "AccessPolicy");
     let warns = async || Ok(described(&policies.get("list").await?).contains(WARNING));
-    try_list(&fixture, report, "by default, a list with the client's address refuses it", &CLIENT, 403)
+    try_list(&fixture, report, "by default, a list of private networks refuses the client", &PRIVATE, 403)
         .await?;
-    try_list(&fixture, report, "a list of private networks admits it", &PRIVATE, 200).await?;
-    report.eventually("the policy's status warns of that", TIMEOUT, true, &warns).await?;
-
-    parameters["service"] = json!({ "externalTrafficPolicy": "Local" });
-    fixture.apply("PosternParameters", "web", &parameters).await?;
-    try_list(&fixture, report, "with Local, the list of private networks refuses it", &PRIVATE, 403).await?;
     try_list(&fixture, report, "the list with its address admits it", &CLIENT, 200).await?;
     fixture.expect(report, "the policy is in effect", ("AccessPolicy", "list"), &IN_EFFECT).await?;
-    report.eventually("its status has no warning", TIMEOUT, false, &warns).await
+    report.eventually("its status has no warning", TIMEOUT, false, &warns).await?;
+
+    parameters["service"] = json!({ "externalTrafficPolicy": "Cluster" });
+    fixture.apply("PosternParameters", "web", &parameters).await?;
+    try_list(&fixture, report, "with Cluster, the list with its address refuses it", &CLIENT, 403).await?;
+    try_list(&fixture, report, "the list of private networks admits it", &PRIVATE, 200).await?;
+    report.eventually("the policy's status warns of that", TIMEOUT, true, &warns).await
 }
 
 /// Allows only these networks, and checks that a whole round of requests comes to get this status.

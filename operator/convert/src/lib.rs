@@ -4,6 +4,7 @@
 
 pub mod accepted;
 pub mod envoy_gateway;
+pub mod foreign;
 pub mod ingress_nginx;
 pub mod json;
 pub mod targets;

@@ -90,6 +90,23 @@ impl<'a> Index<'a> {
         Self { objects, by_kind }
     }
 
+    /// Indexes only some of the objects, which are given with their kinds. Selectors select no others.
+    pub fn among(
+        objects: &'a ObjectSet,
+        candidates: Vec<(&'static str, &'a ObjectKey, &'a ObjectMeta)>,
+    ) -> Self {
+        let mut by_kind = BTreeMap::<_, Vec<_>>::new();
+        for (kind, key, metadata) in candidates {
+            by_kind.entry(kind).or_default().push((key, metadata));
+        }
+        Self { objects, by_kind }
+    }
+
+    /// Returns the objects that selectors can select.
+    pub fn candidates(&self) -> impl Iterator<Item = (&'a ObjectKey, &'a ObjectMeta)> {
+        self.by_kind.values().flatten().copied()
+    }
+
     /// Returns what a policy names in `targetRef` and `targetRefs`, even if it does not exist, and what its `targetSelectors` select.
     pub fn targets(&self, policy: &Foreign) -> Vec<Target> {
         let spec = &policy.value["spec"];

@@ -87,8 +87,8 @@ pub struct Args {
     /// Secrets, name the matched rule in the response header `x-postern-route`, and list the known hosts in 404 responses
     #[arg(long)]
     dev: bool,
-    /// Production mode: open the listeners' own ports on all addresses, apply all parameters, and exit at the start unless every
-    /// port is open
+    /// Production mode: open the listeners' own ports at the Gateway's address, by default on all addresses, apply all
+    /// parameters, and exit at the start if a port is taken or forbidden
     #[arg(long, conflicts_with = "dev")]
     production: bool,
     /// Keep the last good input, the certificates of --acme and the keys of login sessions in this folder, which is created if
@@ -110,8 +110,8 @@ pub struct Args {
     #[arg(long)]
     access_log: bool,
     /// Also apply the PosternParameters that are ignored by default because they could lock out local clients: trustedProxies (and a
-    /// clientAddress that relies on it), proxyProtocol, workers, connections, connectionsPerClient, drainSeconds, accessLog, and the
-    /// CPU in pod.resources
+    /// clientAddress that relies on it), proxyProtocol, workers, connections, connectionsPerClient, drainSeconds, accessLog,
+    /// loadBalancerSourceRanges, and the CPU in pod.resources
     #[arg(long)]
     all_parameters: bool,
     /// Zone of this machine, for Gateways with `backends.zones: FollowHints`. Without it, they use the endpoints of all zones
@@ -280,12 +280,15 @@ fn addresses(binds: Vec<Bind>, is_production: bool) -> Result<Addresses, Failure
 
 /// Fails if the first load serves too little to go on. A supervisor must not see success while a site is down.
 fn require_service(
-    Reloaded { served, open, failed, fails_everywhere, .. }: &Reloaded,
+    Reloaded { served, open, failed, without_address, fails_everywhere, .. }: &Reloaded,
     is_production: bool,
 ) -> Result<(), Message> {
     let mut invalid = served.input.snapshot.objects.invalid.keys();
     let lacks_listeners = *open == 0 || invalid.any(|(kind, _)| ["Gateway", "ListenerSet"].contains(kind));
-    if is_production && *failed > 0 {
+    // An address that is missing, such as that of a VPN, closes only its own Gateway.
+    if is_production && *open == 0 && *without_address > 0 {
+        Err(Message::new("no port could be opened").hint("fix the problems above"))
+    } else if is_production && failed > without_address {
         let hint = "ports below 1024 need root or CAP_NET_BIND_SERVICE, and two Gateways cannot share an address: see --bind";
         Err(Message::new("--production needs every port, and not all could be opened").hint(hint))
     } else if is_production && lacks_listeners {

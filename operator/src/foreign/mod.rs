@@ -1,4 +1,6 @@
 //! Finds the policies, filters and annotations of other implementations on objects that Postern serves without them.
+//!
+//! Translation closes the targets of guards, and conditions report those. This module reports the rest.
 
 mod annotations;
 mod policies;
@@ -15,9 +17,6 @@ use self::served::Served;
 use crate::input::live::access::Connection;
 use crate::input::{Input, live};
 use crate::output::notice::Notice;
-
-/// The annotation that ends the findings about the object that has it, if it is `"true"`.
-const IGNORE: &str = "postern.dev/ignore-foreign";
 
 /// A setting of another implementation that Postern does not apply.
 #[derive(Clone, Debug)]
@@ -69,11 +68,11 @@ impl Report {
 /// Examines the policies and annotations of the input, and the policies in the cluster if there is a connection.
 pub fn load(connection: Option<&Connection>, input: &Input, namespace: Option<&str>) -> Report {
     let served = Served::new(input);
-    let consequence = "Postern may serve routes without the protection of such a policy";
     let reading = connection.filter(|_| !served.is_empty());
-    let reading = reading.map(|it| live::foreign::read(it, namespace, policies::is_read, consequence));
+    let reading =
+        reading.map(|it| live::foreign::read(it, namespace, policies::is_read, live::foreign::MAY_BE_OPEN));
     let reading = reading.unwrap_or_default();
-    let mut findings = policies::check(input.foreign.iter().chain(&reading.objects), input, &served);
+    let mut findings = policies::check(&reading.objects, input, &served);
     findings.extend(annotations::check(input, &served));
     Report { findings, unread: reading.unread }
 }
@@ -82,9 +81,10 @@ pub fn load(connection: Option<&Connection>, input: &Input, namespace: Option<&s
 pub fn for_lint(input: &Input, loaded: Vec<Finding>, shows: impl Fn(&str) -> bool) -> Vec<lint::Finding> {
     let convert = |finding| {
         let Finding { origin, object, path, fact, hint, .. } = finding;
-        lint::Finding { namespace: String::new(), origin, object, path, fact, hint }
+        let kind = lint::FindingKind::ForeignGuard;
+        lint::Finding { kind, namespace: String::new(), origin, object, path, fact, hint }
     };
-    let unseen = unseen::check(input, &loaded).into_iter().filter(|finding| shows(&finding.namespace));
+    let unseen = unseen::check(input).into_iter().filter(|finding| shows(&finding.namespace));
     let served = loaded.into_iter().chain(filters(input)).filter(|finding| finding.is_in(&shows));
     served.map(convert).chain(unseen).collect()
 }

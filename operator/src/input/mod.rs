@@ -229,7 +229,6 @@ pub fn translate_with(
     let is_partial = loaded.skipped.iter().any(|it| it.has_routing && is_unrendered(it.reason));
     let mut served = options.ingresses.assuming(assumed_gateways);
     lines.extend(served.follow(&loaded));
-    let foreign = std::mem::take(&mut loaded.foreign);
     let duplicates = std::mem::take(&mut loaded.duplicates);
     let generated = std::mem::take(&mut loaded.generated);
     let mut snapshot = snapshot(loaded, Observed::Assumed);
@@ -257,7 +256,6 @@ pub fn translate_with(
         is_unservable: has_unknown_scope || exposure.is_some(),
         is_partial,
         gaps,
-        foreign,
         errors,
         assumed,
         duplicates,

@@ -63,7 +63,7 @@ pub struct Settings {
     #[arg(long, value_name = "NAMESPACE", value_parser = namespace)]
     pub watch_namespace: Vec<String>,
     /// Maximum total size of the referenced Secrets and ConfigMaps of all namespaces. Beyond it, the largest namespaces get equal
-    /// shares. By default, there is no limit
+    /// shares. The default is a quarter of the operator's memory limit
     #[arg(long, value_name = "BYTES")]
     pub total_secret_bytes: Option<NonZeroUsize>,
     /// Read only the Secrets of this namespace, or only this Secret. Can be repeated. Without a value, no Secrets are read. By
@@ -235,6 +235,15 @@ impl Settings {
         }
     }
 
+    /// Returns the settings of translation for an operator with this memory limit in bytes, if it has one.
+    pub fn translation_within(&self, memory_limit: Option<u64>) -> snapshot::Settings {
+        let mut settings = self.translation();
+        // Configurations and messages to data planes hold further copies.
+        let quarter = memory_limit.and_then(|limit| usize::try_from(limit / 4).ok());
+        settings.quotas.total_secret_bytes = settings.quotas.total_secret_bytes.or(quarter);
+        settings
+    }
+
     /// Returns the name of our Service, which prefixes the names of our own objects.
     pub fn own_name(&self) -> &str {
         let end = self.channel_service.find(['.', ':']).unwrap_or(self.channel_service.len());
@@ -270,6 +279,19 @@ mod tests {
         for wrong in ["{}", "all", r#"[{"namespaceSelector":{"matchLabel":{}}}]"#, r#"[{"selector":{}}]"#] {
             assert!(peers(wrong).is_err(), "{wrong}");
         }
+    }
+
+    #[test]
+    fn total_of_secrets_follows_the_memory_limit_unless_it_is_set() {
+        let total = |flags: &str, memory_limit| {
+            let line = format!("operator --image=postern --namespace=system {flags}");
+            let matches = Settings::augment_args(clap::Command::new("operator"))
+                .get_matches_from(line.split_whitespace());
+            let settings = <Settings as clap::FromArgMatches>::from_arg_matches(&matches).expect("valid");
+            settings.translation_within(memory_limit).quotas.total_secret_bytes
+        };
+        assert_eq!([total("", Some(512 << 20)), total("", None)], [Some(128 << 20), None]);
+        assert_eq!(total("--total-secret-bytes=1000", Some(512)), Some(1000));
     }
 
     #[test]

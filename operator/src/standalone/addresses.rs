@@ -1,7 +1,7 @@
 //! Assigns a local address to every listener port.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::str::FromStr;
 
 use postern_config::{ObjectKey, Port};
@@ -37,11 +37,11 @@ impl FromStr for Bind {
 }
 
 /// Assigns addresses to the ports of all Gateways. An assignment lasts for as long as the Gateway has the
-/// port.
+/// port, and in production asks for the same address.
 #[derive(Debug, Default)]
 pub struct Addresses {
     binds: Vec<Bind>,
-    /// Whether ports are opened as they are on all addresses, and never moved.
+    /// Whether ports are opened as they are, at the addresses that Gateways ask for, and never moved to a free port.
     pub is_production: bool,
     assigned: BTreeMap<(ObjectKey, Port), SocketAddr>,
 }
@@ -72,15 +72,21 @@ impl Addresses {
         })
     }
 
-    /// Assigns addresses to these ports, keeps earlier assignments, and returns the conflicts.
-    pub fn assign(&mut self, wanted: &BTreeSet<(ObjectKey, Port)>) -> Vec<PortConflict> {
-        self.assigned.retain(|key, _| wanted.contains(key));
+    /// Assigns addresses to these ports, keeps earlier assignments, and returns the conflicts. `requested` has the
+    /// addresses that Gateways ask for in production. The ports of the others then get none, unless they have a `--bind`.
+    pub fn assign(
+        &mut self,
+        wanted: &BTreeSet<(ObjectKey, Port)>,
+        requested: &BTreeMap<ObjectKey, IpAddr>,
+    ) -> Vec<PortConflict> {
+        // In production, no assignment depends on an earlier one.
+        self.assigned.retain(|key, _| wanted.contains(key) && !self.is_production);
         let mut conflicts = Vec::new();
         for key in wanted {
             if self.assigned.contains_key(key) {
                 continue;
             }
-            let mut address = self.preferred(key);
+            let Some(mut address) = self.preferred(key, requested.get(&key.0).copied()) else { continue };
             let of_transport = |(_, port): &(ObjectKey, Port)| port.transport == key.1.transport;
             let mut others = self.assigned.iter().filter(|(key, _)| of_transport(key));
             let taken = others.any(|(_, other)| overlap(*other, address));
@@ -99,18 +105,26 @@ impl Addresses {
         own.map(|((_, port), address)| (*port, *address)).collect()
     }
 
-    fn preferred(&self, (gateway, port): &(ObjectKey, Port)) -> SocketAddr {
-        let for_port = |bind: &&Bind| bind.port == *port;
-        let own = self.binds.iter().find(|bind| bind.gateway.as_ref() == Some(gateway) && bind.port == *port);
-        let any = || self.binds.iter().filter(for_port).find(|bind| bind.gateway.is_none());
-        let default = match self.is_production {
-            true => SocketAddr::new(Ipv6Addr::UNSPECIFIED.into(), port.number),
-            false => SocketAddr::new(
-                Ipv4Addr::LOCALHOST.into(),
-                port.number.checked_add(SERVE_OFFSET).unwrap_or(0),
-            ),
-        };
-        own.or_else(any).map_or(default, |bind| bind.address)
+    /// Returns whether a port is opened where its Gateway asks for.
+    pub fn follows_gateway(&self, gateway: &ObjectKey, port: Port) -> bool {
+        self.is_production && self.bind(gateway, port).is_none()
+    }
+
+    fn bind(&self, gateway: &ObjectKey, port: Port) -> Option<&Bind> {
+        let find = |owner| self.binds.iter().find(|bind| bind.gateway.as_ref() == owner && bind.port == port);
+        find(Some(gateway)).or_else(|| find(None))
+    }
+
+    fn preferred(
+        &self,
+        (gateway, port): &(ObjectKey, Port),
+        requested: Option<IpAddr>,
+    ) -> Option<SocketAddr> {
+        match self.bind(gateway, *port) {
+            Some(bind) => Some(bind.address),
+            None if self.is_production => Some(SocketAddr::new(requested?, port.number)),
+            None => Some((Ipv4Addr::LOCALHOST, port.number.checked_add(SERVE_OFFSET).unwrap_or(0)).into()),
+        }
     }
 }
 
@@ -147,7 +161,7 @@ mod tests {
     fn bind_for_a_gateway_wins_over_bind_for_all_and_over_the_offset() {
         let mut binds = Addresses::new(vec![bind("80=127.0.0.1:9000"), bind("shop/web:80=127.0.0.1:9001")]);
         let wanted = ports(&[("shop/web", 80), ("shop/web", 443), ("shop/other", 80)]);
-        assert_eq!(binds.assign(&wanted), []);
+        assert_eq!(binds.assign(&wanted, &BTreeMap::new()), []);
         let port = |gateway, port: u16| {
             binds.for_gateway(&ObjectKey::new("shop", gateway)).get(&port.into()).map(SocketAddr::port)
         };
@@ -160,7 +174,7 @@ mod tests {
     fn tcp_and_udp_have_ports_of_their_own() {
         let mut binds = Addresses::default();
         let wanted = [Port::from(53), Port::udp(53)].map(|port| (ObjectKey::new("shop", "dns"), port));
-        assert_eq!(binds.assign(&wanted.into()), []);
+        assert_eq!(binds.assign(&wanted.into(), &BTreeMap::new()), []);
         let addresses = binds.for_gateway(&ObjectKey::new("shop", "dns"));
         assert_eq!(addresses.values().map(SocketAddr::port).collect::<Vec<_>>(), [8053, 8053]);
     }
@@ -168,8 +182,8 @@ mod tests {
     #[test]
     fn port_conflict_moves_the_second_gateway_to_a_free_port() {
         let mut binds = Addresses::default();
-        binds.assign(&ports(&[("shop/b", 80)]));
-        let conflicts = binds.assign(&ports(&[("shop/a", 80), ("shop/b", 80)]));
+        binds.assign(&ports(&[("shop/b", 80)]), &BTreeMap::new());
+        let conflicts = binds.assign(&ports(&[("shop/a", 80), ("shop/b", 80)]), &BTreeMap::new());
         assert_eq!(conflicts.len(), 1);
         assert_eq!(conflicts[0].gateway, ObjectKey::new("shop", "a"));
         assert_eq!(

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures::future::join_all;
+use postern_config::access::SourceRanges;
 use postern_config::{Config, ObjectKey, Port, SharedMap};
 use postern_dataplane::{
     AccessLogOutput, Applied, Binds, Challenges, DrainingSocket, Location, OpenRequests, Options, Plane,
@@ -18,8 +19,10 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::addresses::{Addresses, PortConflict};
+use super::reach::{self, Reach};
 use super::state::sessions::SessionKeys;
 use super::watch::Trigger;
+use crate::output::notice::Notice;
 
 /// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` counts.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
@@ -31,6 +34,8 @@ const IDLE_INTERVAL: Duration = Duration::from_millis(10);
 const QUICK: Duration = Duration::from_millis(500);
 /// The further time for the last log lines and spans.
 const LAST_RECORDS: Duration = Duration::from_millis(400);
+/// How often we look whether the machine has got an address that a Gateway waits for.
+const ADDRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Gets whole lines of a Gateway's access log, on the thread that writes the log.
 pub type LogReader = Arc<dyn Fn(&ObjectKey, &[u8]) + Send + Sync>;
@@ -46,6 +51,8 @@ pub struct DataPlanes {
     cutoff: watch::Sender<bool>,
     /// What HTTP/3 connections of the Gateways that are gone still have bound.
     left_sockets: Vec<DrainingSocket>,
+    /// The waits for addresses that the machine lacks.
+    awaited_addresses: JoinSet<()>,
     trigger: Trigger,
     addresses: Addresses,
     is_dev: bool,
@@ -60,6 +67,7 @@ pub struct DataPlanes {
 struct Running {
     plane: Plane,
     variables: Variables,
+    source_ranges: Vec<String>,
     drain: Duration,
 }
 
@@ -71,6 +79,10 @@ pub struct AppliedPlans {
     pub conflicts: Vec<PortConflict>,
     /// The ports of HTTP/3 that could not be opened, and why. TCP works without them, so `applied` does not count them as failed.
     pub without_http3: BTreeMap<ObjectKey, BTreeMap<Port, String>>,
+    /// How many of the failed ports lack the address that their Gateway asks for.
+    pub without_address: usize,
+    /// Warnings about further addresses that Gateways ask for.
+    pub unserved: Vec<Notice>,
     /// Whether each listener port is open, or only waits for a drain.
     pub is_ready: bool,
 }
@@ -91,6 +103,7 @@ impl DataPlanes {
             retired: Vec::new(),
             cutoff: watch::Sender::new(false),
             left_sockets: Vec::new(),
+            awaited_addresses: JoinSet::new(),
             trigger,
             addresses,
             is_dev,
@@ -112,10 +125,14 @@ impl DataPlanes {
         Self { session_keys, challenges, ..self }
     }
 
-    /// Applies the plans. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
+    /// Applies the plans, each of which has a `Reach`. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
     ///
     /// Fails if a thread cannot be started, or a data plane does not take its settings.
-    pub async fn apply(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> io::Result<AppliedPlans> {
+    pub(super) async fn apply(
+        &mut self,
+        plans: &SharedMap<ObjectKey, Plan>,
+        reaches: &BTreeMap<ObjectKey, Reach>,
+    ) -> io::Result<AppliedPlans> {
         let gone = Vec::from_iter(self.planes.extract_if(.., |gateway, _| !plans.contains_key(gateway)));
         for (_, running) in gone {
             // A Gateway that takes its place needs the addresses.
@@ -123,15 +140,16 @@ impl DataPlanes {
             self.left_sockets.extend(running.plane.draining_sockets().await);
             self.retire(running);
         }
-        let ports = |(gateway, plan): (&ObjectKey, &Plan)| {
-            let ports = plan.config.listeners.values().map(|listener| listener.port);
-            BTreeSet::from_iter(ports.map(|port| (gateway.clone(), port)))
-        };
-        let conflicts = self.addresses.assign(&plans.iter().flat_map(ports).collect());
+        let conflicts = self.assign(plans, reaches).await;
         let mut applied = BTreeMap::<_, Applied>::new();
         for (gateway, plan) in plans {
-            if self.planes.get(gateway).is_none_or(|running| running.variables != plan.variables) {
-                let mut next = self.start(gateway, &plan.variables)?;
+            let ranges = &reaches[gateway].source_ranges;
+            if self
+                .planes
+                .get(gateway)
+                .is_none_or(|it| it.variables != plan.variables || it.source_ranges != *ranges)
+            {
+                let mut next = self.start(gateway, &plan.variables, ranges)?;
                 if let Some(previous) = self.planes.remove(gateway) {
                     previous.plane.hand_over(&mut next.plane).await;
                     self.retire(previous);
@@ -139,7 +157,9 @@ impl DataPlanes {
                 self.planes.insert(gateway.clone(), next);
             }
             let plane = &self.planes[gateway].plane;
-            plane.rebind(Binds { overrides: self.addresses.for_gateway(gateway), ..Binds::default() }).await;
+            // No port has room for this offset, so one that was assigned no address stays closed.
+            let overrides = self.addresses.for_gateway(gateway);
+            plane.rebind(Binds { overrides, offset: u16::MAX, ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(self.config(gateway, plan)).await);
         }
         let (mut without_http3, mut is_ready) = (BTreeMap::new(), true);
@@ -156,7 +176,68 @@ impl DataPlanes {
                 is_ready &= result.failed.keys().all(|port| delayed.contains(port));
             }
         }
-        Ok(AppliedPlans { applied, conflicts, without_http3, is_ready })
+        let without_address = self.await_addresses(&mut applied, reaches);
+        let unserved = applied
+            .iter()
+            .filter(|(gateway, it)| it.open.keys().any(|port| self.addresses.follows_gateway(gateway, *port)))
+            .filter_map(|(gateway, _)| reaches[gateway].unserved(gateway))
+            .collect();
+        Ok(AppliedPlans { applied, conflicts, without_http3, without_address, unserved, is_ready })
+    }
+
+    /// Assigns the addresses. Closes the ports of each Gateway whose address changes, since open ports would stay where they are.
+    async fn assign(
+        &mut self,
+        plans: &SharedMap<ObjectKey, Plan>,
+        reaches: &BTreeMap<ObjectKey, Reach>,
+    ) -> Vec<PortConflict> {
+        let ports = |(gateway, plan): (&ObjectKey, &Plan)| {
+            let ports = plan.config.listeners.values().map(|listener| listener.port);
+            BTreeSet::from_iter(ports.map(|port| (gateway.clone(), port)))
+        };
+        let wanted = plans.iter().flat_map(ports).collect();
+        let requested = reaches.iter().filter_map(|(gateway, reach)| Some((gateway.clone(), reach.ip()?)));
+        let before = Vec::from_iter(self.planes.keys().map(|gateway| self.addresses.for_gateway(gateway)));
+        let conflicts = self.addresses.assign(&wanted, &requested.collect());
+        for ((gateway, running), mut before) in self.planes.iter().zip(before) {
+            let now = self.addresses.for_gateway(gateway);
+            before.retain(|port, _| wanted.contains(&(gateway.clone(), *port)));
+            if before.iter().any(|(port, address)| now.get(port) != Some(address)) {
+                running.plane.close_ports().await;
+            }
+        }
+        conflicts
+    }
+
+    /// Counts the failed ports that lack the address of their Gateway. Says so in their messages, and has a reload open them
+    /// when the address appears: that of a VPN may come up after `serve` has started.
+    fn await_addresses(
+        &mut self,
+        applied: &mut BTreeMap<ObjectKey, Applied>,
+        reaches: &BTreeMap<ObjectKey, Reach>,
+    ) -> usize {
+        let (mut count, mut missing) = (0, BTreeSet::new());
+        for (gateway, Applied { failed, .. }) in applied {
+            for (port, why) in
+                failed.iter_mut().filter(|(port, _)| self.addresses.follows_gateway(gateway, **port))
+            {
+                let Some(obstacle) = reaches[gateway].obstacle(gateway, *port) else { continue };
+                *why = obstacle;
+                count += 1;
+                missing.extend(reaches[gateway].ip());
+            }
+        }
+        self.awaited_addresses = JoinSet::new();
+        for ip in missing {
+            let trigger = self.trigger.clone();
+            self.awaited_addresses.spawn(async move {
+                while reach::probe(ip).is_err() {
+                    sleep(ADDRESS_INTERVAL).await;
+                }
+                trigger.reload();
+            });
+        }
+        count
     }
 
     async fn draining_sockets(&mut self) -> Vec<DrainingSocket> {
@@ -262,7 +343,12 @@ impl DataPlanes {
     }
 
     /// Starts a data plane that has no ports yet.
-    fn start(&self, gateway: &ObjectKey, variables: &Variables) -> io::Result<Running> {
+    fn start(
+        &self,
+        gateway: &ObjectKey,
+        variables: &Variables,
+        source_ranges: &[String],
+    ) -> io::Result<Running> {
         let access_log = match self.log_reader.clone() {
             Some(reader) => AccessLogOutput::Writer(Box::new(Tap {
                 gateway: gateway.clone(),
@@ -273,6 +359,7 @@ impl DataPlanes {
             None => AccessLogOutput::Off,
         };
         let mut settings = Settings {
+            source_ranges: SourceRanges::new(source_ranges).map_err(io::Error::other)?,
             route_header: self.is_dev,
             name_hosts: self.is_dev,
             advertise_bound_ports: true,
@@ -288,7 +375,12 @@ impl DataPlanes {
         Options::from_variables(variables).map_err(io::Error::other)?.apply(&mut settings);
         let is_chosen = variables.iter().any(|(name, _)| *name == "POSTERN_DRAIN");
         let drain = if is_chosen { settings.drain } else { DRAIN_TIMEOUT };
-        Ok(Running { plane: Plane::start(settings)?, variables: variables.clone(), drain })
+        Ok(Running {
+            plane: Plane::start(settings)?,
+            variables: variables.clone(),
+            source_ranges: source_ranges.into(),
+            drain,
+        })
     }
 
     fn retire(&mut self, Running { plane, drain, .. }: Running) {

@@ -107,7 +107,7 @@ impl ServiceEndpoints {
         for port in all.iter_mut().filter(|port| self.replaces(port)) {
             match port.app_protocol.as_deref() {
                 _ if self.h2c => port.app_protocol = Some("kubernetes.io/h2c".into()),
-                Some("kubernetes.io/wss") => port.app_protocol = Some("kubernetes.io/ws".into()),
+                Some(name) if postern_translate::requires_tls(name) => port.app_protocol = None,
                 Some("postern.dev/proxy-v1" | "postern.dev/proxy-v2") => port.app_protocol = None,
                 _ => {}
             }

@@ -16,6 +16,7 @@ mod missing;
 mod platform;
 mod polled;
 mod raw_targets;
+mod reach;
 pub mod reload;
 mod renewals;
 pub mod sources;

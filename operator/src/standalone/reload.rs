@@ -27,6 +27,7 @@ use super::data_planes::{AppliedPlans, DataPlanes};
 use super::endpoints::{ServiceEndpoints, remove_policy_tls};
 use super::last_valid::{Candidate, Choice, Errors, Held, LastValid};
 use super::listeners::listeners;
+use super::reach::Reach;
 use super::renewals::Renewals;
 use super::state::StateFolder;
 use super::{echo, missing};
@@ -97,6 +98,8 @@ pub struct Reloaded {
     pub open: usize,
     /// Ports that failed to open.
     pub failed: usize,
+    /// Those of them that lack the address that their Gateway asks for.
+    pub without_address: usize,
     /// Whether errors make every rule fail.
     pub fails_everywhere: bool,
     /// The objects of the files that are served.
@@ -169,7 +172,7 @@ impl Reloader {
         let Prepared { mut snapshot, plans, mut lines, has_errors } = translated;
         let outdated = Vec::from_iter(held.iter().map(|it| it.message.clone()));
         lines.splice(0..0, files.lines.into_iter().chain(outdated.iter().map(Notice::warning)));
-        let (origins, errors, foreign) = (loaded.origins.clone(), files.loaded.errors, files.loaded.foreign);
+        let (origins, errors) = (loaded.origins.clone(), files.loaded.errors);
         if files.options.has_state && !self.last_valid.is_good() {
             lines.push(Notice::warning(
                 "--state has no last good input until the errors that refuse requests are fixed",
@@ -179,7 +182,8 @@ impl Reloader {
         if self.dev.is_none() {
             lines.extend(missing::warnings(&snapshot, &plans, self.acme.is_some()));
         }
-        let served = self.gateways.lock().await.apply(&plans).await;
+        let reaches = self.reaches(&snapshot.objects, &plans);
+        let served = self.gateways.lock().await.apply(&plans, &reaches).await;
         let served =
             served.map_err(|error| Failure::Failed(Message::new(format!("cannot serve: {error}"))))?;
         let mut gateways = observed(&snapshot.objects, &plans, &served);
@@ -214,7 +218,6 @@ impl Reloader {
             gaps: Vec::new(),
             is_unservable: false,
             differences: Vec::new(),
-            foreign,
             errors,
             assumed: Default::default(),
             duplicates: files.loaded.duplicates,
@@ -230,6 +233,7 @@ impl Reloader {
             served: Served { input, lines, outdated, bound: bound.collect() },
             open: count(|applied| applied.open.len()),
             failed: count(|applied| applied.failed.len()),
+            without_address: served.without_address,
             fails_everywhere,
             loaded,
         })
@@ -262,6 +266,20 @@ impl Reloader {
         let translation = self.translate(&snapshot);
         let errors = Errors::of(&snapshot.objects, &translation);
         (Prepared { snapshot, plans: translation.plans, lines, has_errors: !errors.is_empty() }, errors)
+    }
+
+    /// Returns who may reach each Gateway.
+    fn reaches(&self, objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> BTreeMap<ObjectKey, Reach> {
+        let one = |(gateway, plan): (&ObjectKey, &Plan)| {
+            let addresses = objects.gateways.get(gateway).map_or(&[][..], |it| &it.spec.addresses);
+            let mut reach = Reach::new(addresses, plan);
+            // Those of a cluster would lock out the clients on a laptop.
+            if !self.all_parameters {
+                reach.source_ranges.clear();
+            }
+            (gateway.clone(), reach)
+        };
+        plans.iter().map(one).collect()
     }
 
     /// Translates the objects, for backends of `--backend` and `--dev` that speak cleartext.
@@ -365,7 +383,7 @@ fn readiness(served: &AppliedPlans, fails_everywhere: bool) -> Readiness {
 
 /// Returns messages about the ports and certificates that are not served as requested.
 fn port_messages(served: &AppliedPlans) -> Vec<Notice> {
-    let mut lines = Vec::new();
+    let mut lines = served.unserved.clone();
     for PortConflict { gateway, port, taken } in &served.conflicts {
         let fact = format!(
             "Gateway {gateway} listens on a random free port for its port {port}, because another Gateway already uses {taken}"

@@ -43,7 +43,7 @@ class Certificates(World):
         with closing(http.client.HTTPConnection(SHOP, timeout=30)) as connection:
             connection.request("GET", "/cart")
             self.assertEqual(connection.getresponse().headers["location"], f"https://{SHOP}/cart")
-        files = [(file.stat().st_mode & 0o777, json.loads(file.read_text())["version"]) for file in self.state.iterdir()]
+        files = [(file.stat().st_mode & 0o777, json.loads(file.read_text())["version"]) for file in self.state.glob("*.state")]
         self.assertEqual(files, [(0o600, 1)] * 5)
 
         server.kill()

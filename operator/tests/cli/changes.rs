@@ -73,6 +73,43 @@ spec:
 }
 
 #[test]
+fn markdown_has_the_names_of_variables_instead_of_their_values() {
+    let manifests = "
+{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: web},
+  spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: app},
+  spec: {parentRefs: [{name: web}], rules: [{backendRefs: [{name: app, port: 80}], RULE}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: app}, spec: {ports: [{port: 80}]}}
+";
+    let header = "{name: authorization, value: 'Bearer ${TOKEN}'}";
+    let rules = [
+        format!("filters: [{{type: RequestHeaderModifier, requestHeaderModifier: {{set: [{header}]}}}}]"),
+        format!("matches: [{{headers: [{header}]}}]"),
+    ];
+    for value in ["canary", "Canary-with-a-\"quote's\"-and-\\"] {
+        let (old, values) = (manifests.replace(", RULE", ""), format!("TOKEN={value}\nPORT=80\n"));
+        let folder = postern_support::folder::Folder::with(
+            "markdown-variables",
+            &[("shop.yaml", old.as_str()), ("values", values.as_str())],
+        );
+        let line = format!(
+            "diff {} - --markdown --var-file {}",
+            folder.file().display(),
+            folder.0.join("values").display()
+        );
+        for rule in &rules {
+            let seen = transcript("diff", &run(&line, &manifests.replace("RULE", rule)));
+            assert!(
+                seen.contains("Bearer ${TOKEN}") && seen.contains("app:80") && !seen.contains("anary"),
+                "{seen}"
+            );
+        }
+    }
+}
+
+#[test]
 fn markdown_has_a_removed_redirect_to_https_as_lost_protection() {
     let manifests = "
 {apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: web},

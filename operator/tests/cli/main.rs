@@ -21,6 +21,8 @@ mod own_filters;
 mod parameters;
 mod platforms;
 mod policies;
+#[cfg(target_os = "linux")]
+mod private_gateways;
 mod proxy;
 mod replay;
 mod repositories;

@@ -32,6 +32,7 @@ mod translator;
 pub use postern_api::{kinds, manifest, nearest, types as api, unread};
 
 pub use crate::backend::aliases::service_named;
+pub use crate::backend::requires_tls;
 pub use crate::conditions::{
     ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, CONDITION_TYPES, LAGGING_PODS, LIMITS_AFFECTED, SHADOWED,
     warning_of,
@@ -42,10 +43,10 @@ pub use crate::inputs::parents::listener_set_of;
 pub use crate::inputs::referred::Referred;
 pub use crate::inputs::selectors::selects;
 pub use crate::notes::{Note, Notes};
-pub use crate::parameters::client_trust::ClientTrust;
+pub use crate::parameters::client_trust::{ClientTrust, client_address};
 pub use crate::parameters::variables::Variables;
 pub use crate::releases::minor_version;
-pub use crate::risks::{ObjectRisk, Risk, Risks};
+pub use crate::risks::{ObjectRisk, Risk, RiskKind, Risks};
 pub use crate::telemetry::HEADERS_ENTRY;
 pub use crate::tls::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 pub use crate::tls::certificates::{

@@ -1,16 +1,21 @@
 //! The one check for conditions that match less than they seem to: likely wildcards, and expressions that are written to search.
 //!
-//! Such a condition is valid, and is served as it is written.
+//! A condition that selects or admits requests is served as it is written. One that denies or limits would let the requests that it
+//! misses pass, so it is widened to its likely meaning, which includes the literal one.
 
+use postern_api::types::{AccessPolicySpec, AuthorizationRuleSettings, ClaimMatchType};
 use postern_config::{
-    AccessPolicy, Authorization, AuthorizationRule, ComputedHeader, Filter, PathMatch, RateLimitPolicy,
-    RouteMatch, TrafficPolicy, ValueMatch,
+    AccessPolicy, AuthorizationRule, ClaimComparison, ClaimCondition, ComputedHeader, Filter, PathMatch,
+    RateLimitPolicy, RouteMatch, TrafficPolicy, ValueMatch,
 };
 
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 
 /// The most risks of one policy.
 const FEW: usize = 4;
+
+/// An expression for any text. A decoded path can have line breaks.
+const ANY: &str = "(?s:.*)";
 
 /// The text of a condition.
 #[derive(Clone, Copy)]
@@ -60,8 +65,6 @@ impl<'a> Pattern<'a> {
     fn check(self, purpose: Purpose) -> Option<Surprise> {
         const LITERAL: &str = "matches a value only literally, because `*` is no wildcard";
         const ANCHOR: &str = "add `.*` where more may precede or follow, or write both `^` and `$`";
-        // `*/*` is a value of `Accept`.
-        let is_glob = |text: &str| text != "*/*" && (text.starts_with('*') || text.ends_with('*'));
         let (predicate, hint) = match self {
             Self::Path(path) if path.contains('*') => (
                 format!("matches `{path}` only literally, because `*` is no wildcard in a path"),
@@ -87,6 +90,21 @@ impl<'a> Pattern<'a> {
         };
         Some(Surprise { predicate, hint })
     }
+}
+
+/// Returns whether a literal value looks like a wildcard. `*/*` is a value of `Accept`.
+fn is_glob(text: &str) -> bool {
+    text != "*/*" && (text.starts_with('*') || text.ends_with('*'))
+}
+
+/// Returns an expression for a text in which each `*` stands for any text.
+fn of_glob(text: &str) -> String {
+    Vec::from_iter(text.split('*').map(regex_syntax::escape)).join(ANY)
+}
+
+/// Returns an expression that finds another one anywhere in a text. The anchors of that one still hold.
+fn searching(expression: &str) -> String {
+    format!("{ANY}(?:{expression}){ANY}")
 }
 
 /// Splits an expression into leading flags, such as `(?i)`, and the rest. The flag `x` changes the syntax, and so stays in the rest.
@@ -134,12 +152,15 @@ pub(crate) fn of_rule<'a>(
     fields.into_iter().find_map(|(_, pattern)| pattern.check(Purpose::Select))
 }
 
-/// Returns the risks in the conditions of an AccessPolicy.
-pub(crate) fn of_access(policy: &AccessPolicy) -> Vec<Risk> {
-    let (mut denying, mut others) = (Fields::new(), Fields::new());
-    if let Some(Authorization { allow, deny }) = &policy.authorization {
-        denying = in_rules("authorization.deny", deny);
-        others = in_rules("authorization.allow", allow.as_deref().unwrap_or_default());
+/// Widens the `deny` rules of an AccessPolicy, and returns the risks in all of its conditions. `spec` is its source.
+pub(crate) fn settle_access(policy: &mut AccessPolicy, spec: &AccessPolicySpec) -> Vec<Risk> {
+    let (mut widened, mut others) = (Widened::default(), Fields::new());
+    if let Some(rules) = &mut policy.authorization {
+        let written = spec.authorization.iter().flat_map(|rules| &rules.deny);
+        for (index, (rule, written)) in rules.deny.iter_mut().zip(written).enumerate() {
+            widened.rule(&format!("authorization.deny[{index}]"), rule, written);
+        }
+        others = in_rules("authorization.allow", rules.allow.as_deref().unwrap_or_default());
     }
     others.extend(
         listed("exempt", &policy.exempt).flat_map(|(field, wanted)| in_match(&field, &wanted.request)),
@@ -149,14 +170,108 @@ pub(crate) fn of_access(policy: &AccessPolicy) -> Vec<Risk> {
             others.push((format!("{field}.clientCertificate.subjectPattern"), Pattern::Expression(text)));
         }
     }
-    [risks(denying, Purpose::Restrict), risks(others, Purpose::Select)].concat()
+    [widened.0, risks(others)].concat()
 }
 
-/// Returns the risks in the matches of a RateLimitPolicy.
-pub(crate) fn of_limits(policy: &RateLimitPolicy) -> Vec<Risk> {
-    let matches =
-        listed("limits", &policy.limits).flat_map(|(field, limit)| listed(field + ".match", &limit.matches));
-    risks(matches.flat_map(|(field, wanted)| in_match(&field, wanted)).collect(), Purpose::Restrict)
+/// Widens the matches of a RateLimitPolicy, and returns their risks.
+pub(crate) fn settle_limits(policy: &mut RateLimitPolicy) -> Vec<Risk> {
+    let mut widened = Widened::default();
+    for (index, limit) in policy.limits.iter_mut().enumerate() {
+        for (place, wanted) in limit.matches.iter_mut().enumerate() {
+            widened.request(&format!("limits[{index}].match[{place}]"), wanted);
+        }
+    }
+    widened.0
+}
+
+/// The risks of the first conditions that have been widened.
+#[derive(Default)]
+struct Widened(Vec<Risk>);
+
+impl Widened {
+    /// Returns whether a pattern has to be widened.
+    fn check(&mut self, field: &str, pattern: Pattern<'_>) -> bool {
+        let Some(Surprise { predicate, hint }) = pattern.check(Purpose::Restrict) else { return false };
+        if self.0.len() < FEW {
+            let fact = format!(
+                "as written, `{field}` {predicate}, so it also covers the requests that it seems to mean"
+            );
+            self.0.push(Risk { path: format!("spec.{field}"), fact, hint, kind: RiskKind::WidenedPattern });
+        }
+        true
+    }
+
+    fn path(&mut self, field: &str, path: &mut PathMatch) {
+        if !self.check(field, Pattern::of_path(path)) {
+            return;
+        }
+        *path = match &*path {
+            PathMatch::RegularExpression(text) if text.ends_with("/*") => {
+                PathMatch::RegularExpression(format!("{text}(?:/{ANY})?"))
+            }
+            PathMatch::RegularExpression(text) => PathMatch::RegularExpression(searching(text)),
+            PathMatch::Exact(text) | PathMatch::PathPrefix(text) => {
+                match text.trim_end_matches('*').strip_suffix('/') {
+                    Some(folder) if !folder.contains('*') => {
+                        PathMatch::PathPrefix(if folder.is_empty() { "/".into() } else { folder.into() })
+                    }
+                    _ if matches!(path, PathMatch::Exact(_)) => PathMatch::RegularExpression(of_glob(text)),
+                    _ => PathMatch::RegularExpression(format!(
+                        "{}(?:/{ANY})?",
+                        of_glob(text.trim_end_matches('/'))
+                    )),
+                }
+            }
+        };
+    }
+
+    fn value(&mut self, field: &str, value: &mut ValueMatch) {
+        if self.check(field, Pattern::of_value(value)) {
+            *value = ValueMatch::RegularExpression(match &*value {
+                ValueMatch::Exact(text) => of_glob(text),
+                ValueMatch::RegularExpression(text) => searching(text),
+            });
+        }
+    }
+
+    fn claim(&mut self, field: &str, claim: &mut ClaimCondition) {
+        let Some(index) = claim.any_of.iter().position(|value| is_glob(value)) else { return };
+        self.check(&format!("{field}.anyOf[{index}]"), Pattern::Claim(&claim.any_of[index]));
+        for value in &mut claim.any_of {
+            match claim.comparison {
+                ClaimComparison::Prefix if !value.ends_with('*') => value.push('*'),
+                ClaimComparison::Suffix if !value.starts_with('*') => value.insert(0, '*'),
+                _ => {}
+            }
+        }
+        claim.comparison = ClaimComparison::Wildcard;
+    }
+
+    fn request(&mut self, field: &str, wanted: &mut RouteMatch) {
+        self.path(&format!("{field}.path"), &mut wanted.path);
+        for (list, conditions) in [("headers", &mut wanted.headers), ("queryParams", &mut wanted.query)] {
+            for (index, condition) in conditions.iter_mut().enumerate() {
+                self.value(&format!("{field}.{list}[{index}]"), &mut condition.value);
+            }
+        }
+    }
+
+    fn rule(&mut self, field: &str, rule: &mut AuthorizationRule, written: &AuthorizationRuleSettings) {
+        for (index, path) in rule.paths.iter_mut().enumerate() {
+            self.path(&format!("{field}.paths[{index}]"), path);
+        }
+        for (index, header) in rule.headers.iter_mut().enumerate() {
+            for (place, value) in header.any_of.iter_mut().enumerate() {
+                self.value(&format!("{field}.headers[{index}].anyOf[{place}]"), value);
+            }
+        }
+        for (index, (claim, written)) in rule.claims.iter_mut().zip(&written.claims).enumerate() {
+            // Claims have no expressions, and a scope such as `orders:*` needs some way to be named.
+            if written.r#type != Some(ClaimMatchType::Exact) {
+                self.claim(&format!("{field}.claims[{index}]"), claim);
+            }
+        }
+    }
 }
 
 /// Returns the risks in the conditions of a TrafficPolicy.
@@ -169,25 +284,16 @@ pub(crate) fn of_traffic(policy: &TrafficPolicy) -> Vec<Risk> {
             );
         }
     }
-    risks(fields, Purpose::Select)
+    risks(fields)
 }
 
-fn risks(fields: Fields<'_>, purpose: Purpose) -> Vec<Risk> {
-    let mut all = Vec::from_iter(fields.into_iter().filter_map(|(field, pattern)| {
-        let Surprise { predicate, hint } = pattern.check(purpose)?;
-        // As the scope `orders:*` is.
-        let may_be_meant = matches!(pattern, Pattern::Value(_) | Pattern::Claim(_));
-        Some(Risk {
-            path: format!("spec.{field}"),
-            fact: format!("`{field}` {predicate}"),
-            hint,
-            is_refused: false,
-            defeats_guard: purpose == Purpose::Restrict && !may_be_meant,
-        })
-    }));
-    all.sort_by_key(|risk| !risk.defeats_guard);
-    all.truncate(FEW);
-    all
+fn risks(fields: Fields<'_>) -> Vec<Risk> {
+    let all = fields.into_iter().filter_map(|(field, pattern)| {
+        let Surprise { predicate, hint } = pattern.check(Purpose::Select)?;
+        let fact = format!("`{field}` {predicate}");
+        Some(Risk { path: format!("spec.{field}"), fact, hint, kind: RiskKind::NarrowPattern })
+    });
+    all.take(FEW).collect()
 }
 
 fn in_match<'a>(field: &str, wanted: &'a RouteMatch) -> Fields<'a> {

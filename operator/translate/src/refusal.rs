@@ -40,6 +40,8 @@ names! {
         ConfigurationChanged,
         /// Another policy of the kind takes precedence.
         Conflicted,
+        /// A guard of another implementation is meant for the object, and Postern cannot apply it.
+        ForeignGuard,
         HostnameConflict,
         IncompatibleFilters,
         /// The object is invalid, or it is not programmed because of another condition.

@@ -1,12 +1,99 @@
-//! Input that is valid and served, but unsafe. Statuses carry each risk as a warning, and `postern lint` lists it with its field.
+//! Input that is well-formed, and does something else than it seems to.
+//!
+//! Statuses carry each risk as a warning, and `postern lint` lists it with its field.
 
 use std::fmt;
 use std::sync::Arc;
 
 use postern_config::{ObjectKey, SharedMap};
 
+/// Defines an enum together with the list of its variants, so that a test which goes through the list cannot miss one.
+#[macro_export]
+macro_rules! listed_kinds {
+    ($(#[$meta:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident,)+ }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+        pub enum $name { $($(#[$doc])* $variant,)+ }
+
+        impl $name {
+            /// All kinds, in their order.
+            pub const ALL: &[Self] = &[$(Self::$variant,)+];
+        }
+    };
+}
+
+listed_kinds! {
+    /// The kinds of risks. One that could admit a request is either repaired or closes its target, unless the user has asked for
+    /// it, or the Gateway API or the drop-in requires it. `operator/tests/cli/access/verdicts` has the verdict on each.
+    RiskKind {
+        /// A rule takes the requests of a protected rule, or reaches its backend.
+        Bypass,
+        /// A rule matches a header that its own policy writes after the match.
+        MatchedHeader,
+        /// A policy reads a header before another policy has written it.
+        UnwrittenHeader,
+        /// A rule serves cleartext ahead of a redirect to HTTPS.
+        Cleartext,
+        /// A rule redirects HTTPS requests to themselves.
+        RedirectLoop,
+        /// A condition that selects or admits requests matches less than it seems to.
+        NarrowPattern,
+        /// A condition that denies or limits would match less than it seems to, and so covers its likely meaning too.
+        WidenedPattern,
+        /// An allowed suffix of email addresses lacks its separator, and so stands for that domain.
+        EmailSuffix,
+        /// A rule names a method that is not standard.
+        UnknownMethod,
+        /// A rule reads a header that has an address.
+        AddressHeader,
+        /// A service that may set any header lets requests pass while it is down.
+        OptionalGrpcService,
+        /// Something decides by the address of a node or a proxy, as the parameters ask.
+        ForeignAddress,
+        /// A policy refuses by an address that is hidden by default, and so is invalid there.
+        HiddenAddress,
+        /// Something would spare clients a check because of such an address, and so spares nobody.
+        HiddenExemption,
+        /// A policy for a whole Gateway has checks that its TCP, TLS or UDP listeners skip.
+        SkippedChecks,
+        /// A policy with such checks names one of those listeners, and so is invalid there.
+        NoRequests,
+        /// A policy without a check replaces a policy on other listeners only.
+        NothingReplaced,
+        /// A policy has rules on claims that no policy verifies.
+        NoIdentity,
+        /// Anyone can get an account at the issuer of a policy.
+        PublicIssuer,
+        /// A policy can refuse an ACME server.
+        BlockedChallenges,
+        /// A condition has a variable without a value.
+        VariableInCondition,
+        /// Another field or a Secret has one.
+        VariableInValue,
+    }
+}
+
+impl RiskKind {
+    /// Returns whether a risk cannot be intended, so that `postern lint` fails for it.
+    pub fn is_mistake(self) -> bool {
+        matches!(
+            self,
+            Self::MatchedHeader
+                | Self::UnwrittenHeader
+                | Self::WidenedPattern
+                | Self::NoIdentity
+                | Self::VariableInCondition
+        ) || self.invalidates()
+    }
+
+    /// Returns whether the status of the policy reports a risk as the reason why it is not accepted, and not as a warning.
+    pub fn invalidates(self) -> bool {
+        matches!(self, Self::HiddenAddress | Self::NoRequests)
+    }
+}
+
 /// Something valid that protects or serves less than it seems to.
-#[derive(Clone, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Risk {
     /// The field, such as `spec.rules[0]`.
     pub path: String,
@@ -14,10 +101,8 @@ pub struct Risk {
     pub fact: String,
     /// What to do.
     pub hint: &'static str,
-    /// Whether data planes refuse the requests because of it, so that it cannot be intended.
-    pub is_refused: bool,
-    /// Whether a guard misses the requests that it was written for, which cannot be intended either.
-    pub defeats_guard: bool,
+    /// Its kind.
+    pub kind: RiskKind,
 }
 
 impl fmt::Display for Risk {
@@ -55,7 +140,7 @@ impl Risks {
             kind,
             object: object.clone(),
             gateway: ObjectKey::new("", ""),
-            risk: Risk::default(),
+            risk: Risk { path: String::new(), fact: String::new(), hint: "", kind: RiskKind::ALL[0] },
         };
         let rest = self.0.range(start..).map(|(found, _)| &**found);
         rest.take_while(|found| found.kind == kind && found.object == *object).collect()

@@ -7,8 +7,11 @@ use http::uri::PathAndQuery;
 use http::{HeaderMap, Request, header};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::client::conn::http1::SendRequest;
-use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceResponse;
+use opentelemetry_proto::tonic::collector::trace::v1::{
+    ExportTracePartialSuccess, ExportTraceServiceResponse,
+};
 use prost::Message;
+use tokio::time::timeout;
 use tonic::Code;
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
@@ -43,8 +46,13 @@ pub enum ExportError {
 /// The responses for all signals have the same fields under other names.
 type Response = ExportTraceServiceResponse;
 
+/// The records of an export that the collector has refused, and its reason or warning.
+pub(super) type PartialSuccess = ExportTracePartialSuccess;
+
 /// The longest response that is read, in bytes.
 const MAX_RESPONSE: usize = 64 * 1024;
+/// How long the body of a refusal is waited for. Its status counts without it.
+const MESSAGE_WAIT: Duration = Duration::from_secs(1);
 
 impl ExportError {
     /// Returns the error for an export that got no response.
@@ -54,13 +62,13 @@ impl ExportError {
 }
 
 impl Client {
-    /// Sends a message. Returns how many of its records the collector has refused.
+    /// Sends a message. Returns what the collector has refused of it.
     pub(super) async fn export<R: Signal>(
         &mut self,
         message: ExportRequest,
         headers: HeaderMap,
         also_retried: &[Code],
-    ) -> Result<usize, ExportError> {
+    ) -> Result<PartialSuccess, ExportError> {
         let response = match self {
             Self::Grpc(channel) => call::<R>(channel.clone(), message, headers, also_retried).await?,
             Self::Http { sender, host } => {
@@ -74,7 +82,7 @@ impl Client {
                 post(sender, request).await?
             }
         };
-        Ok(usize::try_from(response.partial_success.unwrap_or_default().rejected_spans).unwrap_or(0))
+        Ok(response.partial_success.unwrap_or_default())
     }
 }
 
@@ -98,11 +106,11 @@ async fn post(
 ) -> Result<Response, ExportError> {
     sender.ready().await.map_err(ExportError::temporary)?;
     let (head, body) = sender.send_request(request).await.map_err(ExportError::temporary)?.into_parts();
-    match head.status.as_u16() {
-        200..300 => {
-            let body = Limited::new(body, MAX_RESPONSE).collect().await.ok();
-            Ok(body.and_then(|body| Response::decode(body.to_bytes()).ok()).unwrap_or_default())
-        }
-        _ => Err(retry::of_http(head.status, &head.headers)),
+    let body = async {
+        Limited::new(body, MAX_RESPONSE).collect().await.map(|it| it.to_bytes()).unwrap_or_default()
+    };
+    if head.status.is_success() {
+        return Ok(Response::decode(body.await).unwrap_or_default());
     }
+    Err(retry::of_http(head.status, &head.headers, &timeout(MESSAGE_WAIT, body).await.unwrap_or_default()))
 }

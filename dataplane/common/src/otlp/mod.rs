@@ -17,6 +17,7 @@ use tokio::sync::{Semaphore, mpsc};
 pub use self::client::{Client, ExportError};
 pub use self::collector::{Collector, Connected, Service};
 pub use self::export::export;
+pub use self::retry::retry_after;
 pub use self::signal::{EncodedSpan, Signal};
 
 /// Takes records for an exporter. Never blocks: what has no room is dropped, and counted.

@@ -14,6 +14,8 @@ use super::client::ExportError;
 /// `google.rpc.Status`, as far as it is needed.
 #[derive(Message)]
 struct StatusDetails {
+    #[prost(string, tag = 2)]
+    message: String,
     #[prost(message, repeated, tag = 3)]
     details: Vec<Detail>,
 }
@@ -61,11 +63,13 @@ pub(super) fn of_grpc(status: &tonic::Status, also_retried: &[Code]) -> ExportEr
     }
 }
 
-/// Judges an HTTP response that is no success.
-pub(super) fn of_http(status: StatusCode, headers: &HeaderMap) -> ExportError {
+/// Judges an HTTP response that is no success. Its body is a `google.rpc.Status`, unless it comes from a proxy.
+pub(super) fn of_http(status: StatusCode, headers: &HeaderMap, body: &[u8]) -> ExportError {
+    let message = StatusDetails::decode(body).unwrap_or_default().message;
+    let error = if message.is_empty() { status.to_string() } else { format!("{status}: {message}") };
     match status.as_u16() {
-        429 | 502..=504 => ExportError::Busy(status.to_string(), retry_after(headers, Timestamp::now())),
-        _ => ExportError::Refused(status.to_string()),
+        429 | 502..=504 => ExportError::Busy(error, retry_after(headers, Timestamp::now())),
+        _ => ExportError::Refused(error),
     }
 }
 
@@ -77,7 +81,7 @@ fn retry_info(details: &[u8]) -> Option<Duration> {
 }
 
 /// Reads `Retry-After`, which has seconds or a date.
-fn retry_after(headers: &HeaderMap, now: Timestamp) -> Option<Duration> {
+pub fn retry_after(headers: &HeaderMap, now: Timestamp) -> Option<Duration> {
     let value = headers.get(header::RETRY_AFTER)?.to_str().ok()?;
     let until_date =
         || DateTimeParser::new().parse_timestamp(value).ok()?.duration_since(now).try_into().ok();
@@ -107,6 +111,16 @@ mod tests {
             matches!(of_grpc(&status, &[]), ExportError::Busy(_, Some(delay)) if delay == Duration::new(3, 5))
         );
         assert_eq!(retry_info(&details[..30]), None);
+    }
+
+    #[test]
+    fn refusal_over_http_has_the_message_of_the_collector() {
+        let error = |body: &[u8]| match of_http(StatusCode::BAD_REQUEST, &HeaderMap::new(), body) {
+            ExportError::Refused(error) => Some(error),
+            _ => None,
+        };
+        assert_eq!(error(b"\x08\x03\x12\x07too old").as_deref(), Some("400 Bad Request: too old"));
+        assert_eq!(error(b"<html>").as_deref(), Some("400 Bad Request"));
     }
 
     #[test]

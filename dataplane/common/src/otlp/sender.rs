@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::Queue;
-use super::client::{Client, ExportError};
+use super::client::{Client, ExportError, PartialSuccess};
 use super::collector::{Collector, Connected};
 use super::signal::{ExportRequest, Signal};
 use crate::{Backoff, TokenBucket, lock};
@@ -43,6 +43,8 @@ const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_sec
 const MAX_DELAY: Duration = Duration::from_secs(300);
 /// Minimum time between two warnings in the log.
 const LOG_INTERVAL: Duration = Duration::from_secs(10);
+/// The characters of a warning that are logged. The collector writes most of them.
+const LOGGED_LENGTH: usize = 500;
 
 impl Throttle {
     pub(super) fn new(log: fn(&str)) -> Self {
@@ -65,7 +67,7 @@ impl Throttle {
 
     fn warn(&self, error: &str) {
         if lock(&self.warnings).try_spend(1, Instant::now().into_std()) {
-            (self.log)(error);
+            (self.log)(&format!("{error:.LOGGED_LENGTH$}"));
         }
     }
 }
@@ -111,7 +113,16 @@ impl<'a, C: Collector> Sender<'a, C> {
             let error = match sent
                 .unwrap_or_else(|_| Err(ExportError::temporary("the collector does not respond")))
             {
-                Ok(refused) => return batch.records.truncate(refused),
+                Ok(PartialSuccess { rejected_spans: refused, error_message: message }) => {
+                    // With a message and no refused record, the collector warns.
+                    if refused > 0 || !message.is_empty() {
+                        let (count, colon) =
+                            (batch.records.len(), if message.is_empty() { "" } else { ": " });
+                        self.throttle
+                            .warn(&format!("it refused {refused} of {count} records{colon}{message}"));
+                    }
+                    return batch.records.truncate(usize::try_from(refused).unwrap_or(0));
+                }
                 Err(error) => error,
             };
             // The next connection may lead to another endpoint.
@@ -137,8 +148,8 @@ impl<'a, C: Collector> Sender<'a, C> {
         }
     }
 
-    /// Sends records once. Returns how many of them the collector has refused.
-    async fn try_send<R: Signal>(&mut self, records: &[R]) -> Result<usize, ExportError> {
+    /// Sends records once. Returns what of them the collector has refused.
+    async fn try_send<R: Signal>(&mut self, records: &[R]) -> Result<PartialSuccess, ExportError> {
         let Connected { client, service, headers } = self.collector.connect(self.client.take()).await?;
         let message = ExportRequest::new(&service, records);
         self.client.insert(client).export::<R>(message, headers, C::ALSO_RETRIED).await

@@ -65,6 +65,16 @@ impl Addresses {
     }
 }
 
+/// Returns whether networks cover all addresses of IPv4 or of IPv6.
+pub fn has_everybody(networks: &[String]) -> bool {
+    // A list can have thousands of networks, and few begin at the first address.
+    if !networks.iter().any(|network| network.starts_with(['0', ':']) || network.ends_with("/0")) {
+        return false;
+    }
+    let parsed = Vec::from_iter(networks.iter().filter_map(|network| network.parse().ok()));
+    IpNet::aggregate(&parsed).iter().any(|network| network.prefix_len() == 0)
+}
+
 fn number(address: IpAddr) -> u128 {
     match address {
         IpAddr::V4(address) => address.to_bits().into(),

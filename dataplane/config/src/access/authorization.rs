@@ -41,6 +41,7 @@ struct Rule {
     paths: Paths,
     headers: Vec<HeaderValues>,
     addresses: Option<Addresses>,
+    has_only_addresses: bool,
 }
 
 impl Rules {
@@ -92,6 +93,13 @@ impl Rules {
         }
     }
 
+    pub(super) fn admit_connection(&self, client: IpAddr) -> bool {
+        let holds = |rule: &Rule| rule.has_only_addresses && rule.has_address(Some(client)) == Some(true);
+        let allowed = self.allow.as_deref().unwrap_or_default();
+        !self.deny.iter().any(holds)
+            && (allowed.iter().any(holds) || !allowed.iter().any(|rule| rule.has_only_addresses))
+    }
+
     pub(super) fn read_headers(&self) -> bool {
         self.all().any(|rule| !rule.headers.is_empty())
     }
@@ -121,6 +129,7 @@ fn compile(
                 .collect::<Result<_, String>>()
                 .map_err(|error| format!("{place}.headers: {error}"))?,
             addresses: Addresses::only(&format!("{place}.addresses"), &rule.addresses)?,
+            has_only_addresses: rule.has_only_addresses(),
         })
     };
     rules.iter().enumerate().map(compile).collect()

@@ -111,6 +111,12 @@ impl Claims {
                 ClaimComparison::Exact => text == wanted,
                 ClaimComparison::Prefix => text.starts_with(wanted),
                 ClaimComparison::Suffix => text.ends_with(wanted),
+                ClaimComparison::Wildcard => match (wanted.starts_with('*'), wanted.ends_with('*')) {
+                    (true, true) => text.contains(wanted.trim_matches('*')),
+                    (true, false) => text.ends_with(wanted.trim_matches('*')),
+                    (false, true) => text.starts_with(wanted.trim_matches('*')),
+                    (false, false) => text == wanted,
+                },
             })
         };
         if let Kind::Subject(subject) = &self.0 {

@@ -77,9 +77,10 @@ impl Counted {
     }
 
     /// Returns whether the limit counts a request of this client. It does if a backend could read the request as one that matches:
-    /// by any reading of its path, by any value of a repeated header or parameter, or as `GET` if it is `HEAD`.
-    pub fn counts(&self, request: &Request<'_>, client: IpAddr) -> bool {
-        self.addresses.as_ref().is_none_or(|it| it.admit(client))
+    /// by any reading of its path, by any value of a repeated header or parameter, or as `GET` if it is `HEAD`. A client
+    /// whose address is not known is never exempt.
+    pub fn counts(&self, request: &Request<'_>, client: Option<IpAddr>) -> bool {
+        self.addresses.as_ref().zip(client).is_none_or(|(counted, client)| counted.admit(client))
             && (self.matches.is_empty() || {
                 let mut evaluation = Evaluation::new(request);
                 self.matches.iter().any(|it| evaluation.may_match(it))

@@ -8,17 +8,22 @@ mod email;
 pub mod header_list;
 pub mod key_set;
 pub mod limits;
+mod obstacles;
 mod provider_url;
+mod source_ranges;
 mod written;
 
 use std::net::IpAddr;
 
 use self::addresses::Addresses;
+pub use self::addresses::has_everybody;
 pub use self::authorization::Denied;
 use self::authorization::Rules;
 pub use self::claims::Claims;
 pub use self::header_list::HeaderList;
+pub use self::obstacles::Obstacle;
 pub use self::provider_url::{InvalidUrl, ProviderUrl};
+pub use self::source_ranges::SourceRanges;
 use crate::routing::Request;
 use crate::routing::guarded::{Evaluation, Match, Paths};
 pub use crate::spelling;
@@ -87,6 +92,11 @@ impl Checks {
     /// Returns whether a client may come from this address. An IPv4-mapped address counts as IPv4.
     pub fn admits_address(&self, address: IpAddr) -> bool {
         self.addresses.as_ref().is_none_or(|it| it.admit(address))
+    }
+
+    /// Returns whether the [rules for connections](AccessPolicy::connection_rules) admit a client.
+    pub fn admits_connection(&self, address: IpAddr) -> bool {
+        self.rules.as_ref().is_none_or(|rules| rules.admit_connection(address))
     }
 
     /// Returns whether a client with this address skips `authentication` and `external`.

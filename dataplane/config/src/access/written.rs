@@ -11,7 +11,7 @@ impl AccessPolicy {
 }
 
 impl Config {
-    /// Returns the same as [`Config::guards`] for a rule whose matches read the headers `matched`.
+    /// Returns the same as [`Config::guards`] for a rule whose matches read the headers `matched`, with their obstacles.
     ///
     /// Also fails if the client can send one of them, while an enforced policy of the route or the rule makes it look verified.
     /// Matching again without the header would hand the request to a rule that may have fewer guards.
@@ -21,7 +21,7 @@ impl Config {
         rule: &'c Guards,
         matched: impl IntoIterator<Item = &'c String>,
     ) -> Result<Vec<Guard<'c>>, Unmet<'c>> {
-        let guards = self.guards(&listener.guards, rule)?;
+        let mut guards = self.guards(&listener.guards, rule)?;
         for header in matched {
             let mut writers = guards.iter().filter(|guard| guard.policy.writes(header));
             let is_replaced = writers
@@ -32,6 +32,7 @@ impl Config {
                 return Err(Unmet::MatchesWritten { policy: guard.name, header });
             }
         }
+        self.find_obstacles(listener, &mut guards);
         Ok(guards)
     }
 }

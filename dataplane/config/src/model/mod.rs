@@ -105,6 +105,12 @@ pub struct Config {
     /// The AccessPolicies that listeners and routes name as their guards.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub access_policies: SharedMap<PolicyName, Arc<AccessPolicy>>,
+    /// Where guards cannot see the addresses of clients. There is one entry at most.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub hidden_clients: SharedMap<String, Arc<HiddenClients>>,
+    /// The headers that the rules of a route must not pass on from clients.
+    #[serde(skip_serializing_if = "SharedMap::is_empty")]
+    pub identity_headers: SharedMap<RouteName, Arc<Vec<IdentityHeaders>>>,
     /// The logins of all Gateways whose cookies have a domain.
     #[serde(skip_serializing_if = "SharedMap::is_empty")]
     pub domain_logins: SharedMap<PolicyName, Arc<DomainLogin>>,

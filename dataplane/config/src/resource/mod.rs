@@ -16,10 +16,11 @@ pub use self::version::{Digest, Inventory, MAX_RESOURCE_SIZE, TOO_LARGE, Version
 use crate::model::monitoring::{IngressMetrics, RouteOrigin};
 use crate::{
     AccessLogSettings, AccessPolicy, AttachedLimits, Authority, AuthorityKey, Backend, BackendKey,
-    BackendSettings, Balancing, Certificate, CertificateKey, Config, DomainLogin, Http3, KeyExchangeGroup,
-    Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings, PodZones, PolicyLevel, PolicyName,
-    RateLimitPolicy, Route, RouteLimits, RouteName, RoutePolicies, SessionKey, SessionKeyName, SharedMap,
-    TicketKeys, Tracing, TracingName, TrafficPolicy, with_secrets_exposed,
+    BackendSettings, Balancing, Certificate, CertificateKey, Config, DomainLogin, HiddenClients, Http3,
+    IdentityHeaders, KeyExchangeGroup, Layer4Route, Listener, ListenerName, LogLevel, MetricsSettings,
+    PodZones, PolicyLevel, PolicyName, RateLimitPolicy, Route, RouteLimits, RouteName, RoutePolicies,
+    SessionKey, SessionKeyName, SharedMap, TicketKeys, Tracing, TracingName, TrafficPolicy,
+    with_secrets_exposed,
 };
 
 /// Changes to a configuration. No key occurs twice, so the order does not matter.
@@ -164,6 +165,8 @@ resources! {
     "listener-policies" => ListenerPolicies(ListenerName, Vec<PolicyLevel>) in listener_policies,
     "route-policies" => RoutePolicies(RouteName, RoutePolicies) in route_policies,
     "access-policy" => AccessPolicy(PolicyName, AccessPolicy) in access_policies,
+    "hidden-clients" => HiddenClients(String, HiddenClients) in hidden_clients,
+    "identity-headers" => IdentityHeaders(RouteName, Vec<IdentityHeaders>) in identity_headers,
     "domain-login" => DomainLogin(PolicyName, DomainLogin) in domain_logins,
     "rate-limit-policy" => RateLimitPolicy(PolicyName, RateLimitPolicy) in rate_limit_policies,
     "listener-limits" => ListenerLimits(ListenerName, Vec<AttachedLimits>) in listener_limits,

@@ -92,8 +92,10 @@ impl Refusal {
             | ResourceKey::TrafficPolicy(_)
             | ResourceKey::ListenerPolicies(_)
             | ResourceKey::RoutePolicies(_) => (describe(error), None),
-            // The previous limits protect more than none would.
-            ResourceKey::RateLimitPolicy(_)
+            // The previous ones protect more than none would.
+            ResourceKey::HiddenClients(_)
+            | ResourceKey::IdentityHeaders(_)
+            | ResourceKey::RateLimitPolicy(_)
             | ResourceKey::ListenerLimits(_)
             | ResourceKey::RouteLimits(_) => (describe(error), None),
             // No request depends on them.
@@ -167,6 +169,7 @@ impl Resource {
             }
             Self::ListenerLimits(key, _) => Self::ListenerLimits(key.clone(), Arc::default()),
             Self::RouteLimits(key, _) => Self::RouteLimits(key.clone(), Arc::default()),
+            Self::IdentityHeaders(key, _) => Self::IdentityHeaders(key.clone(), Arc::default()),
             Self::RouteOrigin(key, _) => Self::RouteOrigin(key.clone(), Arc::default()),
             Self::AccessPolicy(name, policy) => {
                 let (audits, written_headers) = (policy.audits, policy.written_headers.clone());
@@ -176,6 +179,7 @@ impl Resource {
             }
             // They claim nothing, and are never large.
             Self::SessionKey(..)
+            | Self::HiddenClients(..)
             | Self::Http3(..)
             | Self::IngressMetrics(..)
             | Self::DomainLogin(..)
@@ -193,7 +197,9 @@ impl ResourceKey {
     pub(crate) fn policy_target(&self) -> Option<Self> {
         match self {
             Self::ListenerPolicies(name) | Self::ListenerLimits(name) => Some(Self::Listener(name.clone())),
-            Self::RoutePolicies(name) | Self::RouteLimits(name) => Some(Self::Route(name.clone())),
+            Self::RoutePolicies(name) | Self::RouteLimits(name) | Self::IdentityHeaders(name) => {
+                Some(Self::Route(name.clone()))
+            }
             _ => None,
         }
     }

@@ -44,7 +44,11 @@ fn request_is_counted_if_a_backend_could_read_it_as_a_match() {
         let headers = lines.iter().map(|it| ("x-a".parse().expect("a name"), it.parse().expect("a value")));
         let (method, query) = (method.parse().expect("a method"), Some(query.into()));
         let ask = Ask { host: "a".into(), path: path.into(), query, method, headers: headers.collect() };
-        assert_eq!(ask.with(|it| counted.counts(it, [192, 0, 2, 1].into())), counts, "{path} {lines:?}");
+        assert_eq!(
+            ask.with(|it| counted.counts(it, Some([192, 0, 2, 1].into()))),
+            counts,
+            "{path} {lines:?}"
+        );
     }
 }
 

@@ -5,22 +5,20 @@
 //! are kept (RFC 8767). IPv4 and IPv6 each have their own addresses and TTL.
 
 mod address;
+mod hosts;
 mod lookup;
+mod servers;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::time::Duration;
+use std::{fs, io};
 
-use domain::base::iana::{Rcode, Rtype};
+use domain::base::iana::Rtype;
 use domain::base::name::Name;
-use domain::base::wire::ParseError;
-use domain::rdata::{A, Aaaa, Soa};
-use domain::resolv::StubResolver;
-use domain::resolv::stub::Answer;
-use domain::resolv::stub::conf::{ResolvConf, ServerConf, Transport};
+use domain::resolv::stub::conf::{ServerConf, Transport};
 use postern_common::Backoff;
 use postern_config::destination::is_allowed;
 use postern_config::{Backend, Config, Hostname};
@@ -30,7 +28,9 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 pub(super) use self::address::has_route;
+use self::hosts::HostsFile;
 pub(crate) use self::lookup::Lookup;
+use self::servers::Server;
 use crate::settings::Dns;
 
 /// The addresses of external hostnames. One that was never resolved has none.
@@ -45,7 +45,8 @@ pub(crate) struct HostResolver {
 
 /// What the tasks of all hostnames share.
 struct Context {
-    resolver: StubResolver,
+    hosts: HostsFile,
+    servers: Vec<Server>,
     /// The domains of the cluster's own names, each with a dot in front.
     cluster_domains: Vec<String>,
     /// The domains that the system searches.
@@ -67,6 +68,8 @@ const MIN_TTL: Duration = Duration::from_secs(1);
 const MAX_TTL: Duration = Duration::from_secs(3600);
 /// How long it takes to ask again for a hostname without any reachable address, and after a negative answer without an SOA record.
 const NO_ADDRESS_TTL: Duration = Duration::from_secs(5);
+/// How long an address of the file `hosts` is used before the file is looked at again.
+const HOSTS_TTL: Duration = Duration::from_secs(5);
 /// The pause after a failure.
 const BACKOFF: Backoff = Backoff::new(MIN_TTL, Duration::from_secs(15));
 /// How long the last good addresses are used while there is no answer. RFC 8767 suggests one to three days.
@@ -239,9 +242,11 @@ async fn publish_changes(context: &Context, hostname: &Hostname, mut families: w
 
 impl Context {
     fn new(dns: &Dns, addresses: watch::Sender<Arc<HostAddresses>>) -> Self {
-        let mut config = ResolvConf::default();
-        if let Some(server) = dns.server {
-            config.servers = vec![ServerConf::new(server, Transport::UdpTcp)];
+        let file = fs::read(dns.folder.join("resolv.conf")).unwrap_or_default();
+        let mut config = servers::configuration(&String::from_utf8_lossy(&file));
+        if !dns.servers.is_empty() {
+            config.servers =
+                dns.servers.iter().map(|server| ServerConf::new(*server, Transport::UdpTcp)).collect();
         }
         // Pods search `NAMESPACE.svc.DOMAIN`, `svc.DOMAIN` and `DOMAIN`.
         let searched = config.options.search.as_slice().iter().map(|name| name.to_string().to_lowercase());
@@ -251,7 +256,8 @@ impl Context {
             .filter_map(|name| Some(format!(".{}", name.strip_prefix("svc.")?)))
             .collect();
         Self {
-            resolver: StubResolver::from_conf(config),
+            hosts: HostsFile::new(dns.folder.join("hosts")),
+            servers: Server::all(&config),
             cluster_domains,
             search_domains,
             allow_loopback: dns.allow_loopback,
@@ -287,8 +293,16 @@ impl Context {
     /// Returns the addresses of one family that a hostname has and that may be used, and for how long they are good. That it has none
     /// is an answer, too.
     async fn resolve(&self, hostname: &Hostname, family: Rtype) -> Result<(Vec<IpAddr>, Duration), String> {
+        let (names, own) = (self.names(hostname), hostname.to_string());
+        let mut listed = self.hosts.addresses(&own);
+        // Machines list their own name with an address of loopback, while DNS has one that may be used.
+        listed.retain(|address| is_allowed(*address, self.allow_loopback));
+        if !listed.is_empty() && names.contains(&own) {
+            listed.retain(|address| address.is_ipv6() == (family == Rtype::AAAA));
+            return Ok((listed, HOSTS_TTL));
+        }
         let mut result = Err("it is a cluster-internal name: use a Service".into());
-        for name in self.names(hostname) {
+        for name in names {
             // After a failure, a later name would take the place of the one that is meant.
             let (addresses, ttl) = self.query(&name, family).await?;
             if !addresses.is_empty() {
@@ -314,17 +328,12 @@ impl Context {
         names
     }
 
-    /// Does the same as [`Self::resolve`] for an absolute name. `/etc/hosts` is not read.
+    /// Does the same as [`Self::resolve`] for an absolute name, by DNS alone.
     async fn query(&self, hostname: &str, family: Rtype) -> Result<(Vec<IpAddr>, Duration), String> {
         let name = Name::vec_from_str(hostname).map_err(|error| error.to_string())?;
         let lookups = &self.lookups[usize::from(family == Rtype::AAAA)];
         let _permit = lookups.acquire().await.map_err(|error| error.to_string())?;
-        let answer = self.resolver.query((&name, family)).await.map_err(|error| error.to_string())?;
-        match answer.header().rcode() {
-            Rcode::NOERROR | Rcode::NXDOMAIN => {}
-            code => return Err(format!("the DNS server responded with {code}")),
-        }
-        let (mut addresses, ttl) = read(&answer).map_err(|error| error.to_string())?;
+        let (mut addresses, ttl) = servers::ask(&self.servers, &name, family).await?;
         addresses.retain(|address| {
             let is_allowed = is_allowed(*address, self.allow_loopback);
             if !is_allowed {
@@ -334,27 +343,6 @@ impl Context {
         });
         Ok((addresses, ttl.clamp(MIN_TTL, MAX_TTL)))
     }
-}
-
-/// Returns the addresses in an answer, and its TTL.
-fn read(answer: &Answer) -> Result<(Vec<IpAddr>, Duration), ParseError> {
-    let (mut addresses, mut ttl) = (Vec::new(), Duration::MAX);
-    for record in answer.answer()? {
-        let record = record?;
-        ttl = ttl.min(record.ttl().into_duration());
-        if let Ok(Some(a)) = record.to_record::<A>() {
-            addresses.push(a.data().addr().into());
-        } else if let Ok(Some(aaaa)) = record.to_record::<Aaaa>() {
-            addresses.push(aaaa.data().addr().into());
-        }
-    }
-    if addresses.is_empty() {
-        // RFC 2308 section 5: the TTL of a negative answer is the lower of the SOA record's TTL and its field MINIMUM.
-        let soa = answer.authority()?.limit_to::<Soa<_>>().find_map(Result::ok);
-        let negative = soa.map(|soa| soa.ttl().min(soa.data().minimum()).into_duration());
-        ttl = ttl.min(negative.unwrap_or(NO_ADDRESS_TTL));
-    }
-    Ok((addresses, ttl))
 }
 
 #[cfg(test)]

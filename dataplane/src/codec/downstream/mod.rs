@@ -12,7 +12,6 @@ use super::RequestHeader;
 use super::body::{BodyWriter, Framing};
 use super::fault::Fault;
 use super::headers::{ResponseHead, expects_continue};
-use super::http1::body_reader::RawBody;
 use super::http1::downstream::Http1Downstream;
 use super::http2::downstream::Http2Downstream;
 use super::http3::downstream::Http3Downstream;
@@ -141,14 +140,6 @@ impl Downstream {
             None => self.read_as_sent().await,
             // Boxed: few requests have a transform.
             Some(_) => Box::pin(self.read_transformed()).await,
-        }
-    }
-
-    /// Returns the rest of the request body, if it can be spliced.
-    pub(crate) fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        match self {
-            Self::H1(downstream) => downstream.raw_body(),
-            Self::H2(_) | Self::H3(_) | Self::Detached(_) => None,
         }
     }
 

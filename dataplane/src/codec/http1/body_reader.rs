@@ -1,13 +1,12 @@
 //! Reads the bodies of HTTP/1 messages.
 
 use std::io;
-use std::task::Context;
 
 use bytes::{Bytes, BytesMut};
 use http::HeaderMap;
 
 use super::chunked::{ChunkedDecoder, take_data};
-use crate::codec::body::{BodyWriter, Framing};
+use crate::codec::body::Framing;
 use crate::net::Conn;
 
 /// A body that is being read.
@@ -18,14 +17,8 @@ pub(crate) struct BodyReader {
     /// What is left of it.
     framing: Framing,
     chunks: ChunkedDecoder,
-}
-
-/// The rest of a body of known length. It has no framing, so it can pass from one connection to another unseen.
-pub(crate) struct RawBody<'a> {
-    /// In bytes, with those in the buffer. Never 0.
-    left: &'a mut u64,
-    buffer: &'a mut BytesMut,
-    conn: &'a Conn,
+    /// Whether a reset ends a body without a length, as a close does. Otherwise it breaks the body.
+    may_end_with_reset: bool,
 }
 
 /// Why a body cannot be read to its end.
@@ -46,7 +39,12 @@ const READ_SIZE: usize = 64 * 1024;
 
 impl BodyReader {
     pub(crate) fn new(framing: Framing) -> Self {
-        Self { framing, chunks: ChunkedDecoder::new() }
+        Self { framing, chunks: ChunkedDecoder::new(), may_end_with_reset: false }
+    }
+
+    /// Reads the body of a response that refuses an upload. Its server may close with the upload unread, which makes a reset.
+    pub(crate) fn of_refusal(framing: Framing) -> Self {
+        Self { may_end_with_reset: true, ..Self::new(framing) }
     }
 
     /// Returns whether all of the body was taken.
@@ -68,15 +66,6 @@ impl BodyReader {
         self.chunks.received_trailers()
     }
 
-    /// Returns the rest of the body, if there is any and its length is known.
-    #[inline]
-    pub(crate) fn raw<'a>(&'a mut self, buffer: &'a mut BytesMut, conn: &'a Conn) -> Option<RawBody<'a>> {
-        match &mut self.framing {
-            Framing::Length(left) if *left > 0 => Some(RawBody { left, buffer, conn }),
-            _ => None,
-        }
-    }
-
     /// Reads more of the body; `None` at its end. Cancel safe.
     pub(crate) async fn read(
         &mut self,
@@ -94,14 +83,27 @@ impl BodyReader {
                 // A sender that pauses keeps none.
                 *buffer = BytesMut::new();
             }
-            if !conn.read_up_to(self.room(), buffer).await? {
-                if self.framing != Framing::UntilClose {
-                    return Err(ReadError::Closed);
+            match conn.read_up_to(self.room(), buffer).await {
+                Ok(true) => {}
+                Ok(false) if conn.has_ended_by_reset() => {
+                    self.end_with(io::ErrorKind::ConnectionReset.into())?
                 }
-                // Also after a reset that a write has noticed first: servers that refuse an upload close with it unread.
-                self.framing = Framing::None;
+                Ok(false) if self.framing == Framing::UntilClose => self.framing = Framing::None,
+                Ok(false) => return Err(ReadError::Closed),
+                Err(error) => self.end_with(error)?,
             }
         }
+    }
+
+    /// Returns the error of a connection, unless it is the end of the body.
+    #[cold]
+    fn end_with(&mut self, error: io::Error) -> io::Result<()> {
+        let is_reset = error.kind() == io::ErrorKind::ConnectionReset;
+        if !(is_reset && self.may_end_with_reset && self.framing == Framing::UntilClose) {
+            return Err(error);
+        }
+        self.framing = Framing::None;
+        Ok(())
     }
 
     /// Takes what has arrived. Returns `None` if there is nothing.
@@ -122,29 +124,5 @@ impl BodyReader {
             }
             Framing::None | Framing::Chunked | Framing::UntilClose => READ_SIZE,
         }
-    }
-}
-
-impl RawBody<'_> {
-    /// Returns its length in bytes.
-    #[inline]
-    pub(crate) fn left(&self) -> u64 {
-        *self.left
-    }
-
-    /// Returns whether a writer expects exactly these bytes, and both connections are in cleartext.
-    pub(crate) fn can_splice(&self, writer: &BodyWriter) -> bool {
-        let BodyWriter::H1 { conn, framing: Framing::Length(left), .. } = writer else { return false };
-        *left == *self.left && conn.is_cleartext() && self.conn.is_cleartext()
-    }
-
-    /// Passes on what can be spliced without waiting, and returns the number of bytes. After 0, the caller has to read and write
-    /// as usual. Fails if the sender's connection has.
-    pub(crate) fn splice(self, writer: &mut BodyWriter, cx: &mut Context<'_>) -> io::Result<usize> {
-        let BodyWriter::H1 { conn, framing: Framing::Length(left), .. } = writer else { return Ok(0) };
-        let count = self.conn.splice(conn, u64::min(*self.left, *left), self.buffer, cx)?;
-        *self.left -= count as u64;
-        *left -= count as u64;
-        Ok(count)
     }
 }

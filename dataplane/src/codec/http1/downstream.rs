@@ -3,7 +3,7 @@
 use bytes::{Bytes, BytesMut};
 use http::{Version, header};
 
-use super::body_reader::{BodyReader, RawBody, ReadError};
+use super::body_reader::{BodyReader, ReadError};
 use super::header_case;
 use crate::codec::RequestHeader;
 use crate::codec::body::{BodyWriter, Framing};
@@ -107,11 +107,6 @@ impl Http1Downstream {
             ReadError::Malformed(what) => Fault::Malformed(what),
             ReadError::Closed | ReadError::Failed(_) => Fault::ClientGone,
         })
-    }
-
-    /// Returns the rest of the body, if its length is known and no transform changes it.
-    pub(crate) fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        if self.transform.is_some() { None } else { self.body.raw(&mut self.buffer, &self.conn) }
     }
 
     /// Has `write` put a head into the write buffer.

@@ -45,7 +45,8 @@ impl Messages {
     }
 }
 
-/// Changes nothing, but lets a timeout end a response with its status. Other faults reset the stream, as they do without it.
+/// Changes nothing, but lets a timeout or the loss of the backend end a response with its status. Clients would take a reset for
+/// INTERNAL, after which they do not reconnect. A backend's own reset is passed on with its code.
 impl BodyTransform for Messages {
     fn write(&mut self, chunk: Bytes) -> Result<Bytes, Fault> {
         self.advance(&chunk);
@@ -57,7 +58,7 @@ impl BodyTransform for Messages {
     }
 
     fn trailers_for(&self, fault: &Fault) -> Option<HeaderMap> {
-        (fault.is_timeout() && self.are_whole())
-            .then(|| status_trailers(fault.grpc_status(), &fault.to_string()))
+        let has_status = fault.is_timeout() || matches!(fault, Fault::Upstream(_));
+        (has_status && self.are_whole()).then(|| status_trailers(fault.grpc_status(), &fault.to_string()))
     }
 }

@@ -118,6 +118,8 @@ fn validate(resource: &Resource) -> Result<(), String> {
         | Resource::ListenerPolicies(..)
         | Resource::RoutePolicies(..)
         | Resource::AccessPolicy(..)
+        | Resource::HiddenClients(..)
+        | Resource::IdentityHeaders(..)
         | Resource::RateLimitPolicy(..)
         | Resource::ListenerLimits(..)
         | Resource::RouteLimits(..)

@@ -177,6 +177,11 @@ impl Traffic {
         NonZeroU64::new(self.request_body?)
     }
 
+    /// Returns whether a policy turns buffering off, as `proxy-request-buffering: "off"` does.
+    pub(crate) fn asks_for_streaming(&self) -> bool {
+        self.request_buffer.is_some_and(|buffer| buffer.size == 0)
+    }
+
     /// Returns how many bytes of a request body are read before a backend is contacted, if any are.
     pub(crate) fn buffer_size(&self, framing: impl FnOnce() -> Framing) -> Option<BufferSize> {
         let RequestBuffer { size, only_without_length } = self.request_buffer?;

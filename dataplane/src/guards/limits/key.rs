@@ -48,7 +48,7 @@ impl<'a> CountedRequest<'a> {
         let head = self.as_sent.unwrap_or(self.attributes.head);
         limit.counted.counts_all()
             || routed(head, self.rewrites, |request| {
-                limit.counted.counts(request, self.attributes.arrival.client.ip)
+                limit.counted.counts(request, self.attributes.arrival.own_address())
             })
     }
 

@@ -131,7 +131,9 @@ impl Login {
                 match self.redeem(&code, issuer.as_deref(), &proof, &redirect_uri, &visit.config).await {
                     Ok(session) => self.establish(&session, visit, out).and_then(|()| go_on()),
                     // The flow stays, so that the page can be loaded again.
-                    Err(failure @ Failure::Unavailable(_)) => return Err(self.fault(&failure)),
+                    Err(failure @ (Failure::Unavailable(_) | Failure::Busy(..))) => {
+                        return Err(self.fault(&failure));
+                    }
                     // Another tab has succeeded. An older session did not suffice, and would lead here again.
                     Err(Failure::Refused(_))
                         if self

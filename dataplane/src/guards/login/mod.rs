@@ -236,7 +236,9 @@ impl Login {
     fn log(&self, failure: &Failure, is_refresh: bool) {
         let policy = &*self.name;
         match failure {
-            Failure::Unavailable(cause) if self.log_limits.permits("unavailable") => {
+            Failure::Unavailable(cause) | Failure::Busy(cause, _)
+                if self.log_limits.permits("unavailable") =>
+            {
                 tracing::warn!(policy, cause, "request to the identity provider failed");
             }
             // That is how providers end sessions.

@@ -99,7 +99,7 @@ impl Login {
             };
             match outcome {
                 Ok(next) if next.issued > session.issued => session = next,
-                Err(failure @ Failure::Unavailable(_)) if now() >= session.expires => {
+                Err(failure @ (Failure::Unavailable(_) | Failure::Busy(..))) if now() >= session.expires => {
                     return Err(self.fault(&failure));
                 }
                 _ => break,
@@ -208,6 +208,8 @@ impl Flight {
         let is_closed = self.result.has_changed().is_err();
         match &*self.result.borrow() {
             Some((at, Err(Failure::Unavailable(_)))) => at.elapsed() >= RETRY_AFTER,
+            // No result is kept for longer than `GRACE`, which also bounds how long a provider can lock a session out.
+            Some((at, Err(Failure::Busy(_, wait)))) => at.elapsed() >= (*wait).clamp(RETRY_AFTER, GRACE),
             Some(_) => false,
             None => is_closed,
         }

@@ -1,8 +1,11 @@
 //! Gets tokens from the provider, checks them, and makes a session of them.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use http::{HeaderValue, StatusCode};
+use jiff::Timestamp;
+use postern_common::otlp::retry_after;
 use postern_config::access::Claims;
 use postern_config::{Config, ForwardedToken};
 use serde_json::{Map, Value};
@@ -12,7 +15,7 @@ use super::session::MAX_WEIGHT;
 use super::user_info::UserInfo;
 use super::visit::now;
 use super::{Login, Session, seal};
-use crate::guards::provider::{Configuration, Issuer, Rejection, object_size};
+use crate::guards::provider::{Configuration, ID_TOKEN_CLOCK_SKEW, Issuer, Rejection, object_size};
 
 /// The longest ID token that is the hint of a logout, in bytes. Servers limit the length of URLs.
 pub(super) const MAX_HINT: usize = 4096;
@@ -31,6 +34,8 @@ pub(super) enum Failure {
     Refused(String),
     /// It gave no answer that can be understood, so another attempt may succeed.
     Unavailable(String),
+    /// The same, and its `Retry-After` asks to wait this long before that attempt.
+    Busy(String, Duration),
 }
 
 /// A successful response of the token endpoint (RFC 6749 section 5.1).
@@ -51,6 +56,39 @@ pub(super) fn error_code(error: &str) -> &str {
 
 fn refused<T>(cause: &str) -> Result<T, Failure> {
     Err(Failure::Refused(cause.into()))
+}
+
+/// Fails unless the claims of an ID token meet `acr_values` and `max_age` among the parameters of the authorization request. The user
+/// can delete those from the URL (OpenID Connect Core 1.0 section 3.1.3.7).
+fn check_authentication(parameters: &[(String, String)], claims: &Map<String, Value>) -> Result<(), Failure> {
+    for (name, value) in parameters {
+        match name.as_str() {
+            "acr_values" if !has_acr(claims, value) => {
+                return refused("the ID token has no acr that is one of acr_values");
+            }
+            "max_age" if !is_recent(claims, value) => {
+                return refused("the ID token has no auth_time that is within max_age");
+            }
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn has_acr(claims: &Map<String, Value>, acr_values: &str) -> bool {
+    // IdentityServer takes these hints in the same parameter, and does not return them in `acr`.
+    let is_hint = |value: &str| value.starts_with("idp:") || value.starts_with("tenant:");
+    let mut wanted = acr_values.split_ascii_whitespace().filter(|it| !is_hint(it)).peekable();
+    let acr = claims.get("acr").and_then(Value::as_str);
+    wanted.peek().is_none() || wanted.any(|it| Some(it) == acr)
+}
+
+fn is_recent(claims: &Map<String, Value>, max_age: &str) -> bool {
+    let (Some(time), Ok(max_age)) = (claims.get("auth_time").and_then(Value::as_f64), max_age.parse::<u64>())
+    else {
+        return false;
+    };
+    now() as f64 / 1000.0 - time <= max_age as f64 + ID_TOKEN_CLOCK_SKEW.as_secs_f64()
 }
 
 impl Login {
@@ -96,6 +134,7 @@ impl Login {
         if claims.get("nonce").is_none_or(|it| *it != proof.nonce()) {
             return refused("the ID token does not have the nonce of this login");
         }
+        check_authentication(&self.settings.parameters, claims)?;
         let id = seal::random().map_err(|_| Failure::Unavailable("no random numbers".into()))?;
         let empty = Session {
             id: u64::from_be_bytes(id),
@@ -177,7 +216,11 @@ impl Login {
                 refused(&format!("the token endpoint answered with {error}"))
             }
             _ => {
-                Err(Failure::Unavailable(format!("the token endpoint answered with {status} and no tokens")))
+                let cause = format!("the token endpoint answered with {status} and no tokens");
+                Err(match retry_after(&response.headers, Timestamp::now()) {
+                    Some(wait) => Failure::Busy(cause, wait),
+                    None => Failure::Unavailable(cause),
+                })
             }
         }
     }

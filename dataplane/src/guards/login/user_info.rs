@@ -283,7 +283,7 @@ impl Login {
         before: &Claims,
         failure: &Failure,
     ) -> Result<(), Failure> {
-        let (Failure::Refused(cause) | Failure::Unavailable(cause)) = failure;
+        let (Failure::Refused(cause) | Failure::Unavailable(cause) | Failure::Busy(cause, _)) = failure;
         if self.log_limits.permits("user info") {
             let policy = &*self.name;
             tracing::warn!(
@@ -292,7 +292,7 @@ impl Login {
                 "UserInfo could not be read; if ID tokens suffice, set `userInfo: Never`"
             );
         }
-        let (may_pass, now) = (matches!(failure, Failure::Unavailable(_)), now());
+        let (may_pass, now) = (!matches!(failure, Failure::Refused(_)), now());
         let (next, since) = match &*session.user_info {
             UserInfo::Answered { added, left_out, down_since } if !added.is_empty() => {
                 let since = down_since.unwrap_or(now);

@@ -20,7 +20,7 @@ use std::time::Duration;
 
 use postern_common::lock;
 use postern_config::access::ProviderUrl;
-use postern_config::{self as config, Jwt, KeySource, LoginEndpoints, Oidc};
+use postern_config::{self as config, Audiences, Jwt, KeySource, LoginEndpoints, Oidc};
 use tokio::runtime::Handle;
 
 pub(crate) use self::arbiters::{Arbiters, Elected, Question};
@@ -80,7 +80,7 @@ enum Places {
 }
 
 /// The tolerance for the times in ID tokens.
-const ID_TOKEN_CLOCK_SKEW: Duration = Duration::from_secs(60);
+pub(super) const ID_TOKEN_CLOCK_SKEW: Duration = Duration::from_secs(60);
 
 impl Providers {
     pub(crate) fn new(host: Weak<dyn Host>) -> Self {
@@ -100,7 +100,7 @@ impl Providers {
                 self.provider(provider, Places::Endpoints(LoginEndpoints::default()))?,
             ),
         };
-        let mut rules = Rules::new(&provider.issuer, audiences, algorithms, *clock_skew)?;
+        let mut rules = Rules::new(&provider.issuer, audiences.clone(), algorithms, *clock_skew)?;
         rules.types.clone_from(&settings.types);
         Ok(Verifier::new(rules, keys, self.cache()))
     }
@@ -109,7 +109,7 @@ impl Providers {
     /// a `sub`.
     pub(crate) fn for_login(&self, settings: &Oidc) -> Result<(Arc<Provider>, Verifier), String> {
         let provider = self.provider(&settings.provider, Places::Endpoints(settings.endpoints.clone()))?;
-        let audiences = std::slice::from_ref(&settings.client_id);
+        let audiences = Audiences::Listed(vec![settings.client_id.clone()]);
         let rules = Rules::new(&settings.provider.issuer, audiences, &[], ID_TOKEN_CLOCK_SKEW)?;
         let keys = verifier::Source::Fetched(Arc::clone(&provider));
         Ok((provider, Verifier::new(rules, keys, self.cache())))

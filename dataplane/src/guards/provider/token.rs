@@ -8,6 +8,7 @@ use std::time::{Duration, SystemTime};
 
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine};
 use jsonwebtoken::{Algorithm, Validation};
+use postern_config::Audiences;
 use serde::de::IgnoredAny;
 use serde_json::{Map, Value};
 
@@ -25,7 +26,7 @@ pub(crate) struct Rules {
     pub(super) issuer: String,
     /// The accepted values of `typ`, in lower case and without `application/`; any that proves an identity if there are none.
     pub(super) types: Vec<String>,
-    audiences: Vec<String>,
+    audiences: Audiences,
     algorithms: Vec<Algorithm>,
     /// In seconds.
     clock_skew: f64,
@@ -56,10 +57,10 @@ pub(super) fn now() -> f64 {
 }
 
 impl Rules {
-    /// Empty lists accept any audience or algorithm. Fails on an algorithm that is not supported.
+    /// An empty list accepts any algorithm. Fails on an algorithm that is not supported.
     pub(crate) fn new(
         issuer: &str,
-        audiences: &[String],
+        audiences: Audiences,
         algorithms: &[String],
         clock_skew: Duration,
     ) -> Result<Self, String> {
@@ -69,7 +70,7 @@ impl Rules {
         Ok(Self {
             issuer: issuer.into(),
             types: Vec::new(),
-            audiences: audiences.to_vec(),
+            audiences,
             algorithms: algorithms.iter().map(algorithm).collect::<Result<_, _>>()?,
             clock_skew: clock_skew.as_secs_f64(),
         })
@@ -107,8 +108,11 @@ impl Rules {
         let algorithm = algorithm.ok_or("its algorithm is not accepted")?;
         let key_id = text(&header, "kid")?.map(Into::into);
         text(&claims, "sub").and(text(&claims, "jti"))?;
-        if !self.audiences.is_empty() && !self.is_audience(claims.get("aud")) {
-            return Err("it is for another audience");
+        if !self.audiences.accept(claims.get("aud")) {
+            return Err(match &self.audiences {
+                Audiences::Listed(listed) if listed.is_empty() => "it has aud, and `audiences` is not set",
+                _ => "it is for another audience",
+            });
         }
         let valid = self.validity(&claims)?;
         if !valid.contains(&now) {
@@ -126,15 +130,6 @@ impl Rules {
         } else {
             self.types.iter().any(|own| own == stated)
         }
-    }
-
-    fn is_audience(&self, claim: Option<&Value>) -> bool {
-        let named = match claim {
-            Some(Value::Array(named)) => named.as_slice(),
-            one => one.map(std::slice::from_ref).unwrap_or_default(),
-        };
-        named.iter().all(Value::is_string)
-            && named.iter().any(|it| self.audiences.iter().any(|own| it == own))
     }
 
     fn validity(&self, claims: &Map<String, Value>) -> Result<Range<f64>, &'static str> {
@@ -193,7 +188,7 @@ mod tests {
 
     /// The examples that are tokens have expired in 2011. The others sign a text, so only their signatures can be verified.
     fn is_valid(token: &str, key: &Value) -> bool {
-        let rules = Rules::new("joe", &[], &[], Duration::ZERO).unwrap();
+        let rules = Rules::new("joe", Audiences::Any, &[], Duration::ZERO).unwrap();
         let Ok(keys) = Keys::given(&json!({ "keys": [key] }).to_string()) else { return false };
         let (message, signature) = token.rsplit_once('.').unwrap();
         let (header, payload) = message.split_once('.').unwrap();

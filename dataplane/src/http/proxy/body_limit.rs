@@ -40,11 +40,6 @@ impl BodyLimit {
         if size > self.max { Err(Fault::BodyTooLarge) } else { Ok(()) }
     }
 
-    /// Returns whether a body of `length` bytes is within the limit, whatever it contains.
-    pub(super) fn admits_unseen(&self, length: u64) -> bool {
-        self.messages.is_none() && length <= self.max
-    }
-
     /// Fails if the next chunk must not be passed on. `total` is the size of the body so far, with that chunk.
     pub(super) fn admit(&mut self, chunk: &[u8], total: u64) -> Result<(), Fault> {
         let size = self.messages.as_mut().map_or(total, |messages| messages.advance(chunk).into());

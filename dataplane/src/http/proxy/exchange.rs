@@ -11,7 +11,6 @@ use http::{HeaderMap, Method, StatusCode, header};
 use postern_config::Timeouts;
 
 use super::source::ResponseSource;
-use super::spliced;
 use super::transformed::{self, OpenBody};
 use super::tunnel;
 use super::upload::Upload;
@@ -161,7 +160,7 @@ pub(super) async fn copy_response(
         }
         if progress.is_grpc {
             progress.read_grpc_status(head.headers);
-            if !ended && transforms.is_empty() && is_call_with_timeout(downstream, &head, options) {
+            if !ended && transforms.is_empty() && is_call(downstream, &head) {
                 transforms.push(Messages::default());
             }
         }
@@ -189,16 +188,9 @@ fn is_subscription(downstream: &Downstream, head: &ResponseHead<'_>) -> bool {
     downstream.request().method == Method::GET && head.headers.any(&header::CONTENT_TYPE, is_stream)
 }
 
-/// Returns whether a response is one of gRPC under a timeout of its rule or policies. Other calls do not pay for a transform.
-fn is_call_with_timeout(
-    downstream: &Downstream,
-    head: &ResponseHead<'_>,
-    options: &ResponseOptions<'_>,
-) -> bool {
-    (options.timeouts.is_set() || options.idle.is_some())
-        && downstream.is_grpc_call()
-        && is_grpc(head.headers.map())
-        && !is_grpc_web(head.headers.map())
+/// Returns whether a response is one of gRPC, which can end with a status.
+fn is_call(downstream: &Downstream, head: &ResponseHead<'_>) -> bool {
+    downstream.is_grpc_call() && is_grpc(head.headers.map()) && !is_grpc_web(head.headers.map())
 }
 
 /// Waits for the next response head while the request body is sent.
@@ -258,10 +250,6 @@ pub(super) async fn copy_response_body(
         return Box::pin(transformed::copy(source, body, options, deadlines, progress)).await;
     }
     let writer = &mut writer;
-    if spliced::suits_response(source, writer) {
-        // Boxed for the same reason.
-        Box::pin(spliced::pass_response(source, writer, deadlines, progress)).await?;
-    }
     let trailers = loop {
         // Checked before flushing, so that the last chunk and the end of the body leave in one write.
         if writer.is_complete() || source.is_done() {

@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 use bytes::Bytes;
 use tokio::time::{Instant, sleep};
 
+use super::ingresses::spool::Spool;
 use crate::codec::body::{BodyError, BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -123,6 +124,11 @@ impl KeptBody {
         let size = size.min(self.context.shared.bodies.for_filters().max(UNCOUNTED));
         self.read(downstream, size, Claiming::InSteps, deadlines, count).await?;
         Ok(matches!(self.content, Content::Whole(_)))
+    }
+
+    /// Returns a file for a body of at most `limit` bytes, within the budget of the same client and route.
+    pub(super) async fn open_spool(&self, limit: usize) -> Option<Spool> {
+        Spool::open(&self.context.shared.bodies, self.context.owner(self.route), limit).await
     }
 
     /// Counts a body that was too large for its request buffer.

@@ -12,6 +12,7 @@ mod effects;
 mod error_page;
 mod exchange;
 mod health;
+mod ingresses;
 mod kept_body;
 mod mirror;
 mod not_found;
@@ -20,7 +21,6 @@ mod received;
 mod record;
 mod retry;
 mod source;
-mod spliced;
 mod traffic;
 mod transformed;
 mod tunnel;
@@ -37,6 +37,7 @@ use tokio::time::{Instant, Sleep};
 use self::cached::Cached;
 use self::conclude::conclude;
 use self::effects::Live;
+use self::ingresses::redirect;
 pub(super) use self::record::report_unserved;
 use self::record::{OpenRequest, RequestRecord};
 pub(super) use self::tunnel::Tunnel;
@@ -62,6 +63,13 @@ pub(super) struct Ended {
     pub(super) tunnel: Option<Box<Tunnel>>,
 }
 
+/// Holds the rule of a request, and those that its backends have redirected it to. They have to outlive the response.
+#[derive(Default)]
+struct Slots {
+    matched: Option<MatchedRoute>,
+    later: Option<Box<Self>>,
+}
+
 /// Serves a request whose head was read, from routing to the access log.
 pub(super) async fn serve(
     downstream: &mut Downstream,
@@ -75,7 +83,7 @@ pub(super) async fn serve(
         RequestRecord { upload: Upload::new(downstream.has_body(), context), ..RequestRecord::default() };
     record.progress.active = Some(context.shared.metrics.active());
     record.progress.is_grpc = is_grpc(&downstream.request().headers);
-    let mut slot = None;
+    let mut slots = Slots::default();
     let mut passage = Passage::new(&context.inbound);
     let request = OpenRequest { downstream, context, record: &mut record, passage: &mut passage, began };
     let (downstream, record, passage) =
@@ -95,12 +103,12 @@ pub(super) async fn serve(
         () = async { Box::pin(certificate::revoked(context, &mut was_trusted)).await }, if context.has_certificate => {
             Err(Fault::CertificateRevoked.into())
         }
-        outcome = forward(&mut pipeline, &mut slot) => outcome,
+        outcome = forward(&mut pipeline, &mut slots) => outcome,
         expired = deadlines.expired(timer) => {
             if expired != Expired::Claim {
                 health::report_cancelled(&context.shared, downstream, record);
             }
-            Err(overdue(expired, downstream, record).into())
+            Err(overdue(expired, deadlines, downstream, record).into())
         }
     };
     record.status = record.progress.status.map_or(0, |status| status.as_u16());
@@ -114,22 +122,42 @@ pub(super) async fn serve(
 }
 
 /// Returns the fault of a request that has expired.
-fn overdue(expired: Expired, downstream: &Downstream, record: &RequestRecord) -> Fault {
+fn overdue(
+    expired: Expired,
+    deadlines: &Deadlines,
+    downstream: &Downstream,
+    record: &RequestRecord,
+) -> Fault {
     match expired {
         Expired::Claim => Fault::BufferFull,
         Expired::Deadline => Fault::Timeout,
-        Expired::Idle if record.upload.awaits_client(downstream) => Fault::ClientTooSlow,
-        Expired::Idle => Fault::Idle,
+        Expired::Idle if !record.upload.awaits_client(downstream) => Fault::Idle,
+        Expired::Idle if deadlines.is_trickle() => Fault::ClientTooSlow,
+        Expired::Idle => Fault::ClientSilent,
+    }
+}
+
+/// Sends a request to its backend, and to those that an `X-Accel-Redirect` leads to.
+async fn forward<'m>(pipeline: &mut Pipeline<'_, 'm, Live<'_>>, slots: &'m mut Slots) -> Result<(), Stop> {
+    // The steps remove credentials and rewrite headers, which the guards of another path have to see as they were sent.
+    let may_redirect = pipeline.shared.settings.ingress_headers.is_some();
+    let sent = may_redirect.then(|| Box::new(pipeline.effects.downstream.request().clone()));
+    let Slots { matched, later } = slots;
+    match (pass(pipeline, matched).await, sent) {
+        (Err(Stop::Reply(reply)), Some(sent)) if redirect::is_due(&reply, pipeline) => {
+            redirect::follow(pipeline, later.insert(Box::default()), sent, reply).await
+        }
+        (ended, _) => ended,
     }
 }
 
 /// Runs the steps of a request, sends it to its backend, and passes the response on.
-async fn forward<'m>(
+async fn pass<'m>(
     pipeline: &mut Pipeline<'_, 'm, Live<'_>>,
     slot: &'m mut Option<MatchedRoute>,
 ) -> Result<(), Stop> {
     let mut state = pipeline.shared.state.load();
-    if let Some(observer) = &state.observer {
+    if let Some(observer) = state.observer.as_ref().filter(|_| pipeline.passage.redirected().is_none()) {
         let live = &mut pipeline.effects;
         observe::request(observer, live.downstream.request_mut(), live.context, live.began);
     }
@@ -146,8 +174,9 @@ async fn forward<'m>(
     drop(state);
     if let Some(size) = traffic::buffer_size(&passage.filters, live.downstream, live.record) {
         drop(version);
+        let spools = ingresses::replaces_nginx(&live.context.shared.settings, destination.matched);
         // Boxed: few rules need it, and its future would enlarge that of every connection.
-        Box::pin(live.record.upload.buffer(live.downstream, size, live.deadlines)).await?;
+        Box::pin(live.record.upload.buffer(live.downstream, size, spools, live.deadlines)).await?;
         version = latest.get().into();
     } else if version.is_outdated() {
         // A step has waited.
@@ -157,6 +186,7 @@ async fn forward<'m>(
         begin_exchange(live, &destination, passage, mirrors);
         live.record.backend = Some(lineage.clone());
         let fault = if passage.filters.cache().is_some()
+            && passage.redirected().is_none()
             && let Some(matched) = destination.matched
             && let Some(lookup) = cached::prepare(live, passage, &destination, &version)
         {
@@ -214,7 +244,8 @@ fn begin_exchange(
     let is_call = downstream.is_grpc_call() || passage.filters.grpc_web.is_some();
     if let Some(copies) = mirrors {
         let idle = mirror::idle_timeout(limits, timeouts, idle, is_call);
-        let bodies = mirror::start(copies, downstream.framing(), idle, context, record.user, &record.trace);
+        let framing = record.upload.framing(downstream);
+        let bodies = mirror::start(copies, framing, idle, context, record.user, &record.trace);
         record.upload.copy_to(bodies);
     }
     deadlines.set_backend_idle(limits, timeouts);

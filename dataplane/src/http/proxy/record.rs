@@ -141,7 +141,7 @@ impl RequestRecord {
             inbound: &context.inbound,
             peer_fields: &context.log_fields,
             sender: passage.sender.as_deref(),
-            method: &request.method,
+            method: passage.redirected().map_or(&request.method, |redirected| &redirected.method),
             version: request.version,
             host: &routing::host(target::without_userinfo(target::authority(request))),
             path: request.uri.path(),

@@ -6,7 +6,6 @@ use http::HeaderMap;
 use crate::backend::upstream::Upstream;
 use crate::codec::fault::Fault;
 use crate::codec::headers::ResponseHead;
-use crate::codec::http1::body_reader::RawBody;
 
 /// A response whose final head is there, and whose body is read in chunks.
 pub(super) trait ResponseSource: Send {
@@ -18,11 +17,6 @@ pub(super) trait ResponseSource: Send {
 
     /// Reads the next chunk of the body; `None` at its end. Has to be cancel safe.
     fn read_body(&mut self) -> impl Future<Output = Result<Option<Bytes>, Fault>> + Send;
-
-    /// Returns the rest of the body, if it can be spliced.
-    fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        None
-    }
 
     /// Reads the trailers, after the body.
     fn read_trailers(&mut self) -> impl Future<Output = Result<Option<HeaderMap>, Fault>> + Send;
@@ -45,11 +39,6 @@ impl ResponseSource for Upstream {
     #[inline]
     fn read_body(&mut self) -> impl Future<Output = Result<Option<Bytes>, Fault>> + Send {
         Self::read_body(self)
-    }
-
-    #[inline]
-    fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        Self::raw_body(self)
     }
 
     #[inline]

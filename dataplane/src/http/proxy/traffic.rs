@@ -19,6 +19,9 @@ pub(super) fn start_timeouts(
     context: &ConnectionContext,
     deadlines: &Deadlines,
 ) {
+    if traffic.asks_for_streaming() {
+        deadlines.accept_heartbeats();
+    }
     let Some(timeouts) = traffic.timeouts(own) else { return };
     deadlines.set_request(began, timeouts.of_rule.request);
     if let Some(idle) = timeouts.idle {

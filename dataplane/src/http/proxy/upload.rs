@@ -11,9 +11,9 @@ use bytes::Bytes;
 use tokio::time::timeout;
 
 use super::body_limit::BodyLimit;
+use super::ingresses::spool::{MAX_UNSPOOLED, Spool};
 use super::kept_body::KeptBody;
 use super::mirror::MirrorBody;
-use super::spliced;
 use crate::codec::body::{BodyError, BodyWriter, Framing};
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
@@ -29,6 +29,8 @@ pub(super) struct Upload {
     writer: Option<BodyWriter>,
     /// What is kept of it for filters and retries; `None` for a request without a body.
     kept: Option<KeptBody>,
+    /// The file that has it in place of `kept`, if it is large and has to get a length.
+    spool: Option<Box<Spool>>,
     /// Whether the client has sent all of it.
     is_read: bool,
     /// Whether all of it has been sent to the endpoint.
@@ -90,11 +92,40 @@ impl Upload {
     }
 
     /// Reads the body before there is an endpoint, until it ends or has more than these `bytes`. The rest is streamed later. A body
-    /// that has ended gets a known length. Fails if it exceeds the limit, or the budget for bodies has no room for it.
+    /// that has ended gets a known length. With `spools`, every body gets one, and a large one waits in a file. Fails if it exceeds
+    /// the limit, or the budget for bodies has no room for it.
     pub(super) async fn buffer(
         &mut self,
         downstream: &mut Downstream,
         BufferSize { bytes, promises_length }: BufferSize,
+        spools: bool,
+        deadlines: &Deadlines,
+    ) -> Result<(), Fault> {
+        let spools = spools && downstream.framing() == Framing::Chunked;
+        if spools {
+            self.read_beginning(downstream, bytes.min(MAX_UNSPOOLED), deadlines).await?;
+            // Without a folder for the file, memory may still be enough.
+            if let Some(kept) = self.kept.as_ref().filter(|_| !self.is_read)
+                && let Some(spool) = kept.open_spool(self.within_limit(usize::MAX)).await
+            {
+                return self.read_into(spool, downstream, deadlines).await;
+            }
+        }
+        self.read_beginning(downstream, bytes, deadlines).await?;
+        if let Some(kept) = self.kept.as_ref().filter(|_| !self.is_read) {
+            if promises_length || spools {
+                return Err(Fault::BufferFull);
+            }
+            kept.count_as_streamed();
+        }
+        Ok(())
+    }
+
+    /// Reads the body into memory until it ends or has more than these `bytes`. A body that has ended gets a known length.
+    async fn read_beginning(
+        &mut self,
+        downstream: &mut Downstream,
+        bytes: usize,
         deadlines: &Deadlines,
     ) -> Result<(), Fault> {
         let size = self.within_limit(bytes);
@@ -107,14 +138,46 @@ impl Upload {
         if let Some(length) = kept.whole_length() {
             downstream.set_length(length as u64);
         }
-        self.check_limit(downstream)?;
-        if let Some(kept) = self.kept.as_ref().filter(|_| !self.is_read) {
-            if promises_length {
-                return Err(Fault::BufferFull);
-            }
-            kept.count_as_streamed();
+        self.check_limit(downstream)
+    }
+
+    /// Moves the beginning of the body from memory to a file, reads the rest into that, and gives the body its length.
+    async fn read_into(
+        &mut self,
+        spool: Spool,
+        downstream: &mut Downstream,
+        deadlines: &Deadlines,
+    ) -> Result<(), Fault> {
+        let Some(kept) = &mut self.kept else { return Ok(()) };
+        let spool = self.spool.insert(Box::new(spool));
+        for block in kept.replay().ok_or(Fault::BufferFull)? {
+            spool.append(&block, downstream, deadlines).await?;
         }
+        kept.release();
+        deadlines.set_awaits_sender(true);
+        while let Some(chunk) = downstream.read_body().await? {
+            deadlines.record_bytes(chunk.len() as u64);
+            self.bytes += chunk.len() as u64;
+            self.limit.as_ref().map_or(Ok(()), |limit| limit.check(self.bytes))?;
+            spool.append(&chunk, downstream, deadlines).await?;
+        }
+        deadlines.set_awaits_sender(false);
+        deadlines.record_activity();
+        spool.finish().await?;
+        self.is_read = true;
+        downstream.set_length(self.bytes);
         Ok(())
+    }
+
+    /// Makes the request one without a body for all further backends. What the client has not sent yet stays unread.
+    pub(super) fn discard(&mut self) {
+        *self = Self { is_read: true, is_sent: true, bytes: self.bytes, ..Self::default() };
+    }
+
+    /// Returns how the body is framed for a backend.
+    #[inline]
+    pub(super) fn framing(&self, downstream: &Downstream) -> Framing {
+        if self.kept.is_some() { downstream.framing() } else { Framing::None }
     }
 
     /// Reads and returns the whole body before there is an endpoint, for a filter that decides by it. Every endpoint that is
@@ -166,7 +229,7 @@ impl Upload {
     /// Sends copies of the body to mirrors.
     pub(super) fn copy_to(&mut self, mirrors: Vec<MirrorBody>) {
         let read = self.kept.as_ref().and_then(KeptBody::replay);
-        if !self.is_read {
+        if !self.is_read || self.spool.is_some() {
             self.mirrors = mirrors;
             for buffered in read.into_iter().flatten() {
                 self.mirrors.retain_mut(|mirror| mirror.write(&buffered));
@@ -182,13 +245,18 @@ impl Upload {
         mut writer: BodyWriter,
         deadlines: &Deadlines,
     ) -> Result<(), BodyError> {
-        if self.is_read && self.bytes == 0 {
+        if self.is_read && (self.bytes == 0 || self.kept.is_none()) {
             writer.finish(None)?;
             self.is_sent = true;
             return writer.flush(deadlines).await;
         }
         self.is_sent = false;
-        if let Some(kept) = &mut self.kept {
+        if let Some(spool) = &mut self.spool {
+            if spool.rewind() {
+                // They would get the beginning twice.
+                self.mirrors.clear();
+            }
+        } else if let Some(kept) = &mut self.kept {
             kept.rewind();
             kept.write_next(&mut writer, self.is_read)?;
         }
@@ -204,6 +272,7 @@ impl Upload {
     /// Frees what is kept of a body that no endpoint will get, however long the response takes.
     pub(super) fn release(&mut self) {
         self.stop();
+        self.spool = None;
         if let Some(kept) = &mut self.kept {
             kept.release();
         }
@@ -222,6 +291,9 @@ impl Upload {
     /// Records that the response has begun, so that the request cannot be sent again.
     pub(super) fn answered(&mut self) {
         self.is_answered = true;
+        if self.is_sent {
+            self.spool = None;
+        }
         if let Some(kept) = &mut self.kept {
             kept.drop_copy();
         }
@@ -229,14 +301,14 @@ impl Upload {
 
     /// Returns whether the client has to act next, because the endpoint has taken all that was read.
     pub(super) fn awaits_client(&self, downstream: &Downstream) -> bool {
-        let is_arriving = self.kept.as_ref().is_some_and(KeptBody::is_arriving);
+        let is_arriving = self.spool.is_some() || self.kept.as_ref().is_some_and(KeptBody::is_arriving);
         let is_taken = self.writer.as_ref().map_or(is_arriving, BodyWriter::is_flushed);
         !self.is_read && is_taken && is_due(self.bytes, downstream)
     }
 
     /// Returns whether another attempt can send the whole body.
     pub(super) fn is_replayable(&self) -> bool {
-        self.bytes == 0 || self.kept.as_ref().is_some_and(KeptBody::is_replayable)
+        self.bytes == 0 || self.spool.is_some() || self.kept.as_ref().is_none_or(KeptBody::is_replayable)
     }
 
     /// Reads the body and sends it, until all of it has left. Cancel safe: calling it again continues.
@@ -248,6 +320,10 @@ impl Upload {
         downstream: &mut Downstream,
         deadlines: &Deadlines,
     ) -> Result<(), Fault> {
+        // Boxed: few bodies are spooled.
+        if self.spool.is_some() && Box::pin(self.send_spooled(downstream, deadlines)).await? {
+            return Ok(());
+        }
         loop {
             let (Some(writer), Some(kept)) = (&mut self.writer, &mut self.kept) else {
                 if self.is_answered {
@@ -255,11 +331,7 @@ impl Upload {
                 }
                 return std::future::pending().await;
             };
-            let splices = self.bytes > spliced::MAX_COPIED
-                && self.mirrors.is_empty()
-                && !kept.is_replayable()
-                && spliced::suits_upload(downstream, writer, self.limit.as_deref());
-            if self.is_read || kept.has_unsent() || writer.is_full() || splices {
+            if self.is_read || kept.has_unsent() || writer.is_full() {
                 let flushed = tokio::select! {
                     biased;
                     flushed = writer.flush(deadlines) => flushed,
@@ -285,14 +357,7 @@ impl Upload {
             }
             kept.taken(matches!(writer, BodyWriter::H2 { .. }));
             let is_client_next = is_due(self.bytes, downstream);
-            let mut passed = 0;
-            let chunk = if splices {
-                poll_fn(|cx| match spliced::poll_upload(downstream, writer, &mut passed, cx) {
-                    Poll::Ready(chunk) => Poll::Ready(Some(chunk)),
-                    Poll::Pending => poll_refusal(writer, is_client_next, deadlines, cx).map(|()| None),
-                })
-                .await
-            } else {
+            let chunk = {
                 let mut read = pin!(downstream.read_body());
                 poll_fn(|cx| match read.as_mut().poll(cx) {
                     Poll::Ready(chunk) => Poll::Ready(Some(chunk)),
@@ -300,19 +365,10 @@ impl Upload {
                 })
                 .await
             };
-            self.bytes += passed as u64;
-            if passed > 0 && writer.is_complete() {
-                // At once: if the response came first, the connection to the endpoint would not be used again.
-                deadlines.record_activity();
-                deadlines.restart_attempt();
-                (self.is_read, self.is_sent) = (true, true);
-                kept.sent();
-                return Ok(());
-            }
             match &chunk {
                 // Once there is a response, both sides may talk, as slowly as they like, while the client takes it.
                 Some(Ok(Some(chunk))) if !self.is_answered || deadlines.awaits_reader() => {
-                    deadlines.record_bytes((passed + chunk.len()) as u64)
+                    deadlines.record_bytes(chunk.len() as u64)
                 }
                 _ => deadlines.record_activity(),
             }
@@ -329,6 +385,42 @@ impl Upload {
                 tokio::task::yield_now().await;
             }
         }
+    }
+
+    /// Sends a body from its file. Returns `false` if the endpoint accepts no more data. Cancel safe.
+    async fn send_spooled(
+        &mut self,
+        downstream: &mut Downstream,
+        deadlines: &Deadlines,
+    ) -> Result<bool, Fault> {
+        while let (Some(writer), Some(spool)) = (&mut self.writer, &mut self.spool) {
+            let flushed = tokio::select! {
+                biased;
+                flushed = writer.flush(deadlines) => flushed,
+                () = downstream.closed() => return Err(Fault::ClientGone),
+            };
+            if flushed.is_err() {
+                break;
+            }
+            deadlines.record_activity();
+            deadlines.restart_attempt();
+            if spool.is_at_end() {
+                self.is_sent = true;
+                if self.is_answered {
+                    self.spool = None;
+                }
+                return Ok(true);
+            }
+            let block = spool.next_block().await?;
+            self.mirrors.retain_mut(|mirror| mirror.write(&block));
+            writer.write(block).map_err(|_| TOO_LONG)?;
+            if spool.is_at_end() {
+                self.mirrors.drain(..).for_each(MirrorBody::finish);
+                writer.finish(None).map_err(|_| TOO_LONG)?;
+            }
+        }
+        self.writer = None;
+        Ok(false)
     }
 
     /// Sends the rest of the body although the endpoint has responded, so that neither connection has to be closed. Gives up

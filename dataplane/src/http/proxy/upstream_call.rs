@@ -12,6 +12,7 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 use super::error_page::{self, PageOrder};
 use super::exchange::{ResponseOptions, receive_head, respond};
 use super::health::{self, PendingAttempt};
+use super::ingresses::{self, redirect};
 use super::received::{OpenAttempt, Received};
 use super::record::RequestRecord;
 use super::retry::Retries;
@@ -63,6 +64,8 @@ pub(super) struct UpstreamCall<'a> {
     session: Option<&'a Session>,
     /// The hash that decides the endpoint, unless a session or a login does.
     hash: Option<KeyHash>,
+    /// Whether `X-Accel-Redirect` is followed.
+    follows_redirects: bool,
     pub(super) options: ResponseOptions<'a>,
     /// The response to a [`Downstream::Detached`], which the caller has to deal with.
     pub(super) received: Option<Box<Received>>,
@@ -99,6 +102,7 @@ impl<'c> UpstreamCall<'c> {
             retry: destination.rule.retry.as_ref().or_else(|| filters.traffic.as_ref()?.retry()),
             session: destination.session.as_deref(),
             hash: destination.hash,
+            follows_redirects: ingresses::replaces_nginx(&context.shared.settings, destination.matched),
             options: ResponseOptions {
                 filters,
                 session: None,
@@ -307,8 +311,8 @@ impl<'c> UpstreamCall<'c> {
         Ok(upload.is_replayable() && resends.take(fault, endpoint, is_repeatable))
     }
 
-    /// Passes a response on, or returns the error page that replaces it. `observe_end` gets how it has ended, with its gRPC
-    /// status.
+    /// Passes a response on, or returns the error page that replaces it, or its head if it names another path. `observe_end` gets
+    /// how it has ended, with its gRPC status.
     async fn deliver(
         &self,
         mut upstream: Upstream,
@@ -344,6 +348,11 @@ impl<'c> UpstreamCall<'c> {
                     return Ok(Some(reply));
                 }
             }
+        }
+        if self.follows_redirects && redirect::is_asked_by(&upstream) {
+            let reply = Box::pin(redirect::set_aside(upstream, options, record)).await;
+            span.end(Ok(()));
+            return Ok(Some(reply));
         }
         let RequestRecord { upload, progress, .. } = record;
         let ended = tokio::select! {
@@ -497,7 +506,7 @@ impl<'c> UpstreamCall<'c> {
         // A long poll or an upload may take long to get its response head.
         drop(backend);
         drop(connect_time);
-        let body = downstream.framing();
+        let body = record.upload.framing(downstream);
         match &connection {
             Connection::Http1 { connect_time, .. } => record.connect = *connect_time,
             // Many HTTP/2 servers ignore `Expect`, so the gateway sends the 100 itself.

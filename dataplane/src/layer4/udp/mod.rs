@@ -191,6 +191,9 @@ impl Receiver {
 
     /// Opens a session with an endpoint, which is the `refusing` one only if there is no other.
     fn open(&self, client: Client, refusing: Option<SocketAddr>) -> Result<Session, Refusal> {
+        if !self.shared.settings.source_ranges.admit(client.address.ip()) {
+            return Err(Refusal::Other("source_ranges"));
+        }
         if self.shared.overload.stops(Step::Connections) {
             return Err(Refusal::Other("overload"));
         }

@@ -47,6 +47,10 @@ impl Admission {
     /// Decides on a first packet. [`Self::end_handshake`] has to follow for a client that is accepted.
     pub(super) fn decide(&mut self, client: SocketAddr, is_validated: bool) -> Verdict {
         let Shared { connections, overload, settings, .. } = &*self.shared;
+        if !settings.source_ranges.admit(client.ip()) {
+            self.report("source_ranges", client);
+            return Verdict::Ignore;
+        }
         let is_busy = self.handshakes.all() >= RETRY_FROM
             || overload.stops(Step::KeepAlive)
             || connections.open() >= settings.limits.connections / 2

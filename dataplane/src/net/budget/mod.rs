@@ -1,4 +1,4 @@
-//! The budget for request bodies that are kept in memory, per connection and per process.
+//! The budget for request bodies that are kept in memory or in files, per connection and per process.
 //!
 //! Whoever keeps a body holds a [`Claim`] for its bytes. Each purpose has a share of its own, so that optional copies never make a
 //! request wait (design/memory.md).
@@ -17,6 +17,7 @@ use std::task::Context;
 use std::time::Duration;
 
 use postern_common::lock;
+use postern_config::parameters::MAX_SPOOLED_BODY;
 use tokio::time::{Instant, timeout};
 
 pub(crate) use self::encoders::{EncoderBudget, EncoderClaim};
@@ -34,6 +35,8 @@ pub(crate) struct BodyBudget {
     mirrors: Arc<Mutex<Share>>,
     /// For the growth of HTTP/2 and QUIC windows. It is in addition to the total, as the windows themselves are.
     windows: Arc<Mutex<Share>>,
+    /// For the bodies in files.
+    spool: Arc<Mutex<Share>>,
     limits: Limits,
     /// The size of the filters' share, in bytes.
     for_filters: AtomicUsize,
@@ -78,6 +81,10 @@ const DEFAULT_TOTAL: usize = 256 * 1024 * 1024;
 /// large and slow.
 const BUFFER_WAIT_FACTOR: u32 = 6;
 
+/// The spool has this part of the free space of its file system. The largest body can take as much again, and the rest keeps the
+/// kubelet from evicting pods.
+const SPOOL_DIVISOR: u64 = 3;
+
 impl BodyBudget {
     /// Creates the budget. `memory_limit` is that of the container in bytes, if it has one.
     pub(crate) fn new(limits: &Limits, memory_limit: Option<u64>) -> Arc<Self> {
@@ -86,6 +93,7 @@ impl BodyBudget {
             retries: Arc::default(),
             mirrors: Arc::default(),
             windows: Arc::default(),
+            spool: Arc::default(),
             limits: limits.clone(),
             for_filters: AtomicUsize::new(0),
             streamed: AtomicU64::new(0),
@@ -138,8 +146,39 @@ impl BodyBudget {
         size: usize,
         most: usize,
     ) -> Option<Claim> {
+        self.step(&self.filters, owner, held, size, most).await
+    }
+
+    /// Sizes the spool for a file system with so many `free` bytes. Returns the size of the largest body in bytes.
+    pub(crate) fn fit_spool_to(&self, free: u64) -> usize {
+        let mut share = lock(&self.spool);
+        let total = (free.saturating_add(share.used() as u64) / SPOOL_DIVISOR).min(MAX_SPOOLED_BODY);
+        let total = usize::try_from(total).unwrap_or(usize::MAX);
+        share.resize(total, total);
+        total
+    }
+
+    /// Does the same as [`Self::for_buffer`] for a body in a file.
+    pub(crate) async fn for_spool(
+        &self,
+        owner: Owner,
+        held: Option<Claim>,
+        size: usize,
+        most: usize,
+    ) -> Option<Claim> {
+        self.step(&self.spool, owner, held, size, most).await
+    }
+
+    async fn step(
+        &self,
+        share: &Arc<Mutex<Share>>,
+        owner: Owner,
+        held: Option<Claim>,
+        size: usize,
+        most: usize,
+    ) -> Option<Claim> {
         let now = Instant::now();
-        let claim = held.or_else(|| Claim::new(&self.filters, |share| Some(share.open(owner, 0, now))))?;
+        let claim = held.or_else(|| Claim::new(share, |share| Some(share.open(owner, 0, now))))?;
         lock(&claim.share).enqueue_step(claim.id, size, most, now);
         claim.granted(self.longest_wait()).await
     }

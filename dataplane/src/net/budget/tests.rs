@@ -248,3 +248,23 @@ fn one_route_leaves_room_for_the_retries_of_others() {
     assert_eq!(copies.len(), 6);
     assert!(budget.for_retry(Owner { route: Party::named("other"), ..owner(20, 1) }, MIB).is_some());
 }
+
+#[test]
+fn spool_leaves_most_of_a_small_disk_free() {
+    let budget = budget(8, 8);
+    assert_eq!(
+        [0, 30 << 20, u64::MAX].map(|free| budget.fit_spool_to(free) as u64),
+        [0, 10 << 20, MAX_SPOOLED_BODY]
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn client_that_fills_the_spool_loses_its_room_to_another() {
+    let budget = budget(8, 8);
+    let total = budget.fit_spool_to(300 << 20);
+    let greedy = budget.for_spool(owner(1, 1), None, total, total).await.expect("room");
+    greedy.record_end();
+    let mut held = vec![greedy];
+    assert!(displacing(&mut held, 0, budget.for_spool(owner(2, 1), None, 2 * MIB, total)).await.is_some());
+    assert_eq!(budget.usage()[0].bytes, 0, "files take no memory");
+}

@@ -3,6 +3,7 @@
 //! Only connections with `Forwarding::follows_nginx` take these steps, and hosts that a route can serve are left alone.
 
 pub(super) mod pages;
+pub(super) mod redirect;
 
 use std::sync::Arc;
 

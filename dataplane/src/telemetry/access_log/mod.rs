@@ -2,7 +2,7 @@
 //! attribute names, or a line from a [`template`].
 //!
 //! Never blocks a request. Each worker buffers lines and hands full buffers to a writer thread, which gives them back. If that
-//! cannot keep up, buffers are dropped and their lines counted.
+//! cannot keep up or cannot write, buffers are dropped and their lines counted.
 
 mod filter;
 mod json;
@@ -28,11 +28,12 @@ use super::metrics::Metrics;
 use super::observation::{Observed, Observer};
 use super::otlp;
 use super::report::{ConnectionReport, Report};
+use crate::net::LogLimit;
 use crate::settings::AccessLogOutput;
 
 /// The access log of a plane.
 pub(crate) struct AccessLog {
-    to: Sender<(Form, Vec<u8>)>,
+    to: Sender<Batch>,
     has_output: bool,
     queue: Arc<Queue>,
     metrics: Metrics,
@@ -47,6 +48,14 @@ struct Queue {
     size: AtomicUsize,
     /// Buffers that were written, for the next lines. Their memory is there already.
     spare: Mutex<Vec<Vec<u8>>>,
+}
+
+/// A buffer on its way to the writer.
+struct Batch {
+    form: Form,
+    text: Vec<u8>,
+    /// The number of its lines.
+    count: u64,
 }
 
 /// A buffer is handed to the writer when it reaches this size, or when a flush is due. The writer may have to share the
@@ -92,10 +101,10 @@ impl AccessLog {
             AccessLogOutput::Stdout => Box::new(io::stdout()),
             AccessLogOutput::Writer(writer) => writer,
         };
-        let ((to, from), of_thread) = (channel(), Arc::clone(&queue));
+        let ((to, from), of_thread, counts) = (channel(), Arc::clone(&queue), metrics.clone());
         std::thread::Builder::new()
             .name("postern-access-log".into())
-            .spawn(move || of_thread.write_all(writer, &from))?;
+            .spawn(move || of_thread.write_all(writer, &from, &counts))?;
         Ok(Self { to, has_output, queue, metrics })
     }
 
@@ -208,7 +217,7 @@ impl AccessLog {
         }
         let size = text.len();
         let is_full = self.queue.size.fetch_add(size, Relaxed) + size > MAX_QUEUE_SIZE;
-        if is_full || self.to.send((form, text)).is_err() {
+        if is_full || self.to.send(Batch { form, text, count }).is_err() {
             self.queue.size.fetch_sub(size, Relaxed);
             self.metrics.log_lines_dropped(count);
         }
@@ -217,8 +226,9 @@ impl AccessLog {
 
 impl Queue {
     /// Writes all buffers of the channel until it closes.
-    fn write_all(&self, mut writer: Box<dyn Write + Send>, from: &Receiver<(Form, Vec<u8>)>) {
-        for (form, mut text) in from {
+    fn write_all(&self, mut writer: Box<dyn Write + Send>, from: &Receiver<Batch>, metrics: &Metrics) {
+        let warnings = LogLimit::default();
+        for Batch { form, mut text, count } in from {
             let settings = self.settings.load_full().filter(|_| form != Form::Template);
             let reshaped = settings.and_then(|settings| reshape::reshape(&text, &settings, &self.records));
             // A broken destination must not affect traffic.
@@ -226,7 +236,10 @@ impl Queue {
                 && let Err(error) =
                     writer.write_all(reshaped.as_ref().unwrap_or(&text)).and_then(|()| writer.flush())
             {
-                tracing::warn!(%error, "cannot write the access log");
+                metrics.log_lines_dropped(count);
+                if warnings.permits() {
+                    tracing::warn!(%error, "cannot write the access log");
+                }
             }
             self.size.fetch_sub(text.len(), Relaxed);
             // Others come from workers with so little to do that they need no large one.

@@ -83,7 +83,7 @@ impl Ending {
             )
         );
         match self.reason {
-            Some("client_too_slow" | "body_too_large" | "malformed_request") => "cancelled",
+            Some("client_too_slow" | "client_silent" | "body_too_large" | "malformed_request") => "cancelled",
             Some("aborted" | "certificate_revoked" | "buffer_full") => "cancelled",
             Some("client_gone") if self.status == 0 => "cancelled",
             // A stream usually ends when its client leaves.

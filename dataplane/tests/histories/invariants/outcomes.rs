@@ -172,7 +172,7 @@ pub fn has_cause(journal: &Journal, request: &Request, reason: &str) -> bool {
             let limits = setups(*service).flat_map(|setup| &setup.settings.limits);
             limits.flat_map(|limits| [limits.requests, limits.connections]).flatten().any(|most| count >= most as usize)
         }),
-        "timeout" | "idle" | "client_too_slow" => route.timeouts().iter().any(|timeout| *timeout <= journal.duration_of(request)),
+        "timeout" | "idle" | "client_too_slow" | "client_silent" => route.timeouts().iter().any(|timeout| *timeout <= journal.duration_of(request)),
         "auth_failed" | "rate_limit_failed" => {
             ["connect", "upstream", "no_endpoint", "backend_limit", "timeout"].iter().any(|cause| has_cause(journal, request, cause))
         }

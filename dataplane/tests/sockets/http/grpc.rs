@@ -6,7 +6,7 @@ use bytes::Bytes;
 use h2::Reason;
 use http::{HeaderMap, Request, Response};
 use postern_dataplane_support::blocking::{self, Gateway, h2c, h2c_rule};
-use postern_dataplane_support::set_idle;
+use postern_dataplane_support::{set_idle, within};
 use serde_json::json;
 
 use super::http2::h2c_gateway;
@@ -190,4 +190,33 @@ fn grpc_call_is_reset_with_the_code_of_its_backend() {
         let other = h2c::ask(&sender, h2c::get("a", "/s/Early")).await.expect("an answer");
         assert_eq!(other.head.status, 502);
     });
+}
+
+/// Clients reconnect after UNAVAILABLE, and take a reset for INTERNAL.
+#[test]
+fn grpc_backend_that_dies_between_messages_is_unavailable() {
+    const MESSAGE: &[u8] = b"\0\0\0\0\x03abc";
+    for (sent, is_request_open) in [(MESSAGE, false), (MESSAGE, true), (&MESSAGE[..6], false)] {
+        let (gateway, backend) = h2c_gateway(move |_request, mut respond| async move {
+            let response = Response::builder().header("content-type", "application/grpc").body(());
+            let mut stream = respond.send_response(response.expect("a response"), false).expect("a stream");
+            stream.send_data(Bytes::from_static(sent), false).expect("a stream");
+            std::future::pending::<()>().await;
+        });
+        gateway.runtime().block_on(async {
+            let mut sender = h2c::connect(gateway.address(80)).await.ready().await.expect("a connection");
+            let request = call("/s/Watch").map(drop);
+            let (response, _up) = sender.send_request(request, !is_request_open).expect("a stream");
+            let mut down = within("a response", response).await.expect("a response").into_body();
+            assert_eq!(within("a message", down.data()).await.expect("data").expect("no reset"), sent);
+            backend.shutdown_background();
+            let end = within("the end", down.data()).await;
+            if sent == MESSAGE {
+                assert!(end.is_none(), "{end:?}");
+                assert_eq!(down.trailers().await.expect("no reset").expect("trailers")["grpc-status"], "14");
+            } else {
+                assert!(matches!(end, Some(Err(_))), "half of a message ends with {end:?}");
+            }
+        });
+    }
 }

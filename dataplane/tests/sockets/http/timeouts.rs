@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use postern_dataplane::Settings;
 use postern_dataplane_support::blocking::{
-    self, Answer, Backend, Gateway, TIMEOUT, config, h2c, h2c_rule, rule,
+    self, Answer, Backend, Gateway, TIMEOUT, config, h2c, h2c_rule, rule, until,
 };
 use postern_dataplane_support::set_idle;
 use serde_json::{Value, json};
@@ -106,7 +106,13 @@ fn idle_request_body_is_408() {
             assert_eq!((answer.status, answer.header("connection")), (408, Some("close")), "{header}");
         }
         backend.await_closed(2);
+        await_reason(&gateway, "client_silent");
+        assert!(!gateway.metrics().contains("client_too_slow"));
     });
+}
+
+fn await_reason(gateway: &Gateway, reason: &str) {
+    until(reason, || gateway.metrics().contains(&format!("error_type=\"{reason}\"")));
 }
 
 #[test]
@@ -255,7 +261,31 @@ fn request_body_below_the_minimum_rate_is_408_unless_it_is_answered() {
     };
     let gateway =
         Gateway::with(limits, config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]));
-    repeat_after_stalls(|| assert_eq!(slow_upload(&gateway, 100, 1).status, 408));
+    repeat_after_stalls(|| {
+        assert_eq!(slow_upload(&gateway, 100, 1).status, 408);
+        await_reason(&gateway, "client_too_slow");
+    });
     repeat_after_stalls(|| assert_eq!(slow_upload(&gateway, 100, 100).body, "ok"));
     repeat_after_stalls(|| assert_eq!(slow_upload(&gateway, 99, 1).body, "ok", "both sides may talk"));
+}
+
+#[test]
+fn heartbeats_keep_a_request_body_open_only_where_buffering_is_turned_off() {
+    let backend = Backend::echo();
+    let with_buffer = |size: u64| {
+        let mut config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
+        config["trafficPolicies"] = json!({ "shop/all": { "requestBuffer": size } });
+        config["listenerPolicies"] = json!({ "http": [["shop/all"]] });
+        Gateway::with(|settings| set_idle(settings, Duration::from_millis(500)), config)
+    };
+    let (streaming, buffering) = (with_buffer(0), with_buffer(1000));
+    repeat_after_stalls(|| assert_eq!(slow_upload(&streaming, 60, 1).status, 200));
+    repeat_after_stalls(|| {
+        assert_eq!(slow_upload(&buffering, 60, 1).status, 408);
+        await_reason(&buffering, "client_too_slow");
+    });
+    repeat_after_stalls(|| {
+        assert_eq!(streaming.ask("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nabc").status, 408);
+        await_reason(&streaming, "client_silent");
+    });
 }

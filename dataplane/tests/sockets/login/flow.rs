@@ -181,6 +181,31 @@ fn code_counts_only_in_the_browser_and_the_flow_that_asked_for_it() {
 }
 
 #[test]
+fn id_token_has_to_meet_acr_values_and_max_age() {
+    let world = World::new();
+    let now = std::time::SystemTime::UNIX_EPOCH.elapsed().expect("a clock").as_secs();
+    for (name, value, claims, status) in [
+        ("acr_values", "mfa key", json!({ "acr": "key" }), 302),
+        ("acr_values", "mfa key", json!({ "acr": "password" }), 403),
+        ("acr_values", "mfa key", json!({ "acr": "mfa key" }), 403),
+        ("acr_values", "mfa", json!({}), 403),
+        ("acr_values", "idp:staff tenant:shop", json!({}), 302),
+        ("acr_values", "idp:staff mfa", json!({}), 403),
+        ("max_age", "3600", json!({ "auth_time": now - 1800 }), 302),
+        ("max_age", "3600", json!({ "auth_time": now - 7200 }), 403),
+        ("max_age", "3600", json!({}), 403),
+        ("max_age", "0", json!({ "auth_time": now + 30 }), 302),
+        ("prompt", "login", json!({ "acr": "0", "auth_time": 1 }), 302),
+    ] {
+        let (gateway, mut browser) =
+            (world.gateway(json!({ "parameters": [[name, value]] })), Browser::default());
+        world.provider.state().claims = claims.clone();
+        assert_eq!(world.attempt(&mut browser, &gateway).status, status, "{name}={value} {claims}");
+        assert_eq!(browser.fetch(&gateway).status, if status == 302 { 200 } else { 401 });
+    }
+}
+
+#[test]
 fn id_token_has_to_be_for_this_client_and_this_flow() {
     let world = World::new();
     let gateway = world.gateway(json!({}));

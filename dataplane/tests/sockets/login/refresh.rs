@@ -122,6 +122,24 @@ fn session_outlasts_an_outage_of_the_provider() {
 }
 
 #[test]
+fn refresh_waits_as_long_as_the_provider_asks() {
+    repeat_after_stalls(|| {
+        let world = World::new();
+        let gateway = world.gateway(json!({}));
+        let mut browser = expired(&world, &gateway);
+        world.provider.state().garbage =
+            Some("HTTP/1.1 429 -\r\nRetry-After: 3\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+        let began = Instant::now();
+        assert_eq!(browser.fetch(&gateway).status, 503);
+        world.provider.state().garbage = None;
+        // Other users are not affected.
+        assert_eq!(world.logged_in(&gateway).fetch(&gateway).status, 200);
+        super::until(|| browser.fetch(&gateway).status == 200);
+        assert!(began.elapsed() >= Duration::from_secs(3));
+    });
+}
+
+#[test]
 fn request_keeps_waiting_for_a_refresh_if_its_tokens_expire_meanwhile() {
     let world = World::new();
     let gateway = world.gateway(json!({}));

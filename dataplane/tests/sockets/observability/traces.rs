@@ -6,9 +6,11 @@ use postern_dataplane::AccessLogOutput;
 use postern_dataplane_support::blocking::collector::{Behavior, Collector, attribute, has_failed};
 use postern_dataplane_support::blocking::traces::{echo, traced};
 use postern_dataplane_support::blocking::{
-    Backend, Gateway, Log, config, filtered, h2c, h2c_rule, rule, until,
+    Backend, Client, Gateway, Log, config, filtered, h2c, h2c_rule, rule, until,
 };
 use serde_json::json;
+
+use crate::guards::program::Program;
 
 const GET: &str = "GET / HTTP/1.1\r\nHost: a\r\n\r\n";
 const TRACE: &str = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -263,6 +265,18 @@ fn spans_wait_for_a_collector_that_is_replaced() {
     gateway.apply(traced(config, &second, json!({})));
     second.await_spans(2);
     assert_eq!(lost(&gateway), 0);
+}
+
+#[test]
+fn partial_success_is_logged_with_the_message_of_the_collector() {
+    let (collector, backend) = (Collector::start(Behavior::Take), Backend::echo());
+    collector.reject_once(1);
+    let config = config(&[rule("/", "shop/web:80")], &[("shop/web:80", backend.address())]);
+    let program = Program::start("partial-success", traced(config, &collector, json!({})));
+    let mut client = Client::connect(program.http);
+    client.send(GET);
+    client.answer();
+    assert!(program.shown("records: too old").contains("it refused 1 of"));
 }
 
 #[test]

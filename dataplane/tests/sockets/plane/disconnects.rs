@@ -49,7 +49,7 @@ fn idle_timeout_after_post_closes_without_408() {
             assert_eq!(within("a response", client.answer()).await.expect("served").text(), "web /");
             assert!(within("the close", client.is_closed()).await, "a response to no request after {body:?}");
         }
-        assert!(!plane.metrics().contains("client_too_slow"));
+        assert!(["client_too_slow", "client_silent"].iter().all(|it| !plane.metrics().contains(it)));
     });
 }
 

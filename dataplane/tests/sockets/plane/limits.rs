@@ -233,6 +233,20 @@ async fn blocked_access_log_drops_lines_but_no_requests() {
     within("the drain", plane.drain(Duration::from_secs(1))).await;
 }
 
+#[tokio::test]
+async fn lines_that_the_access_log_cannot_write_are_counted() {
+    let origin = Origin::http1("web").await;
+    let full = std::io::Cursor::new([0u8; 0]);
+    let settings =
+        Settings { access_log: postern_dataplane::AccessLogOutput::Writer(Box::new(full)), ..settings([80]) };
+    let (plane, applied) = serve(settings, builder(&origin).build()).await;
+    let mut connection = Http1::connect(applied.open[&80.into()]).await.expect("open");
+    for _ in 0..50 {
+        assert_eq!(within("a response", connection.get("x", "/")).await.expect("served").status, 200);
+    }
+    await_metric(&plane, "postern_access_log_lines_lost_total 50\n").await;
+}
+
 /// A writer that blocks forever.
 struct BlockedWriter;
 

@@ -1,7 +1,9 @@
 //! Sets of objects of all kinds, generated from the table of kinds.
 
 mod descendant;
+mod foreign;
 mod invalid;
+mod origin;
 mod specs;
 mod table;
 
@@ -9,8 +11,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use descendant::{AnyDescendant, DescendantObject};
+pub use foreign::{Foreign, ForeignObjects};
 pub use invalid::Invalid;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+pub use origin::Origin;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
@@ -39,6 +43,8 @@ macro_rules! objects {
             /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set has a
             /// valid object of that name.
             pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
+            /// The objects that may configure another implementation.
+            pub foreign: ForeignObjects,
         }
 
         /// An object of a kind that we read.

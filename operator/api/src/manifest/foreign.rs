@@ -2,12 +2,11 @@
 
 use postern_config::ObjectKey;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
 
 use super::object::{finding, label};
 use super::tree::{Content, Node};
 use super::{DEFAULT_NAMESPACE, ManifestError, Origin, Text, ingress};
-use crate::kinds::{self, KINDS};
+use crate::kinds::{self, Foreign, KINDS};
 
 /// The API group of Envoy Gateway.
 pub const ENVOY_GATEWAY: &str = "gateway.envoyproxy.io";
@@ -15,23 +14,6 @@ pub const ENVOY_GATEWAY: &str = "gateway.envoyproxy.io";
 pub const TARGET_FIELDS: [&str; 3] = ["targetRef", "targetRefs", "targetSelectors"];
 /// Groups with objects that configure a gateway without naming it in one of the [`TARGET_FIELDS`].
 const GROUPS: [&str; 4] = [ENVOY_GATEWAY, "cilium.io", "configuration.konghq.com", "security.istio.io"];
-
-/// An object that may configure another implementation of the Gateway API. It is not validated.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Foreign {
-    /// The API group.
-    pub group: String,
-    /// As in `kind:`
-    pub kind: String,
-    /// Its namespace and name.
-    pub key: ObjectKey,
-    /// Its place, if it is in a file.
-    pub origin: Option<Origin>,
-    /// The whole object.
-    pub value: Value,
-    /// The first part of its text that `value` does not represent, such as a key that is there twice.
-    pub flaw: Option<String>,
-}
 
 /// Returns an object as a [`Foreign`] if it may be one. It is of `namespace` if it names none.
 pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Foreign> {

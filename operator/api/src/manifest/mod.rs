@@ -26,22 +26,21 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 
 pub use cache::Cache;
-pub use foreign::{ENVOY_GATEWAY, Foreign, TARGET_FIELDS, read_kind};
+pub use foreign::{ENVOY_GATEWAY, TARGET_FIELDS, read_kind};
 pub use generated::Generated;
 use object::Validated;
 pub use object::is_like_path;
 pub use placement::{Placed, Placement, Source, Text, Treatment};
 use postern_config::{ObjectKey, SharedMap};
 use rejected::Rejected;
-pub use report::{
-    Duplicate, FieldError, Ignored, ManifestError, Origin, Rejection, Skip, Skipped, object_name,
-};
+pub use report::{Duplicate, FieldError, Ignored, ManifestError, Rejection, Skip, Skipped, object_name};
 pub use schema::{openapi, openapi_of_version};
 use tree::{Content, Finding, Node, Position};
 pub use variables::{Variables, has_unset_variable, is_variable_name};
 use yaml::SyntaxError;
 
 use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
+pub use crate::kinds::{Foreign, Origin};
 use crate::unread::{Effect, scope};
 
 /// The namespace of objects that name none, unless somebody who applies them chooses another.
@@ -69,7 +68,7 @@ pub struct Loaded {
     pub ignored: Vec<Ignored>,
     /// Objects that are defined more than once. The last definition counts, as with `kubectl apply`.
     pub duplicates: Vec<Duplicate>,
-    /// The ignored objects that may configure another implementation of the Gateway API.
+    /// The ignored objects that may configure another implementation of the Gateway API, in the order of the texts.
     pub foreign: Vec<Foreign>,
     /// Where Ingresses are read: the Deployments and DaemonSets that may run ingress-nginx.
     pub nginx_workloads: Vec<Foreign>,
@@ -196,6 +195,8 @@ impl<'a> Loading<'a> {
     /// Closes what the rejected documents could have protected, and returns the result.
     fn finish(self) -> Loaded {
         let Self { mut loaded, rejected, ignored, skipped, .. } = self;
+        // Of two definitions the last one counts, as with `kubectl apply`.
+        loaded.objects.foreign = loaded.foreign.iter().cloned().map(Foreign::into_entry).collect();
         let effects = scope::decide(
             &mut loaded.objects,
             &Vec::from_iter(rejected.iter().map(|document| &document.unread)),

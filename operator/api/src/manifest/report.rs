@@ -5,23 +5,8 @@ use std::fmt;
 use postern_config::ObjectKey;
 
 use super::tree::{Finding, Position};
-use crate::kinds::AnyObject;
+use crate::kinds::{AnyObject, Origin};
 use crate::unread::Effect;
-
-/// A line of a text.
-#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub struct Origin {
-    /// The name of the text.
-    pub source: String,
-    /// The line, from 1.
-    pub line: usize,
-}
-
-impl fmt::Display for Origin {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}", self.source, self.line)
-    }
-}
 
 /// An error in a text.
 #[derive(Clone, Debug, Eq, PartialEq)]

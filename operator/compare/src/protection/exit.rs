@@ -149,7 +149,7 @@ impl<'c> Exit<'c> {
     /// Returns what a policy amounts to on its listener.
     pub fn by_policy(&self, policy: &AccessPolicy) -> Protection {
         if self.listener.protocol.is_layer4() {
-            Protection::of_addresses(policy)
+            Protection::of_connections(policy)
         } else {
             Protection::of_policy(policy)
         }

@@ -1,8 +1,8 @@
 //! The places that AccessPolicies can cover, and how well each is protected.
 
 use postern_config::{
-    AccessPolicy, BackendRef, ClientValidation, Config, Filter, Guard, Guards, Listener, Protocol, RouteName,
-    RouteRule, RuleAction, Unmet, acme,
+    BackendRef, ClientValidation, Config, Filter, Guard, Guards, Listener, Protocol, RouteName, RouteRule,
+    RuleAction, Unmet, acme,
 };
 
 use super::exit::{Exit, Kind};
@@ -10,7 +10,8 @@ use super::filters::is_check;
 use super::rank::Protection;
 
 /// What a request without a rule has instead of the rule's guards.
-static NO_GUARDS: Guards = Guards { levels: Vec::new(), required: Vec::new(), widened: Vec::new() };
+static NO_GUARDS: Guards =
+    Guards { levels: Vec::new(), required: Vec::new(), widened: Vec::new(), needing_http: Vec::new() };
 
 /// A rule or a route of layer 4 on one listener, or the requests of a listener that match no rule.
 #[derive(Clone)]
@@ -74,7 +75,7 @@ impl<'c> Place<'c> {
         let (name, route) = config.layer4_routes.get_key_value(route)?;
         Some(Self {
             route: Some(name),
-            guards: config.guards(&place.listener.guards, &route.guards),
+            guards: config.guards_of_rule(place.listener, &route.guards, []),
             ..place
         })
     }
@@ -133,13 +134,17 @@ impl<'c> Place<'c> {
         let by_filters =
             exits.iter().filter(|exit| exit.serves() || !has_serving).map(Exit::by_filters).min();
         let by_policies =
-            self.enforced().filter(|guard| !is_exempt(guard)).map(|guard| self.by_policy(guard.policy));
+            self.enforced().filter(|guard| !is_exempt(guard)).map(|guard| self.by_policy(guard));
         let by_listener = of_listener(self.listener).map(Check::protection);
         by_policies.chain(by_listener).chain(by_filters).max().unwrap_or_default()
     }
 
-    fn by_policy(&self, policy: &AccessPolicy) -> Protection {
-        if self.checks_only_addresses() {
+    fn by_policy(&self, &Guard { policy, obstacle, .. }: &Guard<'c>) -> Protection {
+        if obstacle.is_some() {
+            Protection::Closed
+        } else if self.listener.protocol.is_layer4() {
+            Protection::of_connections(policy)
+        } else if self.is_redirect_to_https() {
             Protection::of_addresses(policy)
         } else {
             Protection::of_policy(policy)
@@ -180,6 +185,7 @@ impl Check<'_> {
     /// Returns how strong it is for an HTTP request.
     pub fn protection(self) -> Protection {
         match self {
+            Self::Policy(Guard { obstacle: Some(_), .. }) => Protection::Closed,
             Self::Policy(guard) => Protection::of_policy(guard.policy),
             Self::Filter(filter) => Protection::of_filter(filter),
             Self::Certificate(_) => Protection::Login,

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use ipnet::IpNet;
+use postern_config::access::has_everybody;
 use postern_config::{AccessPolicy, AuthorizationRule, Filter};
 use serde::{Deserialize, Serialize};
 
@@ -49,13 +49,20 @@ impl Protection {
         Self::of_addresses(policy).max(Self::of_credentials(policy)).max(by_rules)
     }
 
-    /// Returns the protection by its `addresses` alone, which is all that connections and redirects to HTTPS get.
+    /// Returns the protection by its `addresses` alone, which is all that redirects to HTTPS get.
     pub fn of_addresses(policy: &AccessPolicy) -> Self {
         match policy.addresses.as_ref().and_then(|lists| lists.allow.as_ref()) {
             _ if policy.fault.is_some() => Self::Closed,
             Some(allowed) if !has_everybody(allowed) => Self::Restricted,
             _ => Self::Open,
         }
+    }
+
+    /// Returns the protection of connections and datagrams.
+    pub fn of_connections(policy: &AccessPolicy) -> Self {
+        let allowed = policy.connection_rules().and_then(|rules| rules.allow);
+        let has_rules = allowed.is_some_and(|rules| !rules.iter().any(is_for_everybody));
+        Self::of_addresses(policy).max(if has_rules { Self::Restricted } else { Self::Open })
     }
 
     /// Returns the protection by its credentials and its authorization service alone.
@@ -96,14 +103,4 @@ pub fn is_for_everybody(rule: &AuthorizationRule) -> bool {
     rule.claims.is_empty()
         && rule.headers.is_empty()
         && (rule.addresses.is_empty() || has_everybody(&rule.addresses))
-}
-
-/// Returns whether networks cover all addresses of IPv4 or of IPv6.
-fn has_everybody(networks: &[String]) -> bool {
-    // A list can have thousands of networks, and few begin at the first address.
-    if !networks.iter().any(|network| network.starts_with(['0', ':']) || network.ends_with("/0")) {
-        return false;
-    }
-    let parsed = Vec::from_iter(networks.iter().filter_map(|network| network.parse().ok()));
-    IpNet::aggregate(&parsed).iter().any(|network| network.prefix_len() == 0)
 }

@@ -63,6 +63,8 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
         | ResourceKey::AccessPolicy(_)
+        | ResourceKey::HiddenClients(_)
+        | ResourceKey::IdentityHeaders(_)
         | ResourceKey::RateLimitPolicy(_)
         | ResourceKey::ListenerLimits(_)
         | ResourceKey::RouteLimits(_)

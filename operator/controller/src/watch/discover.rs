@@ -18,6 +18,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::confirm::{self, Resources};
+use super::foreign;
 use crate::telemetry::Telemetry;
 use crate::watch::{MANAGED_KINDS, ManagedKind, WatchTarget};
 
@@ -156,6 +157,7 @@ async fn poll(client: &Client, has_ingresses: bool, known: Option<&Discovered>) 
     let mut resources = resources(client, has_ingresses).await?;
     let (kinds, watched) = (kinds(has_ingresses).collect(), known.map(|known| &known.resources));
     let mut unconfirmed = confirm::complete(client, kinds, &mut resources, watched).await?;
+    resources.append(&mut foreign::discover::find(client, watched).await?);
     let (mut found, forbidden) = with_releases(client, resources).await?;
     let is_doubtful = !unconfirmed.is_empty() || !forbidden.is_empty();
     if let Some(known) = known {

@@ -5,7 +5,16 @@ use postern_translate::kinds::ObjectSet;
 
 /// Returns whether the status of a Gateway, ListenerSet or route has the condition `mark`.
 pub(super) fn has_marked_objects(objects: &ObjectSet, mark: &str) -> bool {
-    let is_marked = |conditions: &[Condition]| conditions.iter().any(|it| it.kind == mark);
+    has_condition(objects, |it| it.kind == mark)
+}
+
+/// Returns whether such a status says that a guard of another implementation has closed something.
+pub(super) fn has_closed_objects(objects: &ObjectSet) -> bool {
+    has_condition(objects, |it| it.reason == "ForeignGuard")
+}
+
+fn has_condition(objects: &ObjectSet, is_wanted: impl Fn(&Condition) -> bool) -> bool {
+    let is_marked = |conditions: &[Condition]| conditions.iter().any(&is_wanted);
     let is_parent_marked = |own: &[Condition], listeners: &[ListenerStatus]| {
         is_marked(own) || listeners.iter().any(|it| is_marked(&it.conditions))
     };

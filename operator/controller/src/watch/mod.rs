@@ -6,6 +6,7 @@ mod confirm;
 mod contents;
 mod debounce;
 pub mod discover;
+mod foreign;
 mod guarded;
 mod kinds;
 mod lists;
@@ -32,6 +33,7 @@ use kube::core::discovery::ApiResource;
 pub use managed::ManagedObject;
 use order::Order;
 use postern_config::ObjectKey;
+use postern_convert::foreign::kinds::WATCHED;
 use postern_translate::kinds::KINDS;
 use postern_translate::snapshot::{Absence, Settings};
 use references::Index;
@@ -74,7 +76,7 @@ pub const MANAGED_KINDS: [ManagedKind; 9] = [
 /// A kind, watched either as an input of translation or as a part of workloads.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct WatchTarget {
-    /// As in `kind:`
+    /// As in `kind:`, or the name of the CRD for a kind of another implementation.
     pub kind: &'static str,
     /// Whether only objects with our label are watched.
     pub managed: bool,
@@ -83,6 +85,7 @@ pub struct WatchTarget {
 /// Returns how many watches these settings need at most, in addition to one of each kind.
 pub fn extra_watches(settings: &Settings) -> usize {
     let kinds = KINDS.iter().map(|info| info.kind).chain(MANAGED_KINDS.iter().map(|managed| managed.kind));
+    let kinds = kinds.chain(WATCHED.iter().map(|foreign| foreign.crd));
     kinds.filter_map(|kind| settings.scopes(kind)).map(|scopes| scopes.len()).sum()
 }
 

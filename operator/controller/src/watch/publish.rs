@@ -8,7 +8,7 @@ use postern_translate::snapshot::Absence;
 use postern_translate::{ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, LIMITS_AFFECTED};
 use tokio::time::Instant;
 
-use super::guarded::has_marked_objects;
+use super::guarded::{has_closed_objects, has_marked_objects};
 use super::view::View;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
@@ -73,6 +73,7 @@ impl WatchTarget {
             ("BackendPolicy", _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),
             ("RateLimitPolicy", _) => !has_marked_objects(&view.latest, LIMITS_AFFECTED),
             ("TrafficPolicy", _) => !has_marked_objects(&view.latest, AFFECTED),
+            _ if self.foreign().is_some() => !has_closed_objects(&view.latest),
             _ => self.is_optional(),
         }
     }
@@ -81,7 +82,7 @@ impl WatchTarget {
     pub fn is_optional(self) -> bool {
         match self.managed {
             true => MANAGED_KINDS.iter().any(|managed| managed.kind == self.kind && managed.is_optional),
-            false => KindInfo::find(self.kind).is_some_and(KindInfo::is_optional),
+            false => self.foreign().is_some() || KindInfo::find(self.kind).is_some_and(KindInfo::is_optional),
         }
     }
 }

@@ -11,7 +11,7 @@ use kube::runtime::watcher::{self, watcher};
 use kube::{Api, Client};
 use postern_common::Backoff;
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, KindInfo, key};
+use postern_translate::kinds::{AnyObject, Foreign, KindInfo, key};
 use postern_translate::snapshot::{Absence, Scope};
 use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::MANAGED_BY;
@@ -21,6 +21,7 @@ use tokio::time::{Instant, sleep};
 use super::ManagedObject;
 use super::WatchTarget;
 use super::age::{Liveness, WATCH_SECONDS};
+use super::foreign;
 use super::source::{Source, version_number};
 use super::trim::{LAST_APPLIED, trim};
 use crate::telemetry::Telemetry;
@@ -85,6 +86,8 @@ pub enum Parsed {
     Input(AnyObject),
     /// A part of a workload.
     Managed(ObjectKey, Arc<ManagedObject>),
+    /// A policy of another implementation.
+    Foreign(Arc<Foreign>),
     /// Not of its kind's shape; it counts as missing. The number is its resource version.
     Malformed(ObjectKey, u64),
 }
@@ -94,16 +97,18 @@ impl Parsed {
     pub fn key(&self) -> ObjectKey {
         match self {
             Self::Input(object) => object.key(),
+            Self::Foreign(policy) => policy.key.clone(),
             Self::Managed(key, _) | Self::Malformed(key, _) => key.clone(),
         }
     }
 
-    /// Returns its resource version.
+    /// Returns its resource version, or 0 if it is outside of the order of changes.
     pub fn version(&self) -> u64 {
         match self {
             Self::Input(object) => version_number(object.metadata().resource_version.as_deref()),
             Self::Managed(_, object) => version_number(object.metadata.resource_version.as_deref()),
             Self::Malformed(_, version) => *version,
+            Self::Foreign(_) => 0,
         }
     }
 }
@@ -303,6 +308,9 @@ fn config(target: WatchTarget) -> watcher::Config {
 
 /// Parses an object. A malformed one is logged, and is left out or replaced by its stand-in.
 pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
+    if let Some(kind) = target.foreign() {
+        return foreign::parse(kind, object);
+    }
     trim(target, &mut object);
     let key = key(&object.metadata);
     if target.managed {

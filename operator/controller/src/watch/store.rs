@@ -57,7 +57,9 @@ impl Store {
     /// Takes a complete list from a watch. What it lacks is deleted, except in the namespaces that refuse the kind.
     pub(super) fn receive_list(&mut self, target: WatchTarget, listed: BTreeMap<ObjectKey, Option<Parsed>>) {
         self.view.served.revision += u64::from(!target.managed && !is_content(target));
-        let known: BTreeSet<ObjectKey> = if target.managed {
+        let known: BTreeSet<ObjectKey> = if let Some(kind) = target.foreign() {
+            self.foreign_keys(kind).collect()
+        } else if target.managed {
             self.view.served.managed_of(target.kind, None).map(|(key, _)| key.clone()).collect()
         } else {
             self.view.lists.keys(target.kind).collect()
@@ -81,6 +83,9 @@ impl Store {
         object: Option<Parsed>,
         version: Option<u64>,
     ) -> bool {
+        if let Some(kind) = target.foreign() {
+            return self.receive_foreign(kind, key, object);
+        }
         let name = (target.kind, key);
         if target.managed {
             let object = if let Some(Parsed::Managed(_, object)) = object { Some(object) } else { None };

@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ManagedFieldsEntry, ObjectMeta};
 use kube::api::DynamicObject;
+use postern_convert::foreign::IGNORE;
+use postern_convert::foreign::annotations::Annotation;
+use postern_convert::targets::REPLACES;
 use postern_translate::api::{Kind, ListenerSetSpec, PasswordFile};
 use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use postern_translate::ingress::is_foreign_guard;
@@ -73,21 +76,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
         (true, "HorizontalPodAutoscaler" | "PodDisruptionBudget") => keep(data, &["spec"]),
         (true, _) => {}
         (false, kind) => {
-            match &mut metadata.annotations {
-                Some(annotations) if ["Ingress", "IngressClass"].contains(&kind) => {
-                    annotations
-                        .retain(|name, value| name.contains("ingress") || is_foreign_guard(name, value));
-                    annotations.values_mut().for_each(|it| shorten(it, MAX_ANNOTATION));
-                }
-                // It may be the `existingService` of a Gateway.
-                Some(annotations)
-                    if kind == "Service" && annotations.keys().any(|it| tells_about_clients(it)) =>
-                {
-                    annotations.retain(|name, _| tells_about_clients(name));
-                    annotations.values_mut().for_each(|it| shorten(it, MAX_ANNOTATION));
-                }
-                annotations => *annotations = None,
-            }
+            metadata.annotations = metadata.annotations.take().and_then(|all| read_annotations(kind, all));
             // Those of all others are for people and their tools, and may be longer than the rest.
             if !LABELED.contains(&kind) {
                 metadata.labels = None;
@@ -104,6 +93,26 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if let Some(marks) = marks {
         (metadata.annotations, metadata.labels) = (marks.annotations, marks.labels);
     }
+}
+
+/// Returns the annotations of an input that translation reads, if it has any.
+fn read_annotations(kind: &str, mut all: BTreeMap<String, String>) -> Option<BTreeMap<String, String>> {
+    all.retain(|name, value| match kind {
+        "Ingress" | "IngressClass" => {
+            name.contains("ingress") || name == IGNORE || is_foreign_guard(name, value)
+        }
+        "ConfigMap" | "EndpointSlice" | "Namespace" | "Secret" => false,
+        // It may be the `existingService` of a Gateway.
+        "Service" if tells_about_clients(name) => true,
+        _ => {
+            [IGNORE, REPLACES].contains(&name.as_str())
+                || Annotation::new(kind, name, value).is_some_and(|it| it.is_guard)
+        }
+    });
+    for (name, value) in &mut all {
+        shorten(value, if name == REPLACES { 16 * MAX_ANNOTATION } else { MAX_ANNOTATION });
+    }
+    (!all.is_empty()).then_some(all)
 }
 
 /// Returns the labels and the annotation by which a generated object without an owner is adopted.

@@ -1,5 +1,6 @@
 //! Converts the methods of authentication of a SecurityPolicy.
 
+use postern_api::types::JwtSettings;
 use postern_config::ObjectKey;
 use postern_config::access::ProviderUrl;
 use serde_json::{Value, json};
@@ -121,6 +122,9 @@ fn tokens(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     }
     let is_alternative = fields.flag("oidc.passThroughAuthHeader");
     if is_alternative || !fields.has("oidc") {
+        for (path, method) in providers.iter().zip(&mut methods) {
+            keep_audiences(fields, path, method);
+        }
         for path in
             Vec::from_iter(providers.iter().filter(|path| !fields.has(&format!("{path}.extractFrom"))))
         {
@@ -140,7 +144,7 @@ fn tokens(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     let mut login = oidc(context, fields);
     let id_cookie = json!([fields.peek("oidc.cookieNames.idToken")]);
     for (path, method) in providers.iter().zip(&methods) {
-        let audiences = items(&method["audiences"]);
+        let audiences = items(fields.peek(&format!("{path}.audiences")));
         if method["issuer"] == login["issuer"]
             && (audiences.is_empty() || audiences.contains(&login["clientID"]))
         {
@@ -156,6 +160,19 @@ fn tokens(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     }
     methods.retain(|_| is_alternative);
     methods.into_iter().map(|method| json!({ "jwt": method })).chain([json!({ "oidc": login })]).collect()
+}
+
+/// Without `audiences`, Envoy Gateway accepts the tokens for all audiences, and Postern only those for none.
+fn keep_audiences(fields: &mut Fields<'_>, path: &str, method: &mut Value) {
+    let audiences = items(&method["audiences"]);
+    if audiences.is_empty() {
+        method["audiences"] = json!([JwtSettings::ANY_AUDIENCE]);
+        let effect = "it becomes `audiences: ['*']`, which accepts the tokens of the issuer's other applications too: list yours instead";
+        fields.note_change(&format!("{path} without audiences"), effect);
+    } else if audiences.iter().any(|audience| audience == JwtSettings::ANY_AUDIENCE) {
+        let fix = "Postern takes `*` for any audience, and Envoy Gateway for a name: remove it";
+        fields.note_hole(&format!("{path} with the audience *"), fix);
+    }
 }
 
 fn jwt(context: &Context<'_>, fields: &mut Fields<'_>, path: &str) -> Value {

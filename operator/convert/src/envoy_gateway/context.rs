@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use super::fields::{Fields, nonempty, set};
 use crate::Verdict;
+use crate::foreign::policies;
 use crate::json::{key_of, manifest, object, text};
 use crate::targets::{Index, REPLACES, Target};
 
@@ -194,11 +195,15 @@ impl<'a> Context<'a> {
             let mut spec = targets.clone();
             set(&mut spec, "addresses.allow", json!([]));
             set(&mut spec, "replaceable", is_replaceable.then_some(true));
-            let name = self
-                .write(fields, object("AccessPolicy", &ObjectKey::new(namespace, &source.key.name), spec));
+            let mut policy = object("AccessPolicy", &ObjectKey::new(namespace, &source.key.name), spec);
+            if *namespace == source.key.namespace {
+                replaces(&mut policy, source);
+            }
+            let name = self.write(fields, policy);
             let fix = format!(
                 "AccessPolicy {namespace}/{name} refuses all of them with 403: replace its `addresses` with the checks that you need, or \
-                 delete it if the fields that are not supported protect nothing"
+                 delete it and the {} if the fields that are not supported protect nothing",
+                source.kind
             );
             fields.note_hole("requests to its targets", fix);
         }
@@ -249,6 +254,27 @@ impl<'a> Context<'a> {
         }))
     }
 
+    /// Notes in the targets of a guard that they replace it, if its conversion needs no new object. It would close them otherwise.
+    pub fn replace_remaining_guards(&mut self) {
+        for (source, targets) in
+            self.sources.clone().into_iter().filter(|(source, _)| policies::is_guard(source))
+        {
+            let name = format!("{}/{}", source.kind, source.key.name);
+            let is_replacement = |Written { value, .. }: &Written| {
+                key_of(value).namespace == source.key.namespace
+                    && text(&value["metadata"]["annotations"][REPLACES]).split(',').any(|it| it == name)
+            };
+            if self.written.iter().chain(self.edited.values()).any(is_replacement) {
+                continue;
+            }
+            for target in
+                targets.iter().filter(|it| policies::may_close(source, it) && !it.kind.starts_with("Service"))
+            {
+                self.edit(target).into_iter().for_each(|object| replaces(&mut object.value, source));
+            }
+        }
+    }
+
     /// Records the verdicts on an object of Envoy Gateway.
     pub fn finish(&mut self, fields: &Fields<'_>) {
         for (subject, verdict) in fields.report() {
@@ -272,7 +298,7 @@ pub fn label(source: &Foreign) -> String {
     format!("{} {}", source.kind, source.key)
 }
 
-/// Notes in an object that it replaces a policy, so that `postern lint` no longer reports the policy.
+/// Notes in an object that it replaces a policy, so that the policy closes nothing and `postern lint` does not report it.
 pub fn replaces(object: &mut Value, source: &Foreign) {
     let names = &mut object["metadata"]["annotations"][REPLACES];
     let name = format!("{}/{}", source.kind, source.key.name);

@@ -83,6 +83,7 @@ pub fn convert(objects: &ObjectSet, sources: &[Foreign], options: &Options<'_>) 
     gateways::finish(&mut context, &incomplete);
     security::grants(&mut context);
     routes::convert(&mut context);
+    context.replace_remaining_guards();
     context.written.extend(context.edited.into_values());
     context.findings.sort_by(|one, other| one.object.cmp(&other.object));
     Conversion { objects: context.written, findings: context.findings }

@@ -107,7 +107,7 @@ const OF_TRUSTED_PROXIES: [&str; 3] = ["enable-real-ip", "proxy-real-ip-cidr", "
 /// The keys that can keep clients out and are not converted. Unless their value is harmless, all paths respond with 500.
 const GUARDS: [&str; 6] = [
     "enable-modsecurity",
-    "enable-owasp-core-rules",
+    "enable-owasp-modsecurity-crs",
     "limit-rate",
     "limit-rate-after",
     "modsecurity-snippet",

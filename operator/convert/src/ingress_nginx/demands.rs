@@ -8,6 +8,7 @@ use super::annotations::{Annotations, PREFIX, admits_everybody, is_off};
 use super::behavior::{OWN_HOST, fixed_redirect, standard_redirect};
 use super::catalog::{self, Treatment};
 use super::others::{self, Place};
+use crate::foreign::annotations::are_ignored;
 
 /// What to do about an annotation that can be converted.
 const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";
@@ -23,7 +24,7 @@ pub struct Demands {
     pub refuses_hosts: bool,
     /// All others without which requests are handled differently.
     pub others: Vec<String>,
-    /// The annotations with which other Ingress controllers keep clients out.
+    /// The annotations with which other Ingress controllers keep clients out, unless it says that Postern does not need them.
     pub foreign_guards: Vec<String>,
     /// The protections that it has only under an unknown prefix, which ingress-nginx ignores by default.
     pub unknown_guards: Vec<String>,
@@ -35,7 +36,7 @@ impl Demands {
         let all = ingress.metadata.annotations.as_ref();
         let annotations = Annotations::new(all);
         let mut demands = Self { is_canary: annotations.is_on("canary", false), ..Self::default() };
-        for (name, value) in all.into_iter().flatten() {
+        for (name, value) in all.into_iter().filter(|all| !are_ignored(all)).flatten() {
             if others::place(name, value) == Some(Place::OtherGuard) {
                 demands.foreign_guards.push(name.clone());
             } else if others::place_among(name, value, &annotations) == Some(Place::OtherGuard) {

@@ -60,8 +60,9 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
         let is_guard = resembles_foreign_guard(name)
             || catalog::looks_like_guard(rest)
             || (is_mistyped && catalog::looks_like_tls(rest, value));
-        let is_harmless =
-            ["ssl-policy", "ssl-negotiation-policy", "lb-policy"].contains(&rest) || value == "none";
+        let is_harmless = ["ssl-policy", "ssl-negotiation-policy", "lb-policy", "upstream-policy"]
+            .contains(&rest)
+            || value == "none";
         if is_guard && !is_harmless && !is_off(value.trim()) {
             Place::OtherGuard
         } else {

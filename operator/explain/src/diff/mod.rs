@@ -1,6 +1,7 @@
 //! Finds the requests that two versions of the objects handle differently.
 
 mod access;
+mod clients;
 mod confirm;
 mod credentials;
 mod effect;
@@ -36,7 +37,11 @@ pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayVie
     let none = Config::default();
     let compare = |gateway: &ObjectKey| {
         let [old, new] = versions.map(|input| input.translation.plans.get(gateway));
-        let trust = old.zip(new).map(|(old, new)| trust::compare([old, new])).unwrap_or_default();
+        let mut trust = Vec::new();
+        if let Some((old, new)) = old.zip(new) {
+            trust = trust::compare([old, new]);
+            trust.extend(clients::compare(versions, [&old.config, &new.config]));
+        }
         let policies = versions.map(|input| {
             let plan = input.translation.plans.get(gateway);
             Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))

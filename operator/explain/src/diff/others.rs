@@ -168,6 +168,7 @@ impl Version<'_> {
             listener_policies: _,
             route_policies: _,
             access_policies: _,
+            hidden_clients: _,
             rate_limit_policies: _,
             listener_limits: _,
             route_limits: _,
@@ -185,6 +186,7 @@ impl Version<'_> {
             route_origins: _,
             wildcard_certificates,
             domain_logins,
+            identity_headers,
             tracing,
             log_level,
             access_log,
@@ -202,6 +204,10 @@ impl Version<'_> {
                 .values()
                 .map(|login| format!("login cookies for {}, shared: {}", login.domain, login.is_shared)),
         );
+        for (route, entries) in identity_headers {
+            let names = entries.iter().flat_map(|entry| entry.names.iter().map(|name| (entry.rule, name)));
+            all.extend(names.map(|(rule, name)| format!("{route} rule {rule} removes the client's {name}")));
+        }
         all.extend(tracing.values().flat_map(|settings| fields::of(settings, "tracing")));
         all.extend(log_level.values().flat_map(|level| fields::of(level, "logLevel")));
         all.extend(access_log.values().flat_map(|settings| fields::of(settings, "accessLog")));

@@ -194,7 +194,8 @@ impl<'c> Scope<'c> {
             if !policy.trusted_addresses.is_empty() && self.entry.excepts_all(&policy.trusted_addresses) {
                 Arc::make_mut(&mut policy).trusted_addresses.clear();
             }
-            exit.by_policy(&policy) >= least
+            guard.obstacle.is_some()
+                || exit.by_policy(&policy) >= least
                 || (self.claim == Claim::Policy(guard.name) && checks_everybody(&policy, exit))
         };
         exit.guards.iter().copied().filter(is_barrier).collect()

@@ -51,8 +51,6 @@ pub struct Input {
     pub gaps: Vec<gaps::Gap>,
     /// Where the statuses in a cluster are not those that follow from its objects.
     pub differences: Vec<Finding>,
-    /// The objects in files that may configure another implementation. Those of a cluster are read on demand.
-    pub foreign: Vec<manifest::Foreign>,
     /// What is wrong with the objects of files.
     pub errors: Vec<ManifestError>,
     /// The objects that are made up, because the files have them encrypted or leave them to Helm or a controller.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use postern_config::{Config, Filter, Route, RouteRule, RuleAction};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe::access::responds;
 
 /// Finds such rules. They are valid, no condition reports them, and some are meant to close a path.
@@ -17,7 +17,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         let routes = config.routes.iter().filter(|(name, _)| !name.key.is_converted());
         for (name, route) in routes.filter(|(_, route)| is_reached(config, route)) {
             for rule in route.rules.iter().filter(|rule| has_no_response(rule)) {
-                let finding = linted.of_rule(name, rule.index, fact, hint);
+                let finding = linted.of_rule(FindingKind::NoBackend, name, rule.index, fact, hint);
                 findings.insert((name.kind.as_str(), name.key.clone(), rule.index), finding);
             }
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{Config, Hostname, Listener, ListenerName, ObjectKey};
 use postern_translate::api::{GatewaySpec, Kind};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::certificates::{SUPPLIED_CERTIFICATE, covers, is_unasked};
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -49,7 +49,7 @@ fn finding(
         let index = specs.and_then(|specs| specs.iter().position(|spec| spec.name == *name));
         // The other listeners are those of ListenerSets.
         let path = index.map_or("spec".into(), |index| format!("spec.listeners[{index}]"));
-        linted.finding(GatewaySpec::KIND, gateway, path, fact, hint)
+        linted.finding(FindingKind::UncoveredHost, GatewaySpec::KIND, gateway, path, fact, hint)
     })
 }
 

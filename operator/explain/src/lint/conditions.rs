@@ -11,7 +11,7 @@ use postern_translate::nearest::{closest, nearest};
 use postern_translate::unread::GUARD_KINDS;
 use postern_translate::{Conditions, Part, Translation};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::conditions::{is_cause, parent_name, summary};
 use crate::input::Input;
 
@@ -53,7 +53,7 @@ pub(super) fn check(linted: &Linted, known: &[Finding], is_unhealthy: fn(&Condit
                 .clone()
                 .unwrap_or_else(|| format!("see the reason {reason} in the troubleshooting guide"));
             let fact = format!("{}{}: {message}", summary(condition), place(&of));
-            let finding = linted.finding(of.kind, &key, "status", fact, hint);
+            let finding = linted.finding(FindingKind::Status, of.kind, &key, "status", fact, hint);
             let is_repeated = match GUARD_KINDS.contains(&of.kind) && reason == "TargetNotFound" {
                 true => message.contains(ABSENT),
                 false => EXPLAINED.contains(&reason.as_str()) && known.contains(&finding.object),
@@ -174,8 +174,14 @@ fn missing_targets(linted: &Linted) -> Reported {
             if guard.kind == AccessPolicySpec::KIND {
                 hint += ". To make an HTTP rule fail closed without its policy, name the policy in an `ExtensionRef` filter of the rule";
             }
-            let finding =
-                linted.finding(guard.kind, guard.key, format!("spec.targetRefs[{index}]"), fact, hint);
+            let finding = linted.finding(
+                FindingKind::MissingTarget,
+                guard.kind,
+                guard.key,
+                format!("spec.targetRefs[{index}]"),
+                fact,
+                hint,
+            );
             reported.push((finding, !meant.is_empty() || !may_be_elsewhere));
         }
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use postern_compare::{Plain, plain_path};
 use postern_config::{PathMatch, RouteKind};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -25,7 +25,8 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                     "`{plain}` matches the same paths as the regular expression `{expression}`{also}"
                 );
                 let field = format!("spec.rules[{}].matches[{index}].path", rule.index);
-                let finding = linted.finding(name.kind.as_str(), &name.key, field, fact, hint);
+                let finding =
+                    linted.finding(FindingKind::NoEffect, name.kind.as_str(), &name.key, field, fact, hint);
                 findings.insert((name, rule.index, index), finding);
             }
         }

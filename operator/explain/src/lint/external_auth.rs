@@ -3,7 +3,7 @@
 use postern_config::{ObjectKey, RouteKind};
 use postern_translate::api::{GatewaySpec, HttpFilter, HttpRouteSpec, Kind, ListenerSetSpec};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 
 /// Looks at the objects that have a status of ours. The others are served by other controllers.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -16,7 +16,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         for (index, filter) in filters.iter().enumerate() {
             if filter.external_auth.as_ref().is_some_and(|auth| auth.lists_no_response_headers()) {
                 let path = format!("spec.{list}[{index}].externalAuth.http");
-                findings.push(linted.finding(kind, key, path, fact, hint));
+                findings.push(linted.finding(FindingKind::UnlistedHeaders, kind, key, path, fact, hint));
             }
         }
     };

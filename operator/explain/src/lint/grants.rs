@@ -6,7 +6,7 @@ use postern_translate::api::{GROUP, GatewaySpec, Kind, ReferenceGrant, Reference
 use postern_translate::kinds::KindInfo;
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 
 /// Translates without each grant in turn. Those that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -32,6 +32,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         if (&without.plans, &without.statuses) == (&with.plans, &with.statuses) {
             let fact = "no object that Postern serves needs this ReferenceGrant";
             findings.push(linted.finding(
+                FindingKind::NoEffect,
                 ReferenceGrantSpec::KIND,
                 key,
                 "spec",

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::Hostname;
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe::access::attachments;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -24,7 +24,14 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 let path = format!("spec.hostnames[{index}]");
                 let fact = format!("no listener of the route's parents serves the hostname `{text}`");
                 let hint = "remove the hostname, or add a listener for it";
-                findings.push(linted.finding(route.kind.as_str(), route.key, path, fact, hint));
+                findings.push(linted.finding(
+                    FindingKind::Unreached,
+                    route.kind.as_str(),
+                    route.key,
+                    path,
+                    fact,
+                    hint,
+                ));
             }
         }
     }

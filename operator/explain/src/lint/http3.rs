@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use postern_translate::api::{GatewaySpec, Kind};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 
 /// Returns one warning for each Gateway and cause. Statuses have them only for listeners whose certificate is in the input.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -20,6 +20,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         for (why, names) in by_cause {
             let more = if names.len() > 1 { format!(" and {} more", names.len() - 1) } else { String::new() };
             warnings.push(linted.finding(
+                FindingKind::NoEffect,
                 GatewaySpec::KIND,
                 gateway,
                 "spec.listeners",

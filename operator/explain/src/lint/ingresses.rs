@@ -8,7 +8,7 @@ use postern_config::{Hostname, ObjectKey, PathMatch, Scheme};
 use postern_translate::ingress::unapplied_keys;
 use postern_translate::listener_set_of;
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe::first_few;
 
 /// The token in the example of RFC 8555, section 8.3.
@@ -23,7 +23,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 ["annotation", "ingress.kubernetes.io/"].iter().any(|it| warning.message.contains(it));
             let path = if is_of_annotations { "metadata.annotations" } else { "spec" };
             let hint = format!("see the reason {} in the troubleshooting guide", warning.reason);
-            linted.finding("Ingress", key, path, &warning.message, hint)
+            linted.finding(FindingKind::Status, "Ingress", key, path, &warning.message, hint)
         })
     });
     findings.chain(of_config_maps(linted)).collect()
@@ -47,7 +47,14 @@ fn of_config_maps(linted: &Linted) -> Vec<Finding> {
         let options = settings.options(class, data.unwrap_or_default());
         for (key, what) in unapplied_keys(&options).filter(|(key, _)| !settings.waived.contains(*key)) {
             let fact = format!("the key is not applied: {what}");
-            findings.push(linted.finding("ConfigMap", name, format!("data.{key}"), fact, hint));
+            findings.push(linted.finding(
+                FindingKind::UnappliedKey,
+                "ConfigMap",
+                name,
+                format!("data.{key}"),
+                fact,
+                hint,
+            ));
         }
     }
     findings
@@ -80,7 +87,7 @@ pub(super) fn lost_challenges(linted: &Linted) -> Vec<Finding> {
             "the ACME challenges for hosts below `{wildcard}` go to {}, so another namespace can get certificates for them",
             first_few(strangers)
         );
-        linted.finding("Ingress", &ingress, "spec.rules", fact, hint)
+        linted.finding(FindingKind::LostChallenges, "Ingress", &ingress, "spec.rules", fact, hint)
     }))
 }
 

@@ -6,7 +6,7 @@ use postern_config::access::limits::identifying;
 use postern_config::{AccessPolicy, AttachedLimits, KeyPart, Method, PolicyName, RequestAttribute};
 use postern_translate::api::{Kind, LimitSettings, RateLimitPolicySpec};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe::access::{Place, Protection};
 use crate::describe::{self, first_few};
 
@@ -25,8 +25,8 @@ type Coverages = BTreeMap<(PolicyName, String, usize), Coverage>;
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (coverages, mut findings) = (coverages(linted), Vec::new());
     for (key, policy) in &linted.input.snapshot.objects.rate_limit_policies {
-        let mut add = |path: String, fact: &str, hint: &str| {
-            findings.push(linted.finding(RateLimitPolicySpec::KIND, key, path, fact, hint));
+        let mut add = |about: FindingKind, path: String, fact: &str, hint: &str| {
+            findings.push(linted.finding(about, RateLimitPolicySpec::KIND, key, path, fact, hint));
         };
         let limits =
             policy.spec.limits.iter().enumerate().filter_map(|(index, it)| Some((index, it.read().ok()?)));
@@ -35,11 +35,11 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 let path = format!("spec.limits[{index}].key[{place}]");
                 if is(part, RequestAttribute::ClientPort) {
                     let fact = "a client gets a new counter with each connection, because its port changes";
-                    add(path, fact, "remove `client.port` from the key");
+                    add(FindingKind::LimitByPort, path, fact, "remove `client.port` from the key");
                 } else if let Some(coverage) = coverages.get(&(key.to_string(), limit.name.clone(), place))
                     && let Some((fact, hint)) = unidentified(limit, part, coverage)
                 {
-                    add(path, &fact, hint);
+                    add(FindingKind::CoarseLimit, path, &fact, hint);
                 }
             }
             if limit.address_prefix.is_some()
@@ -47,6 +47,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             {
                 let fact = "this has no effect, because the key does not have `client.address`";
                 add(
+                    FindingKind::CoarseLimit,
                     format!("spec.limits[{index}].addressPrefix"),
                     fact,
                     "add `client.address` to `key`, or remove `addressPrefix`",
@@ -56,7 +57,12 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         if policy.spec.service.is_some() && limits.into_iter().all(|(_, it)| it.requests.is_none()) {
             let fact =
                 "the service is never asked, because the data planes count the limits with `concurrent`";
-            add("spec.service".into(), fact, "remove `service`, or add a limit with `requests`");
+            add(
+                FindingKind::CoarseLimit,
+                "spec.service".into(),
+                fact,
+                "remove `service`, or add a limit with `requests`",
+            );
         }
     }
     findings

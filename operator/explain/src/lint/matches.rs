@@ -7,7 +7,7 @@ use postern_config::RouteName;
 use postern_config::routing::{Candidate, ListenerTable, RouteTable};
 use postern_dataplane::explain::is_always_removed;
 
-use super::{Audited, Finding, Linted};
+use super::{Audited, Finding, FindingKind, Linted};
 use crate::describe::{self, sample};
 use crate::input::tables::pod_settings;
 
@@ -46,7 +46,14 @@ fn findings(linted: &Linted, (route, rule): &Rule<'_>, matches: &BTreeMap<usize,
     let finding = |part: String, obstacles: BTreeSet<String>| {
         let fact = format!("no request reaches it: {}", Vec::from_iter(obstacles).join("; "));
         let hint = "remove it, or change it to match requests that no other rule takes";
-        linted.finding(route.kind.as_str(), &route.key, format!("spec.rules[{rule}]{part}"), fact, hint)
+        linted.finding(
+            FindingKind::Unreached,
+            route.kind.as_str(),
+            &route.key,
+            format!("spec.rules[{rule}]{part}"),
+            fact,
+            hint,
+        )
     };
     if matches.values().all(|reach| !reach.is_reached) {
         let obstacles = matches.values().flat_map(|reach| &reach.obstacles).cloned().collect();
@@ -103,7 +110,7 @@ pub(super) fn on_removed_headers(linted: &Linted) -> Vec<Finding> {
                     let fact = format!(
                         "it matches the header `{header}`, which Gateway {gateway} removes from every request"
                     );
-                    findings.push(linted.of_rule(name, rule.index, fact, hint));
+                    findings.push(linted.of_rule(FindingKind::Unreached, name, rule.index, fact, hint));
                 }
             }
         }

@@ -11,6 +11,7 @@ mod grants;
 mod hostnames;
 mod http3;
 mod ingresses;
+mod kind;
 mod limits;
 mod matches;
 mod policies;
@@ -28,6 +29,7 @@ use serde::Serialize;
 
 pub use self::access::open::{Opening, list as openings};
 pub use self::conditions::UnusedServices;
+pub use self::kind::FindingKind;
 use crate::certificates::Certificates;
 use crate::input::Input;
 
@@ -49,6 +51,9 @@ struct Audited<'a> {
 /// Something to look at in an object.
 #[derive(Debug, Serialize)]
 pub struct Finding {
+    /// What it is about.
+    #[serde(skip)]
+    pub kind: FindingKind,
     /// The namespace of the object.
     #[serde(skip)]
     pub namespace: String,
@@ -98,11 +103,15 @@ impl Linted<'_> {
         let unchecked = audited.iter().flat_map(|it| &it.audit.undecided).map(unchecked).collect();
         let mut findings = matches::check(self, &audited);
         findings.extend(ties::check(self, &audited));
-        findings.extend(access::tokens::check(self));
         findings.extend(access::copies::check(self));
         let mut warnings = Vec::new();
-        let of_access: [fn(&Linted) -> conditions::Reported; 4] =
-            [access::logins::check, access::check, access::combined::check, access::surprises::check];
+        let of_access: [fn(&Linted) -> conditions::Reported; 5] = [
+            access::tokens::check,
+            access::logins::check,
+            access::check,
+            access::combined::check,
+            access::surprises::check,
+        ];
         for (finding, is_certain) in of_access.iter().flat_map(|check| check(self)) {
             if is_certain { findings.push(finding) } else { warnings.push(finding) }
         }
@@ -129,6 +138,7 @@ impl Linted<'_> {
         warnings.extend(matches::on_removed_headers(self));
         warnings.extend(side_effects::check(self));
         warnings.extend(caches::check(self));
+        warnings.extend(access::defaults::check(self));
         warnings.extend(ingresses::lost_challenges(self));
         warnings.retain(|warning| shows(&warning.namespace));
         Examined { findings, warnings, unchecked }
@@ -151,8 +161,15 @@ impl Linted<'_> {
     }
 
     /// Returns a finding about a rule of a route.
-    fn of_rule(&self, route: &RouteName, rule: usize, fact: impl Into<String>, hint: &str) -> Finding {
-        self.finding(route.kind.as_str(), &route.key, format!("spec.rules[{rule}]"), fact, hint)
+    fn of_rule(
+        &self,
+        about: FindingKind,
+        route: &RouteName,
+        rule: usize,
+        fact: impl Into<String>,
+        hint: &str,
+    ) -> Finding {
+        self.finding(about, route.kind.as_str(), &route.key, format!("spec.rules[{rule}]"), fact, hint)
     }
 
     /// Returns whether two routes are of different clusters of a repository.
@@ -164,6 +181,7 @@ impl Linted<'_> {
 
     fn finding(
         &self,
+        about: FindingKind,
         kind: &'static str,
         key: &ObjectKey,
         path: impl Into<String>,
@@ -171,6 +189,7 @@ impl Linted<'_> {
         hint: impl Into<String>,
     ) -> Finding {
         Finding {
+            kind: about,
             namespace: key.namespace.clone(),
             origin: self.input.origin(kind, key),
             object: format!("{kind} {}", key.to_string().trim_start_matches('/')),

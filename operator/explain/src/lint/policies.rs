@@ -6,7 +6,7 @@ use postern_config::{BackendKey, ObjectKey};
 use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
 use postern_translate::kinds::AnyDescendant;
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe::first_few;
 use crate::describe::policy::{Policies, Setting};
 
@@ -93,12 +93,12 @@ fn unused(linted: &Linted, &AnyDescendant { kind, key, .. }: &AnyDescendant<'_>)
     if kind == OwnFilterSpec::KIND {
         let fact = "no rule or listener that Postern serves refers to this HTTPFilter";
         let hint = "refer to it with a filter of type ExtensionRef in the same namespace, or remove it";
-        return linted.finding(kind, key, "spec", fact, hint);
+        return linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint);
     }
     let reached = if kind == BackendPolicySpec::KIND { "backend" } else { "rule" };
     let fact = format!("no setting of this policy reaches a {reached} that Postern serves");
     let hint = "check that its targets are in its namespace and in use, and that `postern status` accepts its settings";
-    linted.finding(kind, key, "spec", fact, hint)
+    linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint)
 }
 
 /// Finds a policy that is overridden everywhere, or its settings that are locked out everywhere. A single default that all present
@@ -110,7 +110,7 @@ fn overridden(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) ->
     );
     let finding = |path: String, subject: &str, origins: BTreeSet<&String>| {
         let fact = format!("{subject} is overridden wherever it applies, by {}", first_few(origins));
-        linted.finding(object.kind, object.key, path, fact, &hint)
+        linted.finding(FindingKind::NoEffect, object.kind, object.key, path, fact, &hint)
     };
     if !fates.is_empty() && fates.values().all(|fate| !fate.is_in_force) {
         let origins = fates.values().flat_map(|fate| &fate.overridden_by).collect();
@@ -136,7 +136,14 @@ fn unenforced(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) ->
             let fact =
                 format!("`{name}` is enforced, but the own `{name}` of a rule still wins, as in {rules}");
             let hint = format!("remove `{name}` from those rules: `enforce` only locks out other policies");
-            linted.finding(object.kind, object.key, format!("spec.enforce[{index}]"), fact, hint)
+            linted.finding(
+                FindingKind::NoEffect,
+                object.kind,
+                object.key,
+                format!("spec.enforce[{index}]"),
+                fact,
+                hint,
+            )
         })
     });
     findings.collect()
@@ -166,5 +173,12 @@ fn behind_cluster_ip(
     let hint =
         "remove `backends.sendTo: ClusterIP` from the Gateway's PosternParameters, or use a headless Service";
     let policy = setting.policy.as_ref()?.parse().ok()?;
-    Some(linted.finding(BackendPolicySpec::KIND, &policy, format!("spec.{}", setting.name), fact, hint))
+    Some(linted.finding(
+        FindingKind::NoEffect,
+        BackendPolicySpec::KIND,
+        &policy,
+        format!("spec.{}", setting.name),
+        fact,
+        hint,
+    ))
 }

@@ -2,8 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use super::Linted;
+use postern_translate::RiskKind;
+
 use super::conditions::Reported;
+use super::{FindingKind, Linted};
 use crate::conditions;
 
 /// Returns each risk once, however many Gateways it concerns.
@@ -11,8 +13,10 @@ pub(super) fn check(linted: &Linted) -> Reported {
     let (input, translation) = (&linted.input, &linted.input.translation);
     let mut risks =
         BTreeSet::from_iter(translation.risks.iter().map(|found| (found.kind, &found.object, &found.risk)));
-    // `access::check` has a finding for this, which names the listeners.
-    risks.retain(|(_, _, risk)| !risk.fact.contains("TCP, TLS or UDP listeners"));
+    // Conditions report the invalid policies, and the checks of `access` have findings that name listeners and policies.
+    risks.retain(|(_, _, risk)| {
+        !risk.kind.invalidates() && !matches!(risk.kind, RiskKind::SkippedChecks | RiskKind::UnwrittenHeader)
+    });
     if input.is_live() && input.is_partial {
         // The operator knows the parameters and policies that this user may not read.
         let confirmed = conditions::warnings(&translation.statuses);
@@ -24,6 +28,9 @@ pub(super) fn check(linted: &Linted) -> Reported {
         });
     }
     Vec::from_iter(risks.into_iter().map(|(kind, key, risk)| {
-        (linted.finding(kind, key, &risk.path, &risk.fact, risk.hint), risk.is_refused || risk.defeats_guard)
+        (
+            linted.finding(FindingKind::Risk, kind, key, &risk.path, &risk.fact, risk.hint),
+            risk.kind.is_mistake(),
+        )
     }))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::{BackendKey, BackendRef, Config, RouteRule};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 use crate::describe;
 
 /// Finds the rules that have session persistence, their own or that of a policy, for a backend that is reached at its cluster IP.
@@ -19,7 +19,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                     let fact = format!(
                         "session persistence has no effect for {backend}, because Gateway {gateway} sends requests to its cluster IP"
                     );
-                    linted.of_rule(name, rule.index, fact, hint)
+                    linted.of_rule(FindingKind::NoEffect, name, rule.index, fact, hint)
                 }));
             }
         }

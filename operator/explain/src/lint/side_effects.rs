@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::{BackendKey, Config, DefaultRetry, ErrorAction, ObjectKey, TrafficPolicy};
 use postern_translate::api::{BackendPolicySpec, GatewaySpec, Kind, TrafficPolicySpec};
 
-use super::{Finding, Linted, is_converted};
+use super::{Finding, FindingKind, Linted, is_converted};
 use crate::describe::access::Protection;
 use crate::describe::policy::Policies;
 use crate::describe::{self, first_few};
@@ -38,8 +38,9 @@ fn weak_etags(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Optio
     let written = linted.input.snapshot.objects.traffic_policies.get(key)?.spec.compression.as_ref()?;
     let fact = "JSON is compressed by default, which makes its ETag weak, so a later request with `If-Match` gets 412";
     let hint = "list the `types` to compress, without those of APIs that use `If-Match`";
-    (written.types.is_none() && !policy.compression.as_ref()?.encodings.is_empty())
-        .then(|| linted.finding(TrafficPolicySpec::KIND, key, "spec.compression", fact, hint))
+    (written.types.is_none() && !policy.compression.as_ref()?.encodings.is_empty()).then(|| {
+        linted.finding(FindingKind::SideEffect, TrafficPolicySpec::KIND, key, "spec.compression", fact, hint)
+    })
 }
 
 /// Finds retries of statuses, for a policy that the authors of routes may not know of.
@@ -50,8 +51,9 @@ fn repeated_posts(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> O
         first_few(&retry.codes)
     );
     let hint = "move `codes` to a policy for the routes whose requests are safe to repeat";
-    (!retry.codes.is_empty())
-        .then(|| linted.finding(TrafficPolicySpec::KIND, key, "spec.retry.codes", fact, hint))
+    (!retry.codes.is_empty()).then(|| {
+        linted.finding(FindingKind::SideEffect, TrafficPolicySpec::KIND, key, "spec.retry.codes", fact, hint)
+    })
 }
 
 fn large_bodies(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option<Finding> {
@@ -72,7 +74,7 @@ fn large_bodies(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option
     );
     let hint =
         "serve the pages with `backendRef`, or limit the number of TrafficPolicies with a ResourceQuota";
-    Some(linted.finding(GatewaySpec::KIND, gateway, "spec", fact, hint))
+    Some(linted.finding(FindingKind::SideEffect, GatewaySpec::KIND, gateway, "spec", fact, hint))
 }
 
 /// Finds standbys whose own rules all protect them better than a rule of their target does.
@@ -88,8 +90,16 @@ fn exposed_standbys(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Ve
             "requests for {target} can reach {standby} without the checks of the rules that name {standby}"
         );
         let hint = "protect the rules of both backends alike, or use another standby";
-        (weakest.get(target)? < weakest.get(standby)?)
-            .then(|| linted.finding(BackendPolicySpec::KIND, &policy, "spec.fallback", fact, hint))
+        (weakest.get(target)? < weakest.get(standby)?).then(|| {
+            linted.finding(
+                FindingKind::ExposedStandby,
+                BackendPolicySpec::KIND,
+                &policy,
+                "spec.fallback",
+                fact,
+                hint,
+            )
+        })
     });
     exposed.collect()
 }

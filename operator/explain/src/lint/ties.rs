@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashSet};
 
 use postern_config::routing::Advantage;
 
-use super::{Audited, Finding, Linted};
+use super::{Audited, Finding, FindingKind, Linted};
 use crate::describe;
 use crate::describe::sample::{self, Sample};
 
@@ -25,7 +25,13 @@ pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
                 "{loser} also matches `{request}`, and this rule wins only because of the {decides} of its route"
             );
             let hint = "make one of the two rules more specific, for example with a header or a longer path";
-            let finding = linted.of_rule(tie.winner.route(), tie.winner.rule().rule().index, fact, hint);
+            let finding = linted.of_rule(
+                FindingKind::Tie,
+                tie.winner.route(),
+                tie.winner.rule().rule().index,
+                fact,
+                hint,
+            );
             findings.entry((describe::rule_of(tie.winner), loser)).or_insert(finding);
         }
     }

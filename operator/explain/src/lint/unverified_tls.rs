@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::{LeafCheck, ObjectKey};
 use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec};
 
-use super::{Finding, Linted};
+use super::{Finding, FindingKind, Linted};
 
 /// Finds the policies whose `verify: None` applies to a backend that a Gateway uses.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             Vec::from_iter(backends).join(", ")
         );
         let hint = "use `verify: Pinned` with the fingerprint of the certificate, or a BackendTLSPolicy";
-        linted.finding(BackendPolicySpec::KIND, &policy, "spec.tls.verify", fact, hint)
+        linted.finding(FindingKind::UnverifiedBackend, BackendPolicySpec::KIND, &policy, "spec.tls.verify", fact, hint)
     });
     findings.chain(of_filters(linted)).collect()
 }
@@ -48,7 +48,14 @@ fn of_filters(linted: &Linted) -> Vec<Finding> {
     filters
         .into_iter()
         .map(|filter| {
-            linted.finding(OwnFilterSpec::KIND, filter, "spec.backend.tls.verify", fact.to_owned(), hint)
+            linted.finding(
+                FindingKind::UnverifiedBackend,
+                OwnFilterSpec::KIND,
+                filter,
+                "spec.backend.tls.verify",
+                fact.to_owned(),
+                hint,
+            )
         })
         .collect()
 }

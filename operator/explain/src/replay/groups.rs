@@ -207,7 +207,9 @@ fn fault(Taker { place, input, .. }: &Taker<'_>) -> Option<String> {
     let ingress = route.key.ingress().and_then(|key| input.translation.statuses.ingresses.get(&key));
     let warnings =
         ingress.into_iter().flat_map(|outcome| &outcome.warnings).filter(|warning| warning.is_problem());
-    let of_policies = place.enforced().filter_map(|guard| Some(&guard.policy.fault.as_ref()?.message));
+    let obstacles = Vec::from_iter(place.enforced().filter_map(|guard| Some(guard.obstacle?.to_string())));
+    let of_policies =
+        place.enforced().filter_map(|guard| Some(&guard.policy.fault.as_ref()?.message)).chain(&obstacles);
     let messages = Vec::from_iter(warnings.map(|warning| &warning.message).chain(of_policies));
     if !messages.is_empty() {
         return Some(describe::first_few(messages));

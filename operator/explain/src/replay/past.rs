@@ -17,6 +17,7 @@ const ACCIDENTS: &[&str] = &[
     "backend_limit",
     "backend_tls",
     "buffer_full",
+    "client_silent",
     "client_too_slow",
     "connect",
     "connection_limit",

@@ -3,6 +3,7 @@
 use postern_explain::diff::GatewayView;
 use postern_explain::gaps::Gap;
 
+use super::masking::Mask;
 use super::view::{self, Block, Concern};
 use crate::output::undecided;
 
@@ -19,7 +20,8 @@ const SECTIONS: [(Concern, &str); 3] = [
 ];
 
 /// Renders the differences. Free text of manifests stands only in blocks of code, where it cannot become markup.
-pub fn render(views: &[GatewayView], is_incomplete: bool, gaps: &[&Gap]) -> String {
+pub fn render(views: &[GatewayView], is_incomplete: bool, gaps: &[&Gap], mask: &Mask) -> String {
+    let code = |text: &str| code(&mask.apply(&anstream::adapter::strip_str(text).to_string()));
     let gateways = Vec::from_iter(views.iter().map(|view| (&view.gateway, view::blocks(view))));
     let mut paragraphs = Vec::from_iter(is_incomplete.then(|| INCOMPLETE.to_owned()));
     if !gaps.is_empty() {
@@ -34,7 +36,10 @@ pub fn render(views: &[GatewayView], is_incomplete: bool, gaps: &[&Gap]) -> Stri
         for (gateway, blocks) in &gateways {
             let texts = Vec::from_iter(blocks.iter().filter(belongs).map(|block| block.text.as_str()));
             if !texts.is_empty() {
-                paragraphs.extend([format!("### Gateway `{gateway}`\n"), code(&texts.join("\n"))]);
+                paragraphs.extend([
+                    format!("### Gateway `{}`\n", mask.apply(&gateway.to_string())),
+                    code(&texts.join("\n")),
+                ]);
             }
         }
     }
@@ -42,7 +47,6 @@ pub fn render(views: &[GatewayView], is_incomplete: bool, gaps: &[&Gap]) -> Stri
 }
 
 fn code(text: &str) -> String {
-    let text = anstream::adapter::strip_str(text).to_string();
     // No text of a manifest may end the block.
     let fence = "`".repeat(text.split(|char| char != '`').map(str::len).fold(2, usize::max) + 1);
     format!("{fence}diff\n{text}{fence}\n")

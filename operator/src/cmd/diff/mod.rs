@@ -1,6 +1,7 @@
 //! `postern diff`: the requests that two versions of manifests answer differently, or a cluster once it gets some manifests.
 
 mod markdown;
+mod masking;
 mod traffic;
 mod view;
 
@@ -9,6 +10,7 @@ use std::path::PathBuf;
 use postern_explain::diff::compare;
 use postern_explain::gaps;
 
+use self::masking::Mask;
 use crate::input::examined::{Needs, unexamined};
 use crate::input::live::access::Access;
 use crate::input::options::Options;
@@ -22,7 +24,7 @@ use crate::output::{self, Format, progress, undecided};
 const HELP: &str = "\
 Each change is shown with an example request, and with the rule and backends before and after. A changed policy setting \
 is shown once, with the rules that it changes, and so is a change of protection by AccessPolicies, and a limit of a \
-RateLimitPolicy that is added, removed or changed. The users and keys in Secrets are not compared. As with diff(1), the \
+RateLimitPolicy that is added, removed or changed. Changed users and keys in Secrets are listed by name. As with diff(1), the \
 exit code is 1 if there are differences. It is 3 if neither version has a Gateway of Postern, or if the result is \
 undecided because of a patch, a chart or an Ingress that was not read.
 
@@ -70,7 +72,7 @@ pub struct Args {
     /// Output format. json and yaml print a list of Gateways with their changes
     #[arg(short, long, value_enum, default_value_t)]
     output: Format,
-    /// Print Markdown for a pull request, with lost protection first
+    /// Print Markdown for a pull request, with lost protection first, and with the names of variables instead of their values
     #[arg(long, conflicts_with = "output")]
     markdown: bool,
     /// Count the requests of this access log that each change affects, and list the largest changes first. Can be repeated
@@ -100,7 +102,12 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let gaps = gaps::between([&old, &new]);
     let text = || {
         if args.markdown {
-            markdown::render(&views, is_incomplete, &gaps)
+            markdown::render(
+                &views,
+                is_incomplete,
+                &gaps,
+                &Mask::new(&args.options.variables().unwrap_or_default()),
+            )
         } else if gaps.is_empty() {
             view::text(&views)
         } else if views.is_empty() {

@@ -58,6 +58,10 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
         "header names",
         "those that the proxy sets can have another case, and `Proxy-*` credentials and hop-by-hop headers are not passed on",
     ),
+    (
+        "idle streams",
+        "without `proxy-read-timeout` or `proxy-send-timeout`, WebSockets and gRPC calls may be idle for an hour instead of 60 s",
+    ),
     ("mirrors", "a path that no Ingress has is not mirrored for the first Ingress of its host"),
     (
         "order of checks",
@@ -87,7 +91,10 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
         "with `use-forwarded-headers`, only peers in `proxy-real-ip-cidr` can name the scheme, the host, the port and earlier \
          addresses in `X-Forwarded-For`",
     ),
-    INTERNAL_REDIRECTS,
+    (
+        "X-Accel-Redirect",
+        "it is followed only to a path of the same Ingress, without the request's body, and otherwise the client gets 502",
+    ),
 ];
 
 /// Without the switch, the report has only the differences that can break a whole application. The manual lists the others.
@@ -127,8 +134,7 @@ pub(super) fn lines(differences: &[Difference]) -> impl Iterator<Item = String> 
 
 /// Returns one line in place of those, for a report in which they would hide what concerns this installation.
 pub(super) fn overview(differences: &[Difference]) -> String {
-    let what =
-        "X-Accel-Redirect is not followed, among others: `-o json` describes them under `ingresses.general`";
+    let what = "X-Accel-Redirect is followed only within an Ingress, among others: `-o json` describes them under `ingresses.general`";
     let subject = format!("{} differences", differences.len());
     conversion::line(&"all Ingresses", &subject, &Verdict::Changed(what.into()))
 }

@@ -7,6 +7,7 @@ use kube::Client;
 use postern_common::{log_filter, log_variable, raise_file_limit, with_ipv4_fallback};
 use postern_config::ObjectKey;
 use postern_controller::{DataPlanes, Leadership, Operator, Options, Telemetry, client};
+use postern_dataplane::{memory_limit, own_cgroups};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
@@ -69,7 +70,7 @@ async fn run_tasks(
         false => Leadership::External(always.subscribe()),
     };
     let options = Options {
-        translation: settings.translation(),
+        translation: settings.translation_within(memory_limit(&own_cgroups())),
         replica: settings.name.clone(),
         concurrent_rollouts: settings.concurrent_rollouts.get(),
         leadership,

@@ -31,6 +31,9 @@ const VENDORS: [&str; 12] = [
     "traefik.io",
 ];
 
+/// What follows from policies that cannot be read.
+pub const MAY_BE_OPEN: &str = "routes may be shown or served without the protection of such a policy";
+
 /// The objects that were found, and what could not be read.
 #[derive(Default)]
 pub struct Reading {
@@ -48,6 +51,16 @@ pub fn read(
     is_wanted: impl Fn(&str, &str) -> bool,
     consequence: &str,
 ) -> Reading {
+    runtime.block_on(read_with(client, namespace.unwrap_or(default), is_wanted, consequence))
+}
+
+/// Does the same within the runtime.
+pub(super) async fn read_with(
+    client: &Client,
+    namespace: &str,
+    is_wanted: impl Fn(&str, &str) -> bool,
+    consequence: &str,
+) -> Reading {
     let mut reading = Reading::default();
     let failure = |what: &str, error: &kube::Error| match error {
         kube::Error::Api(status) => {
@@ -55,32 +68,29 @@ pub fn read(
         }
         error => format!("cannot read {what} from the cluster ({error}): {consequence}"),
     };
-    runtime.block_on(async {
-        let (kinds, errors) = discover(client).await;
-        reading.unread.extend(errors.iter().map(|(what, error)| failure(what, error)));
-        let kinds = kinds.iter().filter(|(it, _)| is_wanted(&it.group, &it.kind));
-        let lists = kinds.map(|(resource, scope)| async move {
-            (resource, list(client, *scope, resource, namespace.unwrap_or(default)).await)
-        });
-        let lists: Vec<_> = stream::iter(lists).buffered(MAX_CONCURRENT).collect().await;
-        for (ApiResource { group, kind, .. }, listed) in lists {
-            let name = format!("{kind}.{group}");
-            match listed {
-                Ok((objects, limit)) => {
-                    reading.unread.extend(limit.map(|limit| limit.message(&name, consequence)));
-                    reading.objects.extend(objects.iter().map(|object| Foreign {
-                        group: group.clone(),
-                        kind: kind.clone(),
-                        key: ObjectKey::new(object.namespace().unwrap_or_default(), object.name_any()),
-                        origin: None,
-                        value: json!(object),
-                        flaw: None,
-                    }));
-                }
-                Err(error) => reading.unread.push(failure(&name, &error)),
+    let (kinds, errors) = discover(client).await;
+    reading.unread.extend(errors.iter().map(|(what, error)| failure(what, error)));
+    let kinds = kinds.iter().filter(|(it, _)| is_wanted(&it.group, &it.kind));
+    let lists = kinds
+        .map(|(resource, scope)| async move { (resource, list(client, *scope, resource, namespace).await) });
+    let lists: Vec<_> = stream::iter(lists).buffered(MAX_CONCURRENT).collect().await;
+    for (ApiResource { group, kind, .. }, listed) in lists {
+        let name = format!("{kind}.{group}");
+        match listed {
+            Ok((objects, limit)) => {
+                reading.unread.extend(limit.map(|limit| limit.message(&name, consequence)));
+                reading.objects.extend(objects.iter().map(|object| Foreign {
+                    group: group.clone(),
+                    kind: kind.clone(),
+                    key: ObjectKey::new(object.namespace().unwrap_or_default(), object.name_any()),
+                    origin: None,
+                    value: json!(object),
+                    flaw: None,
+                }));
             }
+            Err(error) => reading.unread.push(failure(&name, &error)),
         }
-    });
+    }
     reading
 }
 

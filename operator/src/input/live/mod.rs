@@ -23,10 +23,11 @@ use kube::core::discovery::ApiResource;
 use kube::{Client, ResourceExt};
 use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
+use postern_convert::foreign::kinds::is_watched;
 use postern_translate::api::{
     AccessPolicySpec, GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec,
 };
-use postern_translate::kinds::{Invalid, KINDS, KindInfo, ObjectSet};
+use postern_translate::kinds::{Foreign, Invalid, KINDS, KindInfo, ObjectSet};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::pod_selector_name;
@@ -62,6 +63,8 @@ struct Reading {
     operator_warnings: Vec<String>,
     /// The kinds of which not everything may be read.
     limits: BTreeMap<&'static str, Limit>,
+    /// Which guards of other implementations cannot be read.
+    unread_guards: Vec<String>,
     /// Secrets that the cluster calls invalid.
     invalid_certificates: BTreeSet<ObjectKey>,
     /// Where ConfigMaps are got, if the cluster has them.
@@ -173,6 +176,9 @@ async fn list_all(
     (reading.settings, reading.operator_warnings) =
         (Settings { channel: found.channel, crds, ..settings }, warnings);
     others.into_iter().for_each(|(info, object)| reading.insert(info, object));
+    let guards = foreign::read_with(client, namespace, is_watched, foreign::MAY_BE_OPEN).await;
+    guards.objects.into_iter().for_each(|policy| reading.insert_foreign(policy));
+    reading.unread_guards = guards.unread;
     reading.invalid_certificates = stand_ins::invalid_certificates(&reading.objects);
     reading.config_maps = found.resources.get(&WatchTarget { kind: "ConfigMap", managed: false }).cloned();
     Ok(reading)
@@ -231,6 +237,13 @@ impl Reading {
         }
     }
 
+    /// Adds a policy of another implementation, if the operator would see it.
+    fn insert_foreign(&mut self, policy: Foreign) {
+        if is_watched(&policy.group, &policy.kind) && self.settings.watches(&policy.key.namespace) {
+            self.objects.foreign.extend([policy.into_entry()]);
+        }
+    }
+
     fn leave_out(&mut self, info: &KindInfo, key: &ObjectKey, why: &str) {
         // Objects without a namespace have a name alone.
         let key = key.to_string();
@@ -241,6 +254,7 @@ impl Reading {
     /// `kubectl apply` is.
     fn apply(&mut self, manifests: &ObjectSet) {
         self.objects.invalid.extend(manifests.invalid.iter().map(|(name, it)| (name.clone(), it.clone())));
+        manifests.foreign.values().for_each(|policy| self.insert_foreign(Foreign::clone(policy)));
         for (info, key) in manifests.names() {
             let Some(manifest) = manifests.get(info.kind, &key) else { continue };
             if self.absent_kinds.get(info.kind) == Some(&Absence::NotInstalled) {
@@ -323,7 +337,7 @@ impl Reading {
             lines.push(Notice::error("the cluster does not have the Gateway API: install its CRDs"));
         }
         lines.extend(self.left_out.iter().map(Notice::error));
-        lines.extend(self.operator_warnings.iter().map(Notice::warning));
+        lines.extend(self.operator_warnings.iter().chain(&self.unread_guards).map(Notice::warning));
         if !self.settings.namespaces.is_empty() {
             let watched = Vec::from_iter(self.settings.namespaces.iter().map(String::as_str)).join(", ");
             lines.push(Notice::warning(format!(
@@ -405,7 +419,6 @@ impl Reading {
             gaps: Vec::new(),
             is_unservable: false,
             differences,
-            foreign: Vec::new(),
             errors: Vec::new(),
             assumed: BTreeSet::new(),
             duplicates: Vec::new(),

@@ -4,13 +4,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_convert::foreign::ADOPTED_FROM;
 use postern_translate::api::{GatewaySpec, OWN_GROUP, ParametersReference};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::nearest::nearest;
 use postern_translate::snapshot::CONTROLLER_NAME;
-
-/// The annotation in which an adopted class keeps the name of its controller, whose policies still have to be reported.
-pub const ADOPTED_FROM: &str = "postern.dev/adopted-from";
 
 /// Makes the classes ours, and drops the references to the other controller's parameters, for which Postern would refuse their
 /// Gateways. Returns warnings.

@@ -23,7 +23,6 @@ use postern_translate::manifest::{
     self, Cache, Generated, Loaded, Placed, Placement, Skip, Source, Treatment,
 };
 
-pub use self::classes::ADOPTED_FROM;
 use self::layout::Layout;
 use self::render::Rendering;
 use self::tree::Tree;

@@ -168,8 +168,9 @@ impl Renewer {
     ) -> Progress {
         Notice::note(format!("ordering a certificate for {} from {}", first_few(hosts), self.ca.directory))
             .print();
+        let expiry = lock(&self.certificates).best(hosts, now()).map(|issued| issued.not_after);
         // A full disk must not let a certificate expire, so the order goes on without this file.
-        is_written(self.folder.write(name, &progress.setback.interrupted(now())));
+        is_written(self.folder.write(name, &progress.setback.interrupted(expiry, now())));
         self.ca.client.take_retry_after();
         match self.ca.order(hosts, previous).await {
             Ok(issued) => {
@@ -189,7 +190,8 @@ impl Renewer {
             }
             Err(error) => {
                 let reason = format!("{:.1000}", error.to_string());
-                let mut setback = progress.setback.failed(reason, self.ca.client.take_retry_after(), now());
+                let mut setback =
+                    progress.setback.failed(reason, self.ca.client.take_retry_after(), expiry, now());
                 if let Some(refused) = error.refused(hosts) {
                     setback.refused = refused;
                 }

@@ -15,6 +15,8 @@ pub(super) type Seconds = i64;
 pub(super) const HOUR: Seconds = 3600;
 const FIRST_BACKOFF: Duration = Duration::from_secs(60);
 const MAX_BACKOFF: Duration = Duration::from_secs(6 * 3600);
+/// The backoff around the expiry of a certificate. Let's Encrypt allows five failed validations an hour.
+const URGENT_BACKOFF: Seconds = HOUR / 4;
 
 pub(super) fn now() -> Seconds {
     Timestamp::now().as_second()
@@ -49,17 +51,26 @@ pub(super) struct Setback {
 }
 
 impl Setback {
-    /// Counts another failure. `asked` is how long the CA wants us to wait.
-    pub(super) fn failed(&self, reason: String, asked: Option<Seconds>, now: Seconds) -> Self {
+    /// Counts another failure. `asked` is how long the CA wants us to wait, and `expiry` is that of the certificate in use.
+    pub(super) fn failed(
+        &self,
+        reason: String,
+        asked: Option<Seconds>,
+        expiry: Option<Seconds>,
+        now: Seconds,
+    ) -> Self {
         let backoff = Backoff::new(FIRST_BACKOFF, MAX_BACKOFF).delay(self.failures).as_secs().cast_signed();
-        let retry_at = now + backoff.max(asked.unwrap_or(0));
+        // Tries become more frequent towards the expiry, and rarer again after it.
+        let longest =
+            expiry.map_or(backoff, |expiry| (expiry.saturating_sub(now) / 2).abs().max(URGENT_BACKOFF));
+        let retry_at = now + backoff.min(longest).max(asked.unwrap_or(0));
         let (failures, refused) = (self.failures.saturating_add(1), self.refused.clone());
         Self { failures, failed_at: now, retry_at, reason, refused }
     }
 
     /// Returns what to store before an order, so that a process that keeps crashing backs off, too. One interruption costs no time.
-    pub(super) fn interrupted(&self, now: Seconds) -> Self {
-        let next = self.failed("`postern serve` stopped during the order".into(), None, now);
+    pub(super) fn interrupted(&self, expiry: Option<Seconds>, now: Seconds) -> Self {
+        let next = self.failed("`postern serve` stopped during the order".into(), None, expiry, now);
         if self.failures == 0 { Self { retry_at: now, ..next } } else { next }
     }
 
@@ -83,17 +94,31 @@ mod tests {
     #[test]
     fn backoff_doubles_up_to_six_hours_unless_the_ca_asks_for_more() {
         let wait = |failures, asked| {
-            Setback { failures, ..Setback::default() }.failed(String::new(), asked, 0).retry_at
+            Setback { failures, ..Setback::default() }.failed(String::new(), asked, None, 0).retry_at
         };
         assert_eq!([0, 1, 2, u32::MAX].map(|failures| wait(failures, None)), [60, 120, 240, 6 * HOUR]);
         assert_eq!([wait(0, Some(1)), wait(0, Some(9 * HOUR))], [60, 9 * HOUR]);
     }
 
     #[test]
+    fn certificate_of_a_day_gets_tries_until_it_expires() {
+        let (expiry, mut setback) = (24 * HOUR, Setback { retry_at: 16 * HOUR, ..Setback::default() });
+        let tries = [(); 40].map(|()| {
+            setback = setback.failed(String::new(), None, Some(expiry), setback.retry_at);
+            setback.failed_at
+        });
+        let between = |from, to| tries.iter().filter(|time| (from..to).contains(*time)).count();
+        assert!(between(expiry - URGENT_BACKOFF, expiry) > 0 && between(expiry, expiry + URGENT_BACKOFF) > 0);
+        assert!(between(expiry - HOUR, expiry) <= 4, "{tries:?}");
+        assert_eq!(tries[39] - tries[38], 6 * HOUR);
+        assert_eq!(setback.failed(String::new(), Some(HOUR), Some(0), 0).retry_at, HOUR);
+    }
+
+    #[test]
     fn second_interruption_waits_and_a_wrong_clock_does_not() {
         let now = 100 * HOUR;
-        let first = Setback::default().interrupted(now);
-        let second = first.interrupted(now);
+        let first = Setback::default().interrupted(None, now);
+        let second = first.interrupted(None, now);
         assert!(!first.holds_at(now) && second.holds_at(now));
         assert!(!second.holds_at(now + 120) && !second.holds_at(0));
     }

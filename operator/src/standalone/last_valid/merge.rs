@@ -91,6 +91,9 @@ impl Merged {
                 fallback_message(&format!("`{file}` {problem}"), last.sources.contains(*file)),
             ));
         }
+        // An error may hide the guard of another implementation, or hold back the policy that takes its place.
+        let gone = last.foreign.iter().filter(|(name, _)| !now.objects.foreign.contains_key(*name));
+        merged.loaded.objects.foreign.extend(gone.map(|(name, policy)| (name.clone(), policy.clone())));
         let before = before();
         let mut pending = Pending::new(before, candidate, last);
         let unreadable = merged.drop_stand_ins(last, before, now);

@@ -11,7 +11,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, ForeignObjects, ObjectSet};
 use postern_translate::manifest::{self, Loaded, Origin, Placed};
 use postern_translate::unread::Effect;
 
@@ -60,6 +60,8 @@ pub struct LastValid {
     texts: Vec<Placed>,
     /// The objects that are served in another version than the texts have, or not at all.
     overrides: BTreeMap<Name, Option<Version>>,
+    /// The policies of other implementations that are in force, of which the texts may lack some.
+    foreign: ForeignObjects,
     /// The files that objects come from.
     sources: BTreeSet<String>,
     /// The objects that have an error and no valid version to keep, each with how many errors an edit of it may have.
@@ -190,6 +192,7 @@ impl LastValid {
         self.faulty = errors.counts();
         self.faulty.extend(invalid.chain(&self.closing).map(|name| (name.clone(), usize::from(u16::MAX))));
         self.held_files = held.iter().filter(|it| it.kind == Held::FILE).map(|it| it.name.clone()).collect();
+        self.foreign = loaded.objects.foreign.clone();
         self.sources = files_with_objects(&loaded).into_iter().cloned().collect();
         (self.is_serving, self.texts, self.overrides) = (true, candidate.texts.clone(), overrides);
         Choice { loaded, translated, held }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, KindInfo};
+use postern_translate::kinds::{AnyObject, Foreign, KindInfo};
 use postern_translate::manifest::{Loaded, Origin};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -18,6 +18,8 @@ const MAX_SAVED_INPUT: u64 = 4 << 30;
 #[derive(Deserialize, Serialize)]
 struct Saved {
     objects: Vec<SavedObject>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    foreign: Vec<SavedForeign>,
     faulty: Vec<Faulty>,
     garbled: BTreeSet<String>,
     held_files: BTreeSet<String>,
@@ -37,6 +39,15 @@ struct UnparsedObject {
     file: String,
     line: usize,
     kind: String,
+    object: Value,
+}
+
+#[derive(Deserialize, Serialize)]
+struct SavedForeign {
+    group: String,
+    kind: String,
+    namespace: String,
+    name: String,
     object: Value,
 }
 
@@ -61,7 +72,7 @@ impl TryFrom<UnparsedObject> for SavedObject {
 impl LastValid {
     /// Reads what an earlier process has served, if anything. Fails if the file cannot be opened, or is of a later format.
     pub fn read(folder: &StateFolder) -> Result<Self, StateError> {
-        let Some(Saved { objects, faulty, garbled, held_files }) =
+        let Some(Saved { objects, foreign, faulty, garbled, held_files }) =
             folder.read_up_to(FILE, MAX_SAVED_INPUT)?
         else {
             return Ok(Self::default());
@@ -76,8 +87,13 @@ impl LastValid {
         let faulty = faulty.into_iter().filter_map(|it| {
             Some(((KindInfo::find(&it.kind)?.kind, ObjectKey::new(it.namespace, it.name)), it.errors))
         });
+        let foreign = foreign.into_iter().map(|SavedForeign { group, kind, namespace, name, object }| {
+            let key = ObjectKey::new(namespace, name);
+            Foreign { group, kind, key, origin: None, value: object, flaw: None }.into_entry()
+        });
         Ok(Self {
             is_serving: true,
+            foreign: foreign.collect(),
             overrides: overrides.collect(),
             sources,
             faulty: faulty.collect(),
@@ -102,8 +118,16 @@ impl LastValid {
             name: key.name.clone(),
             errors,
         });
+        let foreign = loaded.objects.foreign.values().map(|policy| SavedForeign {
+            group: policy.group.clone(),
+            kind: policy.kind.clone(),
+            namespace: policy.key.namespace.clone(),
+            name: policy.key.name.clone(),
+            object: policy.value.clone(),
+        });
         let saved = Saved {
             objects: objects.collect(),
+            foreign: foreign.collect(),
             faulty: faulty.collect(),
             garbled: self.garbled.clone(),
             held_files: self.held_files.clone(),

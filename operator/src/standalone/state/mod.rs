@@ -3,7 +3,7 @@
 pub mod sessions;
 
 use std::fs::{self, DirBuilder, File, TryLockError};
-use std::io::{self, BufWriter, Read};
+use std::io::{self, BufWriter, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -20,6 +20,8 @@ const VERSION: u32 = 1;
 const SUFFIX: &str = ".state";
 /// The file that is being written.
 const UNFINISHED: &str = ".unfinished.tmp";
+/// The patterns of all files, for Git. They match no manifest, since those may be in the same folder.
+const OWN_FILES: [&str; 3] = ["/*.state", "/*.damaged", "/.unfinished.tmp"];
 const MAX_FILE_SIZE: u64 = 4 << 20;
 
 /// A state folder, which no other process can open meanwhile.
@@ -85,6 +87,14 @@ impl StateFolder {
             TryLockError::WouldBlock => StateError::InUse(path.into()),
             TryLockError::Error(error) => failed(error),
         })?;
+        if let Err(error) = hide_from_git(path) {
+            Notice::warning(format!(
+                "Git may add the keys in `{}`: cannot write its .gitignore: {error}",
+                path.display()
+            ))
+            .hint(format!("add these lines to it: {}", OWN_FILES.join(" ")))
+            .print();
+        }
         let folder = Self { path: path.into(), handle, writing: Mutex::default() };
         // In a folder that is read-only, each start would order the same certificates. A full disk must not prevent a start.
         match folder.begin_file().and_then(|_| fs::remove_file(path.join(UNFINISHED))) {
@@ -171,4 +181,22 @@ impl StateFolder {
         let _ = fs::remove_file(&path);
         File::options().write(true).create_new(true).mode(0o600).open(path)
     }
+}
+
+/// Adds the patterns that the `.gitignore` of a folder lacks. Its other lines may be the user's.
+fn hide_from_git(folder: &Path) -> io::Result<()> {
+    let path = folder.join(".gitignore");
+    let present = match fs::read(&path) {
+        Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => String::new(),
+        Err(error) => return Err(error),
+    };
+    let missing =
+        Vec::from_iter(OWN_FILES.into_iter().filter(|own| present.lines().all(|line| line != *own)));
+    if missing.is_empty() {
+        return Ok(());
+    }
+    let gap = if present.is_empty() { "" } else { "\n" };
+    let text = format!("{gap}# The keys and Secrets of `postern serve --state`\n{}\n", missing.join("\n"));
+    File::options().append(true).create(true).mode(0o600).open(path)?.write_all(text.as_bytes())
 }

@@ -80,9 +80,39 @@ fn certificates_of_a_secret_need_a_listener_with_that_secret() {
 }
 
 #[test]
-fn diff_ignores_names_of_policies_and_contents_of_secrets() {
-    let input = edited(&[("name: staff", "name: renamed"), ("billing: canary-", "other: canary-2-")]);
-    assert_eq!(json(DIFF, &input), json!([]));
+fn diff_ignores_names_of_policies() {
+    assert_eq!(json(DIFF, &edited(&[("name: staff", "name: renamed")])), json!([]));
+}
+
+#[test]
+fn diff_names_the_changed_entries_of_secrets() {
+    for (edit, removed, added) in [
+        (("billing: canary-", "other: canary-2, billing: canary-"), json!([]), json!(["API key other"])),
+        (
+            ("billing: canary-", "billing: canary-2-"),
+            json!(["API key billing"]),
+            json!(["API key billing, with another value"]),
+        ),
+        (("ann:$2y", "bob:$2y"), json!(["user ann"]), json!(["user bob"])),
+    ] {
+        for input in [edited(&[edit]), edited(&[edit, ("name: staff", "name: renamed")])] {
+            let change = &json(DIFF, &input)[0]["trust"][0];
+            assert_eq!([&change["removed"], &change["added"]], [&removed, &added], "{edit:?}");
+            assert!(seen(&format!("{DIFF} --markdown"), &input).contains("## Protection may be lost (1)"));
+        }
+    }
+}
+
+#[test]
+fn diff_does_not_compare_a_secret_with_one_that_is_assumed() {
+    let input = edited(&[
+        ("{name: users, namespace", "{name: a, namespace"),
+        ("{name: clients, namespace", "{name: b, namespace"),
+    ]);
+    assert_eq!(
+        json(&format!("{DIFF} --assume secret/shop/users --assume secret/shop/clients"), &input),
+        json!([])
+    );
 }
 
 #[test]

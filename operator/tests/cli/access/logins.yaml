@@ -37,7 +37,14 @@ lint -f -:
 - {policy: *jwt, edits: [["audiences:", "provider: {backendRef: {name: id, port: 80}}, audiences:"]], has: [nothing found]}
 - policy: *jwt
   edits: [*spare, [", audiences: [shop]}}]}", "}}]}, authorization: {allow: [{claims: [{name: client_id, anyOf: [shop]}]}]}"]]
+  has: ["exit code: 0", "that has the claim `aud` is refused"]
+- {policy: *jwt, edits: [*spare, ["[shop]", "['*']"]], has: ["exit code: 0", "for other applications are accepted too"]}
+- policy: *jwt
+  edits: [*spare, ["[shop]}}]}", "['*']}}]}, authorization: {allow: [{claims: [{name: azp, anyOf: [shop]}]}]}"]]
   has: [nothing found]
+- policy: *jwt
+  edits: [*spare, [", audiences: [shop]}}]}", "}}]}, authorization: {allow: [{claims: [{name: azp, anyOf: [shop]}]}]}"]]
+  has: ["exit code: 1", "that has the claim `aud` is refused"]
 # Callbacks
 - policy: *oidc
   edits: [*spare, &shared ["clientID:", "callbackURL: 'https://sso.shop.localhost/back', session: {cookieDomain: shop.localhost}, clientID:"]]

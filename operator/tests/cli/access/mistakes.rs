@@ -246,8 +246,7 @@ fn empty_source_of_addresses_opens_nothing_and_its_removal_is_reported() {
         server.says(&format!("spec.dataPlane.{field}"));
         assert_eq!(["203.0.113.1, 192.0.2.7", "203.0.113.1"].map(status), [403, 200], "{field}");
     }
-    folder.write("own.yaml", parameters("trustedProxies: [127.0.0.0/8]"));
-    server.says("sees the addresses of its trusted proxies instead of the client's address");
+    folder.write("own.yaml", parameters("trustedProxies: [127.0.0.0/8], clientAddress: {from: Connection}"));
     server.says("lost protection: its guards may see other client addresses, because of the change to `clientAddress`");
 }
 

@@ -9,8 +9,10 @@ mod literal;
 mod logins;
 mod mistakes;
 mod openings;
+mod private;
 mod recipes;
 mod tokens;
+mod verdicts;
 mod warnings;
 
 use postern_support::run::changed;

@@ -100,6 +100,30 @@ fn diff_reports_changes_of_issuers_audiences_and_claims() {
 }
 
 #[test]
+fn token_with_an_audience_passes_only_if_that_is_listed_or_any_will_do() {
+    for (audiences, passes) in [("", [false, true]), ("audiences: ['*'], ", [true, true])] {
+        let input =
+            edited(&[("audiences: [api], ", audiences), ("audiences: [shop, api]", "audiences: ['*']")]);
+        let has_passed = |claim| {
+            route(&format!("/api --claim scope=read {claim}"), &input)["access"]["verdict"]
+                != "credentialsRequired"
+        };
+        assert_eq!(["--claim aud=wiki", ""].map(has_passed), passes, "{audiences}");
+        assert_eq!(json("diff tokens.yaml -", &input)[0]["access"][0]["mayAdmitMore"], true);
+    }
+}
+
+#[test]
+fn diff_names_a_changed_signing_key() {
+    let input = edited(&[(r#"jwks: '{"keys": [{"#, r#"jwks: '{"keys": [{"kid": "next", "#)]);
+    let change = &json("diff tokens.yaml -", &input)[0]["trust"][0];
+    assert_eq!(
+        [&change["removed"], &change["added"]],
+        [&json!(["signing key without kid"]), &json!(["signing key next"])]
+    );
+}
+
+#[test]
 fn lint_finds_missing_audiences_and_logins_that_cannot_work() {
     assert_eq!(json("lint -f tokens.yaml", ""), json!([]));
     let input = edited(&[

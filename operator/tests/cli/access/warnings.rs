@@ -49,16 +49,13 @@ fn safe_manifests_get_no_warning() {
 fn unsafe_manifests_get_the_same_warning_from_each_command_and_fail_none() {
     let google = WRITES_USER.replace("login.test", "accounts.google.com");
     let same_service = (BACKEND, "{name: admin, port: 80}");
-    let cases: [(&[(&str, &str)], &str); 9] = [
-        (&[("192.0.2.0/24", "10.0.0.0/8")], "sees the addresses of nodes"),
+    let cases: [(&[(&str, &str)], &str); 6] = [
         (&[(CHECK, &google)], "anyone can get an account"),
-        (&[(CHECK, "")], "the policy has no check"),
         (
             &[("{value: /}", "{value: /admin}, headers: [{name: x-canary, value: a}]")],
             "takes requests of rule 0",
         ),
         (&[same_service, ("{value: /}", "{value: /other}")], "reaches Service `default/admin`"),
-        (&[same_service, (CHECK, WRITES_USER)], "passes a client's own `x-user`"),
         (&[("{value: /}", "{value: /*}")], "`*` is no wildcard"),
         (&[(", sectionName: http}", "}")], "to themselves"),
         (&[(", port: 443}]", "}]")], "serves cleartext on listener `http`"),

@@ -180,6 +180,18 @@ fn policy_of_a_route_replaces_that_of_its_gateway_unless_it_merges() {
 }
 
 #[test]
+fn provider_without_audiences_keeps_accepting_any_and_gets_a_verdict() {
+    let (_, result) = convert(&security(
+        "jwt: {providers: [{name: a, issuer: 'https://a.test', remoteJWKS: {uri: 'https://a.test/k'}}]}",
+    ));
+    assert_eq!(
+        specs(&result, "AccessPolicy")[0]["authentication"]["anyOf"][0]["jwt"]["audiences"],
+        json!(["*"])
+    );
+    assert!(result.to_string().contains("jwt.providers[0] without audiences"), "{result:#}");
+}
+
+#[test]
 fn guard_that_cannot_be_converted_refuses_all_requests() {
     let settings = [
         "newLogin: {}",
@@ -188,6 +200,7 @@ fn guard_that_cannot_be_converted_refuses_all_requests() {
         "apiKeyAuth: {credentialRefs: [{name: keys}], extractFrom: [{params: [key]}]}",
         "jwt: {providers: [{name: a, remoteJWKS: {uri: 'https://a.test/k'}}]}",
         "jwt: {providers: []}",
+        "jwt: {providers: [{name: a, issuer: 'https://a.test', audiences: ['*'], remoteJWKS: {uri: 'https://a.test/k'}}]}",
         "oidc: {provider: {issuer: 'https://a.test'}, clientIDRef: {name: a, namespace: other}, clientSecret: {name: a}}",
         "extAuth: {grpc: {backendRefs: [{name: a, port: 80}]}, contextExtensions: [{name: role, value: admin}]}",
         "extAuth: {http: {path: /check}}",

@@ -35,44 +35,43 @@ fn assert_passes(input: &str) {
 
 #[test]
 fn guard_of_any_vendor_on_a_served_object_fails_every_command() {
-    let route = "Postern serves HTTPRoute shop/orders without this policy";
-    let gateway = "Postern serves Gateway shop/web without this policy";
+    let closed = "equests are refused, because Postern cannot apply";
     let cases = [
-        (login(ON_ORDERS), route),
-        (login("targetRef: {kind: Gateway, name: web, sectionName: http}"), gateway),
-        (login("targetSelectors: [{kind: HTTPRoute, matchLabels: {login: staff}}]"), route),
+        (login(ON_ORDERS), closed),
+        (login("targetRef: {kind: Gateway, name: web, sectionName: http}"), closed),
+        (login("targetSelectors: [{kind: HTTPRoute, matchLabels: {login: staff}}]"), closed),
         (
             login("targetSelectors: [{kind: HTTPRoute, matchExpressions: [{key: login, operator: Exists}]}]"),
-            route,
+            closed,
         ),
         (
             login("targetSelectors: [{kind: HTTPRoute, namespaces: {from: All}}]").replace("shop", "infra"),
-            route,
+            "Postern serves HTTPRoute shop/orders without this policy",
         ),
-        (object("gateway.kgateway.dev/TrafficPolicy", &format!("{ON_ORDERS}, extAuth: {{}}")), route),
-        (object("kuadrant.io/AuthPolicy", "targetRef: {kind: HTTPRoute, name: orders}, rules: {}"), route),
+        (object("gateway.kgateway.dev/TrafficPolicy", &format!("{ON_ORDERS}, extAuth: {{}}")), closed),
+        (object("kuadrant.io/AuthPolicy", "targetRef: {kind: HTTPRoute, name: orders}, rules: {}"), closed),
         (
             object(
                 "gateway.nginx.org/ClientSettingsPolicy",
                 "targetRef: {kind: Gateway, name: web}, body: {}",
             ),
-            gateway,
+            closed,
         ),
         (
             object(
                 "security.istio.io/AuthorizationPolicy",
                 "selector: {matchLabels: {istio.io/gateway-name: web}}",
             ),
-            gateway,
+            closed,
         ),
         (
             object(
                 "networking.gke.io/GCPBackendPolicy",
                 "targetRef: {kind: Service, name: orders}, default: {iap: {}}",
             ),
-            "Postern serves Service shop/orders without this policy",
+            closed,
         ),
-        (object("unknown.example/Firewall", &format!("{ON_ORDERS}, level: 3")), route),
+        (object("unknown.example/Firewall", &format!("{ON_ORDERS}, level: 3")), closed),
     ];
     for (policy, text) in cases {
         assert_fails(&format!("{SHOP}{policy}"), text);
@@ -81,7 +80,7 @@ fn guard_of_any_vendor_on_a_served_object_fails_every_command() {
 
 #[test]
 fn guard_on_the_other_gateway_of_a_served_route_is_reported() {
-    let text = "Postern serves HTTPRoute shop/orders without this policy of `gateway.envoyproxy.io` on Gateway shop/old";
+    let text = "cannot apply SecurityPolicy `shop/it` of `gateway.envoyproxy.io`";
     assert_fails(&format!("{SHOP}{}", login("targetRef: {kind: Gateway, name: old}")), text);
     let cilium =
         SHOP.replace("gateway.envoyproxy.io/gatewayclass-controller", "io.cilium/gateway-controller");
@@ -122,7 +121,7 @@ fn policy_that_is_replaced_or_ignored_is_no_finding() {
     let own = annotated(own, "postern.dev/replaces: SecurityPolicy/it");
     assert_passes(&format!("{SHOP}{}{own}", login(ON_ORDERS)));
     let elsewhere = own.replace("namespace: shop", "namespace: other");
-    assert_fails(&format!("{SHOP}{}{elsewhere}", login(ON_ORDERS)), "SecurityPolicy shop/it");
+    assert_fails(&format!("{SHOP}{}{elsewhere}", login(ON_ORDERS)), "SecurityPolicy `shop/it`");
 }
 
 #[test]
@@ -136,9 +135,11 @@ fn policy_that_guards_nothing_fails_only_lint() {
 
 #[test]
 fn status_reports_a_guard_in_every_format_and_only_for_the_selected_objects() {
-    let input = format!("{SHOP}{}", login(ON_ORDERS));
+    let elsewhere =
+        login("targetSelectors: [{kind: HTTPRoute, namespaces: {from: All}}]").replace("shop", "infra");
+    let input = format!("{SHOP}{elsewhere}");
     let (code, out, err) = outcome("status -f - -o json", &input);
-    assert!(code == 1 && err.contains("error: SecurityPolicy shop/it: Postern serves"), "{code}: {err}");
+    assert!(code == 1 && err.contains("error: SecurityPolicy infra/it: Postern serves"), "{code}: {err}");
     serde_json::from_str::<serde_json::Value>(&out).expect("the output is only JSON");
     assert_eq!(outcome("status -f - httproute/orders", &input).0, 1);
     assert_eq!(outcome("status -f - gateway/web", &input).0, 0);
@@ -148,14 +149,14 @@ fn status_reports_a_guard_in_every_format_and_only_for_the_selected_objects() {
 fn annotation_of_another_implementation_is_reported() {
     let plugins = "annotations: {konghq.com/plugins: key-auth}";
     let on_route = SHOP.replace("labels: {login: staff}", plugins);
-    assert_fails(&on_route, "does not apply the annotation `konghq.com/plugins` of Kong");
+    assert_fails(&on_route, "cannot apply the annotation `konghq.com/plugins` of Kong");
     let on_service = |annotations: &str| {
         SHOP.replace(
             "namespace: shop}\nspec: {ports",
             &format!("namespace: shop, {annotations}}}\nspec: {{ports"),
         )
     };
-    assert_fails(&on_service(plugins), "Service shop/orders");
+    assert_fails(&on_service(plugins), "Service `shop/orders`");
     assert_passes(&on_service("annotations: {traefik.ingress.kubernetes.io/service.serversscheme: h2c}"));
     assert_passes(&on_route.replace("key-auth", "key-auth, postern.dev/ignore-foreign: 'true'"));
 }
@@ -181,10 +182,7 @@ fn guard_in_a_cluster_is_reported_and_so_is_a_kind_that_cannot_be_read() {
             outcome(&format!("{command} --cluster --kubeconfig {}", cluster.kubeconfig.display()), "")
         };
         let (code, out, _) = run(&open);
-        assert!(
-            code == 1 && out.contains("Postern serves Gateway shop/web without this policy"),
-            "{command}:\n{out}"
-        );
+        assert!(code == 1 && out.contains("cannot apply SecurityPolicy `shop/it`"), "{command}:\n{out}");
         let (_, out, err) = run(&closed);
         let text = "you lack permission to list SecurityPolicy.gateway.envoyproxy.io objects";
         assert!(format!("{out}{err}").contains(text), "{command}:\n{out}{err}");
@@ -208,14 +206,13 @@ fn guard_of_an_adopted_class_is_reported() {
 fn guard_of_istio_for_a_namespace_or_for_the_pods_of_a_gateway_is_reported() {
     let istio = SHOP.replace("gateway.envoyproxy.io/gatewayclass-controller", "istio.io/gateway-controller");
     let policy = object("security.istio.io/AuthorizationPolicy", "rules: []");
-    for namespace in ["shop", "istio-system"] {
-        assert_fails(&format!("{istio}{}", policy.replace("shop", namespace)), "on Gateway shop/old");
-    }
+    assert_fails(&format!("{istio}{policy}"), "cannot apply AuthorizationPolicy `shop/it`");
+    assert_fails(&format!("{istio}{}", policy.replace("shop", "istio-system")), "on Gateway shop/old");
     assert_passes(&format!("{istio}{}", policy.replace("shop", "other")));
     assert_passes(&format!("{SHOP}{policy}"));
     let selector = "workloadSelector: {labels: {gateway.networking.k8s.io/gateway-name: web}}";
     let filter = object("networking.istio.io/EnvoyFilter", selector);
-    assert_fails(&format!("{SHOP}{filter}"), "Postern serves Gateway shop/web without this policy");
+    assert_fails(&format!("{SHOP}{filter}"), "cannot apply EnvoyFilter `shop/it`");
 }
 
 #[test]
@@ -230,6 +227,32 @@ fn settings_for_clients_are_a_guard_only_if_they_can_refuse_one() {
         let spec = format!("targetRef: {{kind: Gateway, name: web}}, {settings}");
         let input = format!("{SHOP}{}", object("gateway.envoyproxy.io/ClientTrafficPolicy", &spec));
         let (code, out, _) = outcome("status -f -", &input);
-        assert!(code == i32::from(is_guard) && out.contains("Postern serves"), "{settings}: {code}\n{out}");
+        let text = if is_guard { "cannot apply ClientTrafficPolicy" } else { "Postern serves" };
+        assert!(code == i32::from(is_guard) && out.contains(text), "{settings}: {code}\n{out}");
+    }
+}
+
+#[test]
+fn guard_that_was_converted_closes_nothing_while_it_still_exists() {
+    let on = |kind: &str, name: &str| {
+        format!("targetRefs: [{{group: gateway.networking.k8s.io, kind: {kind}, name: {name}}}]")
+    };
+    let (on_old, on_legacy) = (on("Gateway", "old"), on("HTTPRoute", "legacy"));
+    for policy in [
+        login(&on_old),
+        object(SECURITY, &format!("{on_legacy}, authorization: {{defaultAction: Allow}}")),
+        object(
+            "gateway.envoyproxy.io/EnvoyExtensionPolicy",
+            &format!("{on_legacy}, lua: [{{type: Inline, inline: a}}]"),
+        ),
+        object(
+            "gateway.envoyproxy.io/BackendTrafficPolicy",
+            &format!("{on_legacy}, faultInjection: {{delay: {{fixedDelay: 1s}}}}"),
+        ),
+    ] {
+        let input = format!("{SHOP}{policy}");
+        let applied = format!("{input}\n{}", outcome("from-envoy-gateway -f -", &input).1);
+        let (_, out, _) = outcome("status -f -", &applied);
+        assert!(out.contains("legacy") && !out.contains("Postern cannot apply"), "{out}{applied}");
     }
 }

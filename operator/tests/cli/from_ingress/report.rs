@@ -220,3 +220,12 @@ fn differences_that_can_break_a_whole_application_have_a_verdict_in_each_mode() 
     }
     assert_eq!(result("", &app)["general"][0]["subject"], "server names");
 }
+
+#[test]
+fn default_timeouts_that_the_switch_does_not_apply_have_a_verdict() {
+    let report = convert("--ingress-drop-in", &[ingress("app", &[])]).err;
+    assert_has(
+        &report,
+        &["all Ingresses: idle streams: changed: without `proxy-read-timeout` or `proxy-send-timeout`"],
+    );
+}

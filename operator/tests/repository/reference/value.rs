@@ -90,7 +90,7 @@ impl Value {
         match self {
             Self::Text(text) => text.clone(),
             Self::Number(bytes) if is_bytes => {
-                scaled(*bytes, &[(1 << 20, "MiB"), (1 << 10, "KiB"), (1, "bytes")])
+                scaled(*bytes, &[(1 << 30, "GiB"), (1 << 20, "MiB"), (1 << 10, "KiB"), (1, "bytes")])
             }
             Self::Number(number) => grouped(*number),
             Self::Time(time) => {

@@ -15,6 +15,7 @@ use postern_api::types::{
 use postern_config::{AppProtocol, BackendKey, BackendKind, ObjectKey, ProxyProtocol, Transport};
 
 use self::services::{ServiceView, name_of};
+use crate::filters::own::backend::FilterTls;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::{Target, TargetEntry};
@@ -26,6 +27,16 @@ pub(crate) fn resolve(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
     reference: &ObjectReference,
+) -> Result<(BackendKey, AppProtocol), Refusal> {
+    resolve_filtered(inputs, from, reference, None)
+}
+
+/// Does the same for a backendRef that may have a Backend filter, which can turn on TLS too.
+pub(crate) fn resolve_filtered(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &ObjectReference,
+    filter_tls: Option<&FilterTls>,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
     if is_x_backend(reference) {
         return x_backend(inputs, from, reference);
@@ -42,9 +53,10 @@ pub(crate) fn resolve(
              kubernetes.io/h2c or {PROXY_V2}"
         ))
     })?;
-    if found.app_protocol.as_deref() == Some(WSS) && !has_tls_policy(inputs, &key, &found) {
+    let name = found.app_protocol.as_deref().unwrap_or_default();
+    if requires_tls(name) && filter_tls.is_none() && !has_tls_policy(inputs, &key, &found) {
         return Err(Reason::UnsupportedProtocol.because(format!(
-            "port {port} of {kind} `{service}` has appProtocol `{WSS}`, which requires TLS: create a BackendTLSPolicy for it"
+            "port {port} of {kind} `{service}` has appProtocol `{name}`, which requires TLS: create a BackendTLSPolicy for it"
         )));
     }
     Ok((key, protocol))
@@ -137,9 +149,13 @@ pub(crate) fn x_backend_protocol(spec: &XBackendSpec) -> AppProtocol {
     }
 }
 
-/// WebSocket over TLS, which takes a BackendTLSPolicy, or a BackendPolicy with `tls`. Names without a domain say less: `https` is
-/// common on ports that are spoken to in cleartext.
+/// WebSocket over TLS.
 const WSS: &str = "kubernetes.io/wss";
+
+/// Returns whether an `appProtocol` says that its port expects TLS. Without a policy for that, requests would leave in cleartext.
+pub fn requires_tls(app_protocol: &str) -> bool {
+    [WSS, "https", "wss", "grpcs", "tls"].iter().any(|name| name.eq_ignore_ascii_case(app_protocol))
+}
 
 fn has_tls_policy(inputs: &Inputs<'_>, backend: &BackendKey, port: &ServicePort) -> bool {
     let target = Target { kind: backend.kind.into(), key: backend.object.clone() };

@@ -22,7 +22,7 @@ pub(crate) struct Clients {
     pub(crate) validation: Result<ClientValidation, Refusal>,
     /// The authorities that it names.
     pub(crate) authorities: Authorities,
-    /// The revocation lists beside them, for the listeners that ask for those.
+    /// The revocation lists beside them, for the listeners that do not opt out.
     pub(crate) revocation_lists: Result<Vec<Found>, Refusal>,
 }
 

@@ -14,6 +14,7 @@ use super::tls_options::{self, TlsOptions};
 use super::{clients, drop_in, unsupported};
 use crate::filters::PreRoutingFilters;
 use crate::filters::own::{self, OwnFilters};
+use crate::inputs::foreign::ParentGuards;
 use crate::inputs::grants::Referrer;
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::{Exposure, ListenerKey, ParentKey, ParentListener};
@@ -73,6 +74,7 @@ pub(crate) fn resolve(
     let from = Referrer { kind: parent.kind, namespace: &parent.key.namespace };
     let https = specs.iter().filter(|spec| spec.protocol == ProtocolType::Https).map(|spec| spec.port);
     let clients = clients::resolve(inputs, parent, key, gateway, https.collect());
+    let foreign_guards = ParentGuards::new(inputs, parent, key);
     let listeners = specs.into_iter().enumerate().map(|(place, spec)| {
         let (hostname, bad_hostname) = split(hostname(spec), None);
         let has_valid_hostname = bad_hostname.is_none();
@@ -87,13 +89,16 @@ pub(crate) fn resolve(
         let clients = own_clients.as_ref().or(of_port);
         let untrusted = clients.and_then(|clients| clients.validation.as_ref().err()).cloned();
         let extensions = own::extensions(inputs, context.results::<OwnFilters>(), from.namespace);
-        let PreRoutingFilters { filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
+        let PreRoutingFilters { mut filters, refusal: bad_filter, unresolved: unresolved_filter, warning } =
             filters::of_listener(
                 spec,
                 &|reference| policy::backend::resolve(inputs, from, reference),
                 &extensions,
             );
-        let insecure = unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter);
+        let (failing, refusing) = foreign_guards.close(spec);
+        filters.splice(0..0, failing.iter().map(|refusal| Filter::Fail(refusal.into())));
+        let insecure =
+            unsupported::settings(gateway, spec).or(bad_namespaces).or(untrusted).or(bad_filter).or(refusing);
         let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
         let is_passthrough =
             spec.protocol == ProtocolType::Tls && mode == Some(&CertificateMode::Passthrough);
@@ -108,7 +113,8 @@ pub(crate) fn resolve(
         let keys: Vec<bool> = found.iter().map(|(_, pair)| pair.is_rsa).collect();
         let (options, bad_option) =
             split(tls_options::read(spec, &keys, clients.is_some()), TlsOptions::default());
-        let checks_revocation = options.checks_revocation || own_clients.is_some();
+        let has_lists = clients.is_some_and(|clients| clients.authorities.has_revocation_lists());
+        let checks_revocation = own_clients.is_some() || options.checks_revocation.unwrap_or(has_lists);
         let lists = clients.filter(|_| checks_revocation).map(|it| it.revocation_lists.clone());
         let (lists, no_lists) = split(lists.unwrap_or(Ok(Vec::new())), Vec::new());
         let unchecked = no_lists.as_ref().map(|why| Reason::NoValidCACertificate.because(&*why.message));
@@ -136,7 +142,8 @@ pub(crate) fn resolve(
             has_valid_hostname,
             refusal: unserved.or(insecure),
             conflicted: false,
-            unresolved: no_certificate
+            unresolved: failing
+                .or(no_certificate)
                 .or_else(|| clients?.authorities.refusal.clone())
                 .or(no_lists)
                 .or(unresolved_filter)
@@ -198,6 +205,11 @@ impl OurListener {
         if self.offer.kinds.is_empty() {
             return Some(
                 "none of the route kinds in `allowedRoutes.kinds` is supported by this listener: see the condition ResolvedRefs",
+            );
+        }
+        if self.unresolved.as_ref().is_some_and(|it| it.reason == Reason::ForeignGuard) {
+            return Some(
+                "the listener has a guard of another implementation, so requests get status 500: see the condition ResolvedRefs",
             );
         }
         if self.filters.iter().any(|filter| matches!(filter, Filter::Fail(_))) {

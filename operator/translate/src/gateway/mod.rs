@@ -18,6 +18,7 @@ use std::sync::Arc;
 
 use postern_api::types::{BackendParameters, Gateway, GatewaySpec, GatewayStatusAddress, Kind, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
+use postern_convert::ingress_nginx::GatewaySettings;
 
 use self::deployed::Deployed;
 use self::drop_in::Replaced;
@@ -226,6 +227,9 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     warnings.extend(risk.as_ref().map(ToString::to_string));
     let behind_proxies = HiddenClients::behind_proxies(&parameters.spec)
         .filter(|_| parameters::without_cluster::is_deployed(inputs));
+    let hidden_clients = Vec::from_iter(hidden_clients.into_iter().chain(behind_proxies));
+    let hidden_ports = HiddenClients::ports(&hidden_clients, &config);
+    config.hidden_clients.extend(hidden_ports.map(|ports| ("ports".to_owned(), Arc::new(ports))));
     Some(OurGateway {
         risk: risk.map(|risk| {
             Arc::new(ObjectRisk { kind: GatewaySpec::KIND, object: key.clone(), gateway: key.clone(), risk })
@@ -234,7 +238,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         refusal,
         unresolved,
         warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
-        hidden_clients: hidden_clients.into_iter().chain(behind_proxies).collect(),
+        hidden_clients,
         existing_addresses,
         client_certificate,
         backends,
@@ -294,8 +298,10 @@ fn parameters(
         .map(|reference| parameters::of_gateway(inputs, &key.namespace, reference))
         .transpose()?;
     let below = replaced.map(|replaced| replaced.parameters(inputs)).transpose()?;
-    let merged =
+    let mut merged =
         parameters::limits::merged_within_limits(inputs, &key.namespace, gateway, below, class, own)?;
+    let drain = replaced.map(|_| GatewaySettings::DRAIN_SECONDS);
+    parameters::rollout::choose_drain(&mut merged.spec, key, inputs.settings.is_in_cluster(), drain);
     let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());
     if namespaces.is_some_and(|all| !all.contains(&key.namespace)) {
         return Err(Reason::InvalidParameters.because(format!(

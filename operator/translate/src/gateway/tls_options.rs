@@ -32,8 +32,8 @@ pub(crate) struct TlsOptions {
     pub(crate) starttls: Option<StartTls>,
     /// The versions and algorithms that clients may use.
     pub(crate) parameters: TlsParameters,
-    /// Whether the certificates of clients are checked against revocation lists.
-    pub(crate) checks_revocation: bool,
+    /// Whether the certificates of clients are checked against revocation lists. By default they are, if there are any.
+    pub(crate) checks_revocation: Option<bool>,
     /// The most intermediate CAs in their chains.
     pub(crate) verify_depth: Option<u8>,
     /// What is valid, but may not do what its author expects.
@@ -62,7 +62,7 @@ pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<Tl
     Ok(TlsOptions {
         parameters,
         warnings,
-        checks_revocation: client_crl.map_err(|problem| refuse(CLIENT_CRL, problem))?.unwrap_or_default(),
+        checks_revocation: client_crl.map_err(|problem| refuse(CLIENT_CRL, problem))?,
         verify_depth: depth.map_err(|problem| refuse(CLIENT_DEPTH, problem))?,
         alpn: alpn.map_err(|problem| refuse(ALPN, problem))?.unwrap_or_default(),
         starttls: starttls.map_err(|problem| refuse(STARTTLS, problem))?,

@@ -8,6 +8,7 @@ use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
 use super::dependency::{Subject, Topic};
+use super::foreign::ForeignGuards;
 use super::parents::Parents;
 use super::parsed::Parsed;
 use super::quotas::Usage;
@@ -28,6 +29,7 @@ pub(crate) struct Previous {
     usage: Usage,
     pub(super) slices: Slices,
     pub(super) targets: Targets,
+    pub(super) foreign: ForeignGuards,
     /// Changes that are still to be translated, since they matter.
     changes: Changes,
 }
@@ -54,6 +56,7 @@ impl Previous {
         changes.note(services.iter().map(Subject::EndpointSlices));
         changes.follow_policies(&mut self.targets, [&previous, &self.objects]);
         self.usage.refresh(&snapshot.settings, [&previous, &self.objects], &mut changes);
+        self.foreign.refresh([&previous, &self.objects], &mut changes);
         self.follow_workloads(&snapshot.observed, &mut changes);
         changes
     }
@@ -211,6 +214,11 @@ impl Changes {
         self.objects.get(K::KIND).into_iter().flatten().cloned()
     }
 
+    /// Returns the objects of all kinds that came, went or changed.
+    pub(super) fn by_kind(&self) -> impl Iterator<Item = (&'static str, &BTreeSet<ObjectKey>)> {
+        self.objects.iter().map(|(kind, keys)| (*kind, keys))
+    }
+
     /// Returns the routes, Ingresses, Gateways and ListenerSets that came, went or changed, by kind and name.
     pub(super) fn routes_and_parents(&self) -> Vec<(&'static str, ObjectKey)> {
         let kinds = RouteKind::ALL.iter().map(|kind| kind.as_str());
@@ -240,7 +248,7 @@ fn is_same<K: Input>(old: &K, new: &K) -> bool {
     identity(old) == identity(new)
         && old.metadata().uid == new.metadata().uid
         && old.metadata().owner_references == new.metadata().owner_references
-        // Watches keep those that are read, which are those of Ingresses and their classes.
+        // Watches keep only those that are read.
         && old.metadata().annotations == new.metadata().annotations
         && old.content() == new.content()
 }

@@ -5,6 +5,7 @@ pub(crate) mod annotated;
 mod changes;
 mod dependency;
 pub(crate) mod disjoint_sets;
+pub(crate) mod foreign;
 pub(crate) mod grants;
 pub(crate) mod last_good;
 mod memo;
@@ -41,6 +42,7 @@ use serde_json::Value;
 use slices::Slices;
 use targets::{Target, TargetEntry, Targets};
 
+use self::foreign::ForeignGuards;
 use self::grants::{Grants, Reference, Referrer, SERVICE, TargetKind};
 use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::{Reason, Refusal};
@@ -63,6 +65,7 @@ pub(crate) struct Inputs<'a> {
     listener_sets: OnceCell<BTreeMap<ObjectKey, Vec<&'a ObjectKey>>>,
     slices: Slices,
     targets: Targets,
+    foreign: ForeignGuards,
     parsed: Parsed,
     usage: Usage,
     /// The dependencies of the result that is being computed, if there is one.
@@ -86,6 +89,7 @@ impl<'a> Inputs<'a> {
             listener_sets: OnceCell::new(),
             slices: previous.slices.clone(),
             targets: previous.targets.clone(),
+            foreign: previous.foreign.clone(),
             parsed: previous.take_parsed(),
             usage: previous.take_usage(),
             dependencies: RefCell::new(None),

@@ -17,7 +17,7 @@ use super::annotated;
 use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
 use crate::snapshot::{Annotations, Settings};
 
-/// The option of a listener that has the certificates of its clients checked against revocation lists.
+/// The option of a listener that requires revocation lists for the certificates of its clients, or ignores them.
 pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
 
 /// The option of a listener that names the Secret with the CAs of its clients.
@@ -247,7 +247,7 @@ fn adds_client_check(before: &[Listener], after: &[Listener]) -> bool {
     after.iter().any(|new| {
         let old = before.iter().find(|old| old.name == new.name);
         let is_changed = |name| option(new, name) != old.and_then(|old| option(old, name));
-        option(new, CLIENT_CRL) == Some("true") && is_changed(CLIENT_CRL)
+        option(new, CLIENT_CRL) != Some("false") && is_changed(CLIENT_CRL)
             || option(new, CLIENT_CA_SECRET).is_some()
                 && (is_changed(CLIENT_CA_SECRET) || is_changed(CLIENT_CERTIFICATE))
     })

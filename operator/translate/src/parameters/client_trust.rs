@@ -3,10 +3,25 @@
 use std::collections::BTreeSet;
 
 use postern_api::types::{
-    ClientAddressParameters, ClientAddressSource, ForwardClientCertificate, PosternParametersSpec,
-    ProxyProtocolParameters,
+    ClientAddressParameters, ClientAddressSource, DataPlaneParameters, ForwardClientCertificate,
+    PosternParametersSpec, ProxyProtocolParameters,
 };
+use postern_config::access::has_everybody;
 use serde::Serialize;
+
+/// Returns the source of the client's address: the one that is set, or else the trusted proxies. Those are no source by default if
+/// any client could pose as one of them, or if they name clients by the PROXY protocol.
+pub fn client_address(parameters: &DataPlaneParameters) -> Option<ClientAddressParameters> {
+    let proxies = parameters.trusted_proxies.as_deref().unwrap_or_default();
+    let has_proxy_protocol = parameters
+        .proxy_protocol
+        .as_ref()
+        .is_some_and(|protocol| protocol.ports.as_ref().is_none_or(|ports| !ports.is_empty()));
+    let is_implied = !proxies.is_empty() && !has_everybody(proxies) && !has_proxy_protocol;
+    let implied =
+        ClientAddressParameters { from: ClientAddressSource::TrustedProxies, hops: None, header: None };
+    parameters.client_address.clone().or(is_implied.then_some(implied))
+}
 
 /// The fields of these names in a Gateway's effective parameters, whether or not they count without a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -23,8 +38,8 @@ impl ClientTrust {
     pub(crate) fn of(spec: &PosternParametersSpec) -> Self {
         let data_plane = spec.data_plane.clone().unwrap_or_default();
         Self {
+            client_address: client_address(&data_plane),
             trusted_proxies: data_plane.trusted_proxies,
-            client_address: data_plane.client_address,
             proxy_protocol: data_plane.proxy_protocol,
             forward_client_certificate: data_plane.forward_client_certificate,
             load_balancer_source_ranges: spec
@@ -38,14 +53,9 @@ impl ClientTrust {
     pub fn changed_address_sources(&self, newer: &Self) -> Vec<&'static str> {
         let [old_proxies, new_proxies] =
             [self, newer].map(|trust| BTreeSet::from_iter(trust.trusted_proxies.iter().flatten()));
-        let finds_clients = self.client_address.is_none()
-            && newer
-                .client_address
-                .as_ref()
-                .is_some_and(|address| address.from == ClientAddressSource::TrustedProxies);
         let changes = [
             ("trustedProxies", old_proxies != new_proxies),
-            ("clientAddress", self.client_address != newer.client_address && !finds_clients),
+            ("clientAddress", self.client_address != newer.client_address),
             ("proxyProtocol", self.proxy_protocol != newer.proxy_protocol),
         ];
         changes.into_iter().filter_map(|(field, has_changed)| has_changed.then_some(field)).collect()
@@ -64,12 +74,21 @@ mod tests {
     }
 
     #[test]
-    fn reordered_proxies_and_the_recommended_source_lose_nothing() {
-        let blind = trust(&["10.0.0.0/8", "192.0.2.0/24"], &Value::Null);
-        let fixed = trust(&["192.0.2.0/24", "10.0.0.0/8"], &json!({ "from": "TrustedProxies" }));
-        assert_eq!(blind.changed_address_sources(&fixed), [""; 0]);
-        assert_eq!(fixed.changed_address_sources(&blind), ["clientAddress"]);
+    fn reordered_proxies_and_the_default_source_lose_nothing() {
+        let implied = trust(&["10.0.0.0/8", "192.0.2.0/24"], &Value::Null);
+        let written = trust(&["192.0.2.0/24", "10.0.0.0/8"], &json!({ "from": "TrustedProxies" }));
+        assert_eq!(implied.changed_address_sources(&written), [""; 0]);
+        assert_eq!(written.changed_address_sources(&implied), [""; 0]);
+        let blind = trust(&["10.0.0.0/8", "192.0.2.0/24"], &json!({ "from": "Connection" }));
+        assert_eq!(implied.changed_address_sources(&blind), ["clientAddress"]);
         let any_peer = trust(&[], &json!({ "from": "Hops", "hops": 1 }));
-        assert_eq!(blind.changed_address_sources(&any_peer), ["trustedProxies", "clientAddress"]);
+        assert_eq!(implied.changed_address_sources(&any_peer), ["trustedProxies", "clientAddress"]);
+    }
+
+    #[test]
+    fn proxies_that_include_every_peer_are_no_source_by_default() {
+        for proxies in [&["0.0.0.0/0"][..], &["10.0.0.0/8", "::/0"], &["0.0.0.0/1", "128.0.0.0/1"], &[]] {
+            assert_eq!(trust(proxies, &Value::Null).client_address, None, "{proxies:?}");
+        }
     }
 }

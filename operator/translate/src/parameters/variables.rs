@@ -41,7 +41,10 @@ pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
         ("POSTERN_CPU_REQUEST", resources.and_then(|it| cores(&it.requests))),
         (CPU_LIMIT, resources.and_then(|it| cores(&it.limits))),
         ("POSTERN_PROXY_PROTOCOL_OPTIONAL", switch(proxy_protocol.and_then(|it| it.optional))),
-        ("POSTERN_CLIENT_ADDRESS", parameters.client_address.as_ref().and_then(client_address)),
+        (
+            "POSTERN_CLIENT_ADDRESS",
+            super::client_trust::client_address(parameters).as_ref().and_then(client_address),
+        ),
         ("POSTERN_REQUEST_ID", parameters.request_id.as_ref().map(header)),
         ("POSTERN_FORWARD_CLIENT_CERTIFICATE", parameters.forward_client_certificate.and_then(certificate)),
         ("POSTERN_PRESERVE_HEADER_CASE", switch(parameters.preserve_header_case)),

@@ -15,6 +15,10 @@ use crate::notes::Note;
 
 /// The command that makes all fields of `dataPlane` count.
 const COMMAND: &str = "postern serve --all-parameters";
+/// The field of `service` that `postern serve` enforces itself, on the same request.
+const SOURCE_RANGES: &str = "service.loadBalancerSourceRanges";
+/// The fields of `service` that decide where `postern serve --production` listens. Without that flag, all is on loopback.
+const OF_ADDRESSES: [&str; 2] = ["service.type", "service.externalIPs"];
 
 fn counts_all(inputs: &Inputs<'_>) -> bool {
     inputs.settings.all_parameters || inputs.settings.mode().configures_gateway
@@ -80,12 +84,24 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
     let Some(spec) = spec else { return Vec::new() };
     let present = |wanted: Trait| wanted.fields().filter(|field| locked::value(spec, field).is_some());
     let fields = spec.as_object().into_iter().flat_map(|fields| fields.keys()).map(String::as_str);
-    let of_cluster =
-        fields.filter(|field| !Trait::WithoutCluster.is_of(field)).chain(present(Trait::NeedsPods));
+    let has_ranges = locked::value(spec, SOURCE_RANGES).is_some();
+    let service = spec["service"].as_object().into_iter().flat_map(|fields| fields.keys());
+    let mut of_service = Vec::from_iter(service.map(|field| format!("service.{field}")));
+    let is_followed = |field: &str| field == SOURCE_RANGES || OF_ADDRESSES.contains(&field);
+    let is_split =
+        has_ranges || inputs.settings.all_parameters && of_service.iter().any(|it| is_followed(it));
+    of_service.retain(|field| is_split && !is_followed(field));
+    let of_cluster = fields
+        .filter(|field| !(Trait::WithoutCluster.is_of(field) || is_split && *field == "service"))
+        .chain(of_service.iter().map(String::as_str))
+        .chain(present(Trait::NeedsPods));
     let on_request = present(Trait::OfDeployment).filter(|_| !counts_all(inputs));
     // The commands that explain follow this field.
     let on_request =
         on_request.filter(|field| !inputs.settings.predicts_cluster || *field != "dataPlane.trustedProxies");
+    // Standing in for ingress-nginx does not ask for them.
+    let on_request =
+        on_request.chain((has_ranges && !inputs.settings.all_parameters).then_some(SOURCE_RANGES));
     let has_cpu = ["requests", "limits"]
         .iter()
         .any(|it| locked::value(spec, &format!("pod.resources.{it}.cpu")).is_some());

@@ -9,7 +9,7 @@ use postern_config::{self as config, Config, Guards, ObjectKey, PolicyName, Rout
 use super::attached::{Planned, PolicyPlan, PolicyPlans};
 use crate::inputs::Inputs;
 use crate::inputs::targets::Target;
-use crate::policy::access::AccessPolicies;
+use crate::policy::access::{AccessPolicies, closes_layer4};
 use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
 use crate::route::rules::ServedRoute;
 use crate::stage::Context;
@@ -26,7 +26,12 @@ impl Planned for AccessPolicy {
     const COVERS_LAYER4: bool = true;
 
     fn of_listener(levels: &[Vec<AttachedPolicy<'_, Self>>]) -> Self::OnListener {
-        named_guards(levels)
+        let named = levels.iter().flatten().filter(|policy| policy.section.is_some());
+        let needing_http = named.filter(|policy| closes_layer4(&policy.object.spec));
+        Guards {
+            needing_http: needing_http.map(|policy| policy.key.to_string()).collect(),
+            ..named_guards(levels)
+        }
     }
 
     fn of_route(
@@ -80,7 +85,11 @@ impl AccessPlans {
     pub(super) fn guarded(&self, gateway: &ObjectKey, mut base: Arc<Config>) -> Arc<Config> {
         for (name, guards) in self.0.get(gateway).into_iter().flat_map(|plan| &plan.config.listeners) {
             let Some(mut listener) = base.listeners.get(name).cloned() else { continue };
-            Arc::make_mut(&mut listener).guards.clone_from(guards);
+            let edited = Arc::make_mut(&mut listener);
+            edited.guards.clone_from(guards);
+            if !edited.protocol.is_layer4() {
+                edited.guards.needing_http.clear();
+            }
             Arc::make_mut(&mut base).listeners.insert(name.clone(), listener);
         }
         base

@@ -199,6 +199,9 @@ impl Assembly {
         self.config.route_policies = self.traffic.routes.clone();
         self.config.rate_limit_policies = self.limits.policies.clone();
         self.config.route_limits = self.limits.routes.clone();
+        let has_guards = !self.access.is_empty() || !self.limits.policies.is_empty();
+        self.config.hidden_clients =
+            if has_guards { self.base.hidden_clients.clone() } else { SharedMap::default() };
         if std::mem::take(&mut self.outdated.listener_policies) {
             // The listeners of hosts are made from those of the Gateway, and have their policies.
             self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());

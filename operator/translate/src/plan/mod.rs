@@ -4,6 +4,8 @@ pub(crate) mod access;
 mod assembly;
 mod attached;
 mod backends;
+mod changed;
+mod identity_headers;
 mod limits;
 mod logins;
 mod origins;
@@ -19,6 +21,7 @@ use postern_config::{
 pub(crate) use self::access::AccessPlans;
 use self::assembly::Assembly;
 pub(crate) use self::backends::{Standby, StandbyFlaw};
+pub(crate) use self::changed::changed_routes;
 pub(crate) use self::limits::{
     LEAST_CHARGED_KEYS, LimitPlans, MAX_NAMESPACE_KEYS, MAX_REDUCED_LIMITS, REDUCED_KEYS,
 };
@@ -39,6 +42,7 @@ pub(crate) struct Plans {
     backends: ServedBackends,
     logins: logins::DomainLogins,
     origins: origins::Origins,
+    trusted_headers: identity_headers::TrustedHeaders,
     /// The Gateways that forward to each backend.
     users: BTreeMap<BackendKey, Vec<ObjectKey>>,
 }
@@ -48,7 +52,9 @@ impl Stage for Plans {
     type Changed = Vec<BackendKey>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Vec<BackendKey> {
+        let before = self.of_gateways.clone();
         let changed = self.refresh(context);
+        self.trusted_headers.refresh(&before, &mut self.of_gateways);
         context.translation.plans = self.of_gateways.clone();
         changed
     }
@@ -125,6 +131,9 @@ impl Plans {
                 self.users(BackendKind::Service, service).iter().any(|(_, users)| users.contains(&key))
             });
             config.route_origins = self.origins.at(&key);
+            // Most edits leave them as they are, and then the configuration is not copied again.
+            config.identity_headers =
+                previous.as_ref().map(|plan| plan.config.identity_headers.clone()).unwrap_or_default();
             let config = Arc::new(config);
             // Nobody has to compare the workload with the cluster again when it is as it was.
             let same = previous

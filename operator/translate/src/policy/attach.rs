@@ -82,6 +82,7 @@ pub(crate) fn named_guards<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> 
     Guards {
         levels: levels.iter().map(|level| level.iter().map(name).collect()).collect(),
         required: Vec::new(),
+        needing_http: Vec::new(),
         widened: levels
             .iter()
             .flatten()

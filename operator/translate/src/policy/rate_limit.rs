@@ -40,7 +40,7 @@ impl OfObject for TranslatedLimits {
     type Object = RateLimitPolicy;
 
     fn translate(context: &Context<'_>, key: &ObjectKey, policy: &Arc<RateLimitPolicy>) -> Self {
-        translate(&context.inputs, &key.namespace, policy)
+        translate(&context.inputs, key, policy)
     }
 }
 
@@ -59,7 +59,8 @@ pub(crate) struct TranslatedLimits {
     pub(crate) risks: Vec<Risk>,
 }
 
-fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> TranslatedLimits {
+fn translate(inputs: &Inputs<'_>, key: &ObjectKey, policy: &RateLimitPolicy) -> TranslatedLimits {
+    let namespace = key.namespace.as_str();
     let (spec, mut mistakes, mut limits) = (&policy.spec, Vec::new(), Vec::new());
     let audits = spec.mode == Some(GuardMode::Audit);
     let effect = if audits { "it counts nothing" } else { "its requests get 500" };
@@ -96,7 +97,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> 
             mistakes.extend(spec.unknown.keys().map(ignored));
         }
     }
-    let settings = config::RateLimitPolicy {
+    let mut settings = config::RateLimitPolicy {
         limits,
         audits,
         is_per_replica: spec.scope == Some(RateLimitScope::Replica),
@@ -105,8 +106,9 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, policy: &RateLimitPolicy) -> 
         shares_counters: spec.shared_counters == Some(true),
         service,
     };
+    let of_patterns = if key.is_converted() { Vec::new() } else { patterns::settle_limits(&mut settings) };
     TranslatedLimits {
-        risks: [patterns::of_limits(&settings), variables::risks(spec)].concat(),
+        risks: [of_patterns, variables::risks(spec)].concat(),
         settings: Arc::new(settings),
         created: created(&policy.metadata),
         invalid: joined(&Vec::from_iter(mistakes.into_iter().map(|it| Reason::Invalid.because(it)))),

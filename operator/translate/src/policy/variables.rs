@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::inputs::Inputs;
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 
 /// The most variables that are reported for one policy.
 const FEW: usize = 4;
@@ -37,8 +37,7 @@ pub(super) fn risk(field: &str, place: &str) -> Risk {
         path: format!("spec.{field}"),
         fact: format!("{place} {FACT}"),
         hint: HINT,
-        is_refused: false,
-        defeats_guard: is_condition,
+        kind: if is_condition { RiskKind::VariableInCondition } else { RiskKind::VariableInValue },
     }
 }
 
@@ -46,7 +45,7 @@ pub(super) fn risk(field: &str, place: &str) -> Risk {
 pub(super) fn risks(spec: &impl Serialize) -> Vec<Risk> {
     let mut found = Vec::new();
     search("", &serde_json::to_value(spec).unwrap_or_default(), &mut found);
-    found.sort_by_key(|risk| !risk.defeats_guard);
+    found.sort_by_key(|risk| risk.kind);
     found.truncate(FEW);
     found
 }

@@ -1,6 +1,7 @@
 //! Translates routes: the status of each, and how each Gateway serves it.
 
 mod attach;
+mod foreign;
 pub(crate) mod host_listeners;
 pub(crate) mod owners;
 pub(crate) mod passthrough;
@@ -112,7 +113,8 @@ impl RouteResult {
             let status = Some(Arc::new(status::unserved(controller, route, &parents, &refusal)));
             return Self { status, served, notes, ..Self::default() };
         }
-        let rules = rules::translate(inputs, own_filters, route);
+        let mut rules = rules::translate(inputs, own_filters, route);
+        foreign::close(inputs, route, &mut rules);
         let closed = protected::closed(inputs, route, &mut parents, (&rules.served, created));
         let status = status::status(inputs, route, &parents, &rules);
         let is_accepted = rules.refusal().is_none();

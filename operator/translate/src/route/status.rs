@@ -4,8 +4,8 @@ use postern_api::kinds::AnyRoute;
 use postern_api::types::{Condition, ConditionStatus, ParentStatus, RouteStatus};
 
 use super::attach::ParentResult;
-use super::required;
 use super::rules::{Rules, numbered};
+use super::{foreign, required};
 use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal, sentence};
@@ -40,7 +40,13 @@ pub(crate) fn unserved(
 
 fn entry(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentResult, rules: &Rules) -> ParentStatus {
     let conditions = Conditions::new(route.metadata);
-    let refusal = parent.listeners.as_ref().err().cloned().or_else(|| rules.refusal());
+    let refusal = parent
+        .listeners
+        .as_ref()
+        .err()
+        .cloned()
+        .or_else(|| foreign::of_whole_route(rules))
+        .or_else(|| rules.refusal());
     let accepted = refusal.is_none();
     let conditions = conditions
         .accepted(refusal.as_ref(), with_warning("the route is attached", rules.warning().as_deref()));
@@ -51,7 +57,9 @@ fn entry(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentResult, rules
         let why = numbered(&rules.rejected);
         let message =
             format!("Dropped Rule{one} {which}, and requests that match {it} get status 500: {why}");
-        conditions.yes(ConditionType::PartiallyInvalid, Reason::UnsupportedValue, message)
+        let is_foreign = rules.rejected.iter().all(|(_, refusal)| refusal.reason == Reason::ForeignGuard);
+        let reason = if is_foreign { Reason::ForeignGuard } else { Reason::UnsupportedValue };
+        conditions.yes(ConditionType::PartiallyInvalid, reason, message)
     } else {
         conditions
     };

@@ -12,6 +12,7 @@ use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 
+use super::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 use super::revocation::{MAX_REVOCATION_ENTRY, REVOCATION_ENTRY};
 use crate::inputs::Inputs;
 use crate::inputs::grants::{Referrer, SECRET};
@@ -19,14 +20,18 @@ use crate::refusal::{Reason, Refusal};
 
 /// The entries of a Secret that hold a certificate, its key, the authorities to trust, and their revocation lists.
 pub const CERTIFICATE_ENTRIES: [&str; 4] = ["tls.crt", "tls.key", "ca.crt", "ca.crl"];
-/// The longest of these entries other than the revocation lists, in bytes: a chain has a few thousand.
+/// The longest certificate or key among these entries, in bytes: a chain has a few thousand.
 const MAX_CERTIFICATE_ENTRY: usize = 64 * 1024;
 /// The most names of a certificate that are compared with those of other listeners.
 const MAX_NAMES: usize = 100;
 
 /// Returns the most bytes that are read of one of these entries.
 pub fn max_entry(name: &str) -> usize {
-    if name == REVOCATION_ENTRY { MAX_REVOCATION_ENTRY } else { MAX_CERTIFICATE_ENTRY }
+    match name {
+        AUTHORITY_ENTRY => MAX_AUTHORITY_ENTRY,
+        REVOCATION_ENTRY => MAX_REVOCATION_ENTRY,
+        _ => MAX_CERTIFICATE_ENTRY,
+    }
 }
 
 /// A certificate with its key.

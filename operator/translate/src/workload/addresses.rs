@@ -21,7 +21,7 @@ const MAX_ADDRESSES: usize = 16;
 
 /// An address that a Gateway asks for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(crate) enum Wanted<'a> {
+pub enum Wanted<'a> {
     /// Any name.
     Hostname,
     /// An address as the Service type of the Gateway gives it: this one, or any.
@@ -34,7 +34,7 @@ pub(crate) enum Wanted<'a> {
 
 impl<'a> Wanted<'a> {
     /// Returns what an entry of `spec.addresses` asks for.
-    pub(crate) fn new(request: &'a GatewayAddress) -> Self {
+    pub fn new(request: &'a GatewayAddress) -> Self {
         let value = request.value.as_deref().filter(|value| !value.is_empty());
         let routability = request.routability.as_deref().unwrap_or_default();
         match (request.kind.as_deref().unwrap_or(IP_ADDRESS), routability) {

@@ -2,10 +2,11 @@
 
 use k8s_openapi::api::core::v1::Service;
 use postern_api::types::{ClientAddressSource, DataPlaneParameters, PosternParametersSpec};
-use postern_config::{Config, Listener, ObjectKey, Port, Transport};
+use postern_config::{self as config, Config, Listener, ObjectKey, Port, Transport};
 
 use super::Workload;
-use crate::risks::Risk;
+use crate::parameters::client_trust::client_address;
+use crate::risks::{Risk, RiskKind};
 
 const AWS: &str = "service.beta.kubernetes.io/aws-load-balancer";
 
@@ -15,11 +16,18 @@ pub fn tells_about_clients(annotation: &str) -> bool {
     ["-nlb-target-type", "-target-group-attributes", "-type"].contains(&name)
 }
 
+/// Returns whether the Gateway stands in for ingress-nginx, whose address lists judge whichever address they see.
+fn follows_nginx(parameters: &PosternParametersSpec) -> bool {
+    parameters.data_plane.as_ref().is_some_and(|data_plane| data_plane.ingress_headers.is_some())
+}
+
 /// Something in front of a Gateway replaces the source address of its clients' connections.
 #[derive(Debug)]
 pub(crate) struct HiddenClients {
     /// Whether this rests on defaults, because the input does not say what the Gateway's class sets.
     pub(crate) is_assumed: bool,
+    /// Whether it is known, and follows from a default that the user has not confirmed. Guards then believe no address.
+    pub(crate) is_unintended: bool,
     peer: Peer,
     data_plane: DataPlaneParameters,
 }
@@ -55,9 +63,12 @@ impl HiddenClients {
         let kind = spec.type_.as_deref().unwrap_or_default();
         let has_pod_targets = kind == "LoadBalancer"
             && (annotation("nlb-target-type") == Some("ip") || annotation("type") == Some("nlb-ip"));
+        let attributes = annotation("target-group-attributes").unwrap_or_default().split(',');
+        let preserves = attributes
+            .map(str::trim)
+            .find_map(|attribute| attribute.strip_prefix("preserve_client_ip.enabled="));
         let hides = if has_pod_targets {
-            let mut attributes = annotation("target-group-attributes").unwrap_or_default().split(',');
-            !attributes.any(|attribute| attribute.trim() == "preserve_client_ip.enabled=true")
+            preserves != Some("true")
         } else {
             let has_external_ips = spec.external_ips.iter().flatten().next().is_some();
             (["LoadBalancer", "NodePort"].contains(&kind) || has_external_ips)
@@ -68,8 +79,14 @@ impl HiddenClients {
             (false, Some(_)) => Peer::NodesOfExistingService,
             (false, None) => Peer::Nodes,
         };
+        let is_default = match peer {
+            Peer::LoadBalancer => existing.is_none() && preserves.is_none(),
+            Peer::Nodes => kind == "NodePort" && spec.external_traffic_policy.is_none(),
+            _ => false,
+        };
         hides.then(|| Self {
             is_assumed,
+            is_unintended: is_default && !is_assumed && !follows_nginx(parameters),
             peer,
             data_plane: parameters.data_plane.clone().unwrap_or_default(),
         })
@@ -81,14 +98,17 @@ impl HiddenClients {
         data_plane.trusted_proxies.as_ref()?.first()?;
         let only_for_ingresses =
             data_plane.ingress_headers.as_ref().and_then(|headers| headers.trust_only_for_ingresses);
-        let peer = match data_plane.client_address.as_ref().map(|address| address.from) {
+        let peer = match client_address(data_plane).map(|address| address.from) {
             None => Peer::TrustedProxies,
             Some(source) if source != ClientAddressSource::Connection && only_for_ingresses == Some(true) => {
                 Peer::ProxiesOfIngresses
             }
             Some(_) => return None,
         };
-        Some(Self { is_assumed: false, peer, data_plane: data_plane.clone() })
+        // With the PROXY protocol on some ports, clients may well connect to the others themselves.
+        let is_unintended =
+            peer == Peer::TrustedProxies && data_plane.proxy_protocol.is_none() && !follows_nginx(parameters);
+        Some(Self { is_assumed: false, is_unintended, peer, data_plane: data_plane.clone() })
     }
 
     /// Returns whether the routes that are made of Ingresses still see their clients.
@@ -96,14 +116,32 @@ impl HiddenClients {
         self.peer == Peer::ProxiesOfIngresses
     }
 
+    /// Returns the ports on which guards must not believe addresses; `None` if there are none.
+    pub(crate) fn ports(all: &[Self], config: &Config) -> Option<config::HiddenClients> {
+        let mut ports = config::HiddenClients::default();
+        for hidden in all.iter().filter(|hidden| hidden.is_unintended) {
+            for port in config.listeners.values().map(|listener| listener.port) {
+                ports.of_requests.extend(
+                    (port.transport == Transport::Tcp && hidden.affects_port(port, false)).then_some(port),
+                );
+                ports.of_connections.extend(hidden.affects_port(port, true).then_some(port));
+            }
+        }
+        (ports != config::HiddenClients::default()).then_some(ports)
+    }
+
     /// Returns whether neither the PROXY protocol nor a header restores the address on a listener.
     pub(crate) fn affects(&self, listener: &Listener) -> bool {
+        self.affects_port(listener.port, listener.protocol.is_layer4())
+    }
+
+    fn affects_port(&self, port: Port, is_layer4: bool) -> bool {
         if matches!(self.peer, Peer::TrustedProxies | Peer::ProxiesOfIngresses) {
-            return !listener.protocol.is_layer4() && self.affects_connections(listener.port);
+            return !is_layer4 && self.affects_connections(port);
         }
-        let source = self.data_plane.client_address.as_ref().map(|address| &address.from);
-        let reads_header = source.is_some_and(|source| *source != ClientAddressSource::Connection);
-        self.affects_connections(listener.port) && (listener.protocol.is_layer4() || !reads_header)
+        let reads_header = client_address(&self.data_plane)
+            .is_some_and(|address| address.from != ClientAddressSource::Connection);
+        self.affects_connections(port) && (is_layer4 || !reads_header)
     }
 
     fn affects_connections(&self, port: Port) -> bool {
@@ -130,7 +168,7 @@ impl HiddenClients {
         let fact = format!(
             "{premise}Gateway `{gateway}` sees the addresses of {source} instead of the client's address, so {effect}"
         );
-        Risk { path, fact, hint, is_refused: false, defeats_guard: false }
+        Risk { path, fact, hint, kind: RiskKind::ForeignAddress }
     }
 
     /// Returns whose addresses the data planes see instead, and how to change that.
@@ -138,7 +176,8 @@ impl HiddenClients {
         match self.peer {
             Peer::TrustedProxies => (
                 "its trusted proxies",
-                "set `dataPlane.clientAddress: {from: TrustedProxies}`, or `{from: Connection}` if the policy is about the proxies",
+                "list only your proxies in `dataPlane.trustedProxies`, or set `dataPlane.clientAddress`: `{from: Connection}` if the \
+                 policy is about the peers",
             ),
             Peer::ProxiesOfIngresses => (
                 "its proxies, on hosts that routes can serve,",

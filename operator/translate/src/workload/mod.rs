@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 
 pub(crate) use address_services::private_address_warning;
 pub use address_services::{addresses, other_services};
+pub use addresses::Wanted;
 pub use client_addresses::tells_about_clients;
 use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;

@@ -7,6 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
     PodParameters, PosternParametersSpec, Quantity, Resources, TopologySpread, is_safe_for_pods,
 };
+use postern_config::parameters::MAX_SPOOLED_BODY;
 use serde_json::{Map, Value, json};
 
 use super::{AUDIENCE, CA_KEY, laid_under, rollout, selector, typed};
@@ -20,7 +21,7 @@ const ISTIO_INJECTION: &str = "sidecar.istio.io/inject";
 /// The node label that keeps data planes off Windows nodes, where the image cannot run.
 const NODE_OS: (&str, &str) = ("kubernetes.io/os", "linux");
 /// Raise this with every change of the default pod, so that Gateways get it a few at a time even if the image keeps its name.
-pub(super) const TEMPLATE_VERSION: u32 = 2;
+pub(super) const TEMPLATE_VERSION: u32 = 3;
 
 /// Returns the port for readiness and metrics of the data planes.
 pub(crate) fn admin_port(parameters: &PosternParametersSpec) -> u16 {
@@ -114,7 +115,7 @@ fn pod(
         Vec::from_iter(infrastructure.image_pull_secrets.iter().map(|name| json!({ "name": name })));
     let mut node_selector = of_pod.node_selector.clone();
     node_selector.entry(NODE_OS.0.into()).or_insert_with(|| NODE_OS.1.into());
-    json!({
+    let mut pod = json!({
         "serviceAccountName": name,
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
@@ -142,7 +143,22 @@ fn pod(
         "tolerations": of_pod.tolerations.as_ref().filter(|all| !all.is_empty()),
         "affinity": affinity(of_pod, parameters.daemon_set.is_some(), name),
         "priorityClassName": of_pod.priority_class_name,
-    })
+    });
+    if parameters.data_plane.as_ref().is_some_and(|it| it.ingress_headers.is_some()) {
+        add_spool(&mut pod);
+    }
+    pod
+}
+
+/// Adds the volume for the large uploads of Ingresses. The data plane stays below its limit, at which the kubelet evicts the pod.
+fn add_spool(pod: &mut Value) {
+    let limit = format!("{}Gi", ((2 * MAX_SPOOLED_BODY) >> 30) + 1);
+    if let Some(volumes) = pod["volumes"].as_array_mut() {
+        volumes.push(json!({ "name": "uploads", "emptyDir": { "sizeLimit": limit } }));
+    }
+    if let Some(mounts) = pod["containers"][0]["volumeMounts"].as_array_mut() {
+        mounts.push(json!({ "name": "uploads", "mountPath": "/tmp" }));
+    }
 }
 
 /// The pods of one Gateway are spread over nodes unless something else is wanted. Those of an earlier template do not count,

@@ -18,7 +18,7 @@ const BALANCED_MIN_READY: i32 = 40;
 /// The default of `rollout.maxSurge`. With a percentage, a rollout has at most four steps however many pods there are.
 const SURGE: &str = "25%";
 /// The default of `dataPlane.drainSeconds`.
-const DRAIN: i32 = 10;
+const DRAIN: i32 = 60;
 /// How long a pod may take to exit after the drain, in seconds.
 const SPARE: i32 = 2;
 /// After how many seconds without progress Kubernetes regards a rollout as failed by default.

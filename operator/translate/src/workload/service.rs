@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::types::{PortProtocol, ServiceKind, ServiceParameters};
+use postern_api::types::{ExternalTrafficPolicy, PortProtocol, ServiceKind, ServiceParameters};
 use postern_config::{Config, Port, Transport};
 use serde_json::{Value, json};
 
@@ -55,7 +55,9 @@ pub(super) fn service(
             spec["allocateLoadBalancerNodePorts"] = json!(parameters.allocate_load_balancer_node_ports);
             spec["loadBalancerClass"] = json!(parameters.load_balancer_class);
             spec["loadBalancerSourceRanges"] = json!(parameters.load_balancer_source_ranges);
-            spec["externalTrafficPolicy"] = json!(parameters.external_traffic_policy);
+            // Guards need the client's address, and the health checks of a load balancer avoid the nodes without a pod.
+            spec["externalTrafficPolicy"] =
+                json!(parameters.external_traffic_policy.unwrap_or(ExternalTrafficPolicy::Local));
         }
         ServiceType::NodePort => spec["externalTrafficPolicy"] = json!(parameters.external_traffic_policy),
     }

@@ -69,7 +69,7 @@ spec:
         clockSkew: 0s
         claimsToHeaders: [{claim: sub, header: X-User}]
         forwardCredential: true
-    - jwt: {issuer: batch, algorithms: [HS256], keys: {secretRef: {name: batch}}}
+    - jwt: {issuer: batch, audiences: ["*"], algorithms: [HS256], keys: {secretRef: {name: batch}}}
     - oidc:
         issuer: https://login.example.com/realms/staff
         clientID: shop

@@ -98,3 +98,16 @@ spec:
     backendRefs: [{name: app, port: 443}]
   - filters: [{type: RequestHeaderModifier, requestHeaderModifier: {add: [{name: Connection, value: keep-alive}]}}]
     backendRefs: [{name: app, port: 443}]
+  # A port that expects TLS can get it from the filter, and is refused without it.
+  - matches: [{path: {value: /https}}]
+    backendRefs:
+    - name: secure
+      port: 443
+      filters:
+      - {type: ExtensionRef, extensionRef: {group: postern.dev, kind: HTTPFilter, name: unverified}}
+    - {name: secure, port: 443}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: secure, namespace: shop}
+spec: {ports: [{port: 443, appProtocol: https}]}

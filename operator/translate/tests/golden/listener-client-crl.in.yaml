@@ -1,4 +1,4 @@
-# Only listeners with the option read `ca.crl`. They are refused if it is missing or unreadable, and the others do not mind.
+# Listeners read `ca.crl` unless they opt out, and are refused if it is unreadable. With the option `true`, it has to be there.
 apiVersion: gateway.networking.k8s.io/v1
 kind: Gateway
 metadata: {name: web, namespace: shop}
@@ -18,7 +18,10 @@ spec:
   - {name: unchecked, port: 443, protocol: HTTPS, hostname: b.example, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "false"}}}
   - {name: missing, port: 444, protocol: HTTPS, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "true"}}}
   - {name: broken, port: 445, protocol: HTTPS, hostname: a.example, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "true"}}}
-  - {name: ignoring, port: 445, protocol: HTTPS, hostname: b.example, tls: {certificateRefs: [{name: a}]}}
+  - {name: by-default, port: 443, protocol: HTTPS, hostname: c.example, tls: {certificateRefs: [{name: a}]}}
+  - {name: without-lists, port: 444, protocol: HTTPS, hostname: a.example, tls: {certificateRefs: [{name: a}]}}
+  - {name: broken-by-default, port: 445, protocol: HTTPS, hostname: d.example, tls: {certificateRefs: [{name: a}]}}
+  - {name: ignoring, port: 445, protocol: HTTPS, hostname: b.example, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "false"}}}
   - {name: no-pem, port: 446, protocol: HTTPS, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "true"}}}
   - {name: no-validation, port: 447, protocol: HTTPS, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "true"}}}
   - {name: bad-value, port: 448, protocol: HTTPS, tls: {certificateRefs: [{name: a}], options: {postern.dev/client-crl: "yes"}}}

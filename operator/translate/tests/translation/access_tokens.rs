@@ -78,6 +78,7 @@ fn mistakes_close_the_policy_and_name_their_field() {
             jwt("keys: {url: 'http://a.example'}"),
             "jwt.keys.url` is `http://a.example`, which is not encrypted",
         ),
+        (oidc("parameters: [{name: max_age, value: 5m}]"), "parameters[0].value` is `5m`"),
         (jwt("types: ['*+jwt']"), "jwt.types[0]` is `*+jwt`"),
         (jwt("provider: {tokenSecretRef: {name: values, key: lines}}"), "has control characters in `lines`"),
         (callback("https://ab.example/back"), "set `session.cookieDomain`"),

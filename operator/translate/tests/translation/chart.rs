@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;
 
+use postern_convert::foreign::kinds::WATCHED;
 use postern_translate::api::{OWN_GROUP, crds};
 use postern_translate::kinds::{KINDS, KindInfo};
 
@@ -19,7 +20,11 @@ fn rbac_reader_role_has_every_kind_that_is_watched() {
         let watched = KINDS.iter().filter(|info| info.is_of_ingresses() == is_of_ingresses);
         // Secrets have roles of their own, by `rbac.secrets`.
         let watched = watched.filter(|info| info.kind != "Secret");
-        compare(file, &rules(watched.map(|info| (info.group, verbs(info), info.plural()))));
+        let foreign = WATCHED
+            .iter()
+            .filter(|_| !is_of_ingresses)
+            .map(|it| (it.group(), "list, watch", it.plural().into()));
+        compare(file, &rules(watched.map(|info| (info.group, verbs(info), info.plural())).chain(foreign)));
     }
 }
 
@@ -38,7 +43,8 @@ fn rbac_status_role_has_every_kind_with_a_status() {
 #[test]
 fn rbac_reader_role_has_the_crd_of_every_kind_that_has_one() {
     let kinds = KINDS.iter().filter(|info| info.has_crd());
-    let names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", info.plural(), info.group)).collect();
+    let mut names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", info.plural(), info.group)).collect();
+    names.extend(WATCHED.iter().map(|foreign| foreign.crd.into()));
     let names = Vec::from_iter(names).join(", ");
     compare(
         "crds.yaml",

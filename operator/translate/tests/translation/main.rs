@@ -8,6 +8,7 @@ mod attachment;
 mod challenges;
 mod chart;
 mod crds;
+mod foreign_guards;
 mod golden;
 mod incremental;
 mod ingress;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{AccessPolicy, order};
+use crate::access::Obstacle;
 use crate::{Config, PolicyLevel, PolicyName};
 
 /// The AccessPolicies that a listener, a rule or a route of layer 4 names.
@@ -22,6 +23,9 @@ pub struct Guards {
     /// The lists of blocked clients that all Ingresses get are here too.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub widened: Vec<PolicyName>,
+    /// The policies of `levels` that name this TCP, TLS or UDP listener itself, and have checks that need HTTP.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub needing_http: Vec<PolicyName>,
 }
 
 impl Guards {
@@ -42,6 +46,8 @@ pub struct Guard<'c> {
     pub replaced_by: Option<&'c PolicyName>,
     /// The earlier policy whose identity its rules read, if it `inherits_identity`.
     pub identity_from: Option<&'c PolicyName>,
+    /// Why its checks cannot run here. Only [`Config::guards_of_rule`] knows the listener, and sets this.
+    pub obstacle: Option<Obstacle<'c>>,
 }
 
 /// Why all requests of a rule get 500.
@@ -106,7 +112,13 @@ impl Config {
             for (name, policy) in policies {
                 match guards.iter_mut().find(|it| it.name == name) {
                     Some(known) => known.replaced_by = None,
-                    None => guards.push(Guard { name, policy, replaced_by: None, identity_from: None }),
+                    None => guards.push(Guard {
+                        name,
+                        policy,
+                        replaced_by: None,
+                        identity_from: None,
+                        obstacle: None,
+                    }),
                 }
             }
         }

@@ -4,6 +4,7 @@
 //! they protect, so a data plane that does not know policies refuses those listeners and routes instead of serving them openly.
 
 mod authentication;
+mod exposure;
 mod external;
 mod guards;
 mod order;
@@ -12,11 +13,13 @@ mod tokens;
 use std::time::Duration;
 
 pub use authentication::{ApiKeys, Authentication, BasicUsers, CertificateRules, CredentialSource, Method};
+pub use exposure::{HiddenClients, IdentityHeaders};
 pub use external::{AdmissionCache, AuthCache, AuthRequest, ExternalCheck, ForwardAuth, SignIn};
 pub use guards::{Guard, Guards, Unmet};
 use serde::{Deserialize, Serialize};
 pub use tokens::{
-    ClaimHeader, DomainLogin, ForwardedToken, Jwt, KeySource, LoginEndpoints, LoginSession, Oidc, Provider,
+    Audiences, ClaimHeader, DomainLogin, ForwardedToken, Jwt, KeySource, LoginEndpoints, LoginSession, Oidc,
+    Provider,
 };
 
 use crate::model::milliseconds;
@@ -241,6 +244,8 @@ pub enum ClaimComparison {
     Prefix,
     /// Its end.
     Suffix,
+    /// All of it, but a `*` at either end of the value stands for any text.
+    Wildcard,
 }
 
 impl ClaimComparison {

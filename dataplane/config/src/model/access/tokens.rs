@@ -4,6 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::CredentialSource;
 use crate::model::milliseconds;
@@ -35,9 +36,9 @@ pub struct Provider {
 pub struct Jwt {
     /// Their issuer.
     pub provider: Provider,
-    /// The audiences, one of which a token must name; any if there are none.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub audiences: Vec<String>,
+    /// The accepted values of the claim `aud`.
+    #[serde(default, skip_serializing_if = "Audiences::is_any")]
+    pub audiences: Audiences,
     /// The accepted values of `alg`; all that fit a key if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub algorithms: Vec<String>,
@@ -54,6 +55,37 @@ pub struct Jwt {
     /// Whether an email address is used although the issuer marks it as not verified.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accepts_unverified_email: bool,
+}
+
+/// The applications whose tokens are accepted.
+///
+/// `Any` is left out of the configuration, and an empty list is written. Data planes of 0.3.0 take both for any audience, so they
+/// keep serving during an upgrade.
+#[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Audiences {
+    /// The claim `aud` is not checked.
+    #[default]
+    Any,
+    /// A token must name one of these. If there are none, it must not have the claim (RFC 7519 section 4.1.3).
+    Listed(Vec<String>),
+}
+
+impl Audiences {
+    fn is_any(&self) -> bool {
+        *self == Self::Any
+    }
+
+    /// Returns whether a token with this claim `aud` is accepted.
+    pub fn accept(&self, claim: Option<&Value>) -> bool {
+        let Self::Listed(listed) = self else { return true };
+        let named = match claim {
+            None => return listed.is_empty(),
+            Some(Value::Array(named)) => named.as_slice(),
+            Some(one) => std::slice::from_ref(one),
+        };
+        named.iter().all(Value::is_string) && named.iter().any(|it| listed.iter().any(|own| it == own))
+    }
 }
 
 /// The place of a JSON Web Key Set.
@@ -213,10 +245,13 @@ impl fmt::Display for Provider {
 /// Writes `tokens of https://login.example for shop or api in header authorization`, and never a key.
 impl fmt::Display for Jwt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let audiences =
-            if self.audiences.is_empty() { "any audience".into() } else { self.audiences.join(" or ") };
+        let audiences = match &self.audiences {
+            Audiences::Any => "for any audience".into(),
+            Audiences::Listed(listed) if listed.is_empty() => "without an audience".into(),
+            Audiences::Listed(listed) => format!("for {}", listed.join(" or ")),
+        };
         let places = Vec::from_iter(self.from.iter().map(ToString::to_string)).join(" or ");
-        write!(f, "tokens of {} for {audiences} in {places}", self.provider)?;
+        write!(f, "tokens of {} {audiences} in {places}", self.provider)?;
         if !self.algorithms.is_empty() {
             write!(f, ", signed with {}", self.algorithms.join(" or "))?;
         }

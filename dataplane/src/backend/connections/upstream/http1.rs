@@ -11,7 +11,7 @@ use crate::backend::connections::pool;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::{Fault, is_handshake_refused};
 use crate::codec::headers::{RequestHead, ResponseHead, ResponseHeaders};
-use crate::codec::http1::body_reader::{BodyReader, RawBody};
+use crate::codec::http1::body_reader::BodyReader;
 use crate::codec::http1::response_head::{self, ReceivedHead};
 use crate::net::{Conn, recycle};
 use crate::settings::Limits;
@@ -28,6 +28,8 @@ pub(crate) struct Http1Upstream {
     is_head: bool,
     /// Whether the request asks to upgrade the connection.
     is_upgrade: bool,
+    /// Whether the request has a body.
+    is_upload: bool,
     /// How many bytes had been read from the connection before.
     taken: u64,
     /// What was read and not taken yet.
@@ -68,6 +70,7 @@ impl Http1Upstream {
             requests_left: if request.upgrade && request.body != Framing::None { 0 } else { requests_left },
             is_head: request.request.method == Method::HEAD,
             is_upgrade: request.upgrade,
+            is_upload: !matches!(request.body, Framing::None | Framing::Length(0)),
             buffer: BytesMut::new(),
             head: None,
             received: Bytes::new(),
@@ -101,7 +104,9 @@ impl Http1Upstream {
         self.received = self.buffer.split_to(length).freeze();
         let head = ReceivedHead::parse(&self.received);
         let head = head.map_err(|error| Fault::Unreadable(format!("invalid response head: {error}")))?;
-        self.body = BodyReader::new(head.framing(self.is_head));
+        let (framing, is_refusal) =
+            (head.framing(self.is_head), self.is_upload && head.status.as_u16() >= 400);
+        self.body = if is_refusal { BodyReader::of_refusal(framing) } else { BodyReader::new(framing) };
         self.head = Some(head);
         self.heads += 1;
         Ok(())
@@ -151,12 +156,6 @@ impl Http1Upstream {
     pub(crate) async fn read_body(&mut self) -> Result<Option<Bytes>, Fault> {
         let read = self.body.read(&mut self.buffer, &self.conn).await;
         read.map_err(|error| Fault::Upstream(error.to_string()))
-    }
-
-    /// Returns the rest of the response body, if its length is known.
-    #[inline]
-    pub(crate) fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        self.body.raw(&mut self.buffer, &self.conn)
     }
 
     /// Takes the trailers, once the body was read.

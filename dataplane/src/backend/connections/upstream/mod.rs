@@ -11,7 +11,6 @@ use crate::backend::admission::key::PoolKey;
 use crate::codec::body::{BodyWriter, Framing};
 use crate::codec::fault::Fault;
 use crate::codec::headers::{RequestHead, ResponseHead};
-use crate::codec::http1::body_reader::RawBody;
 use crate::codec::http2::upstream::Http2Upstream;
 use crate::codec::is_interim;
 use crate::net::Conn;
@@ -108,15 +107,6 @@ impl Upstream {
         match self {
             Self::H1(upstream) => upstream.read_body().await,
             Self::H2(upstream) => upstream.read_body().await,
-        }
-    }
-
-    /// Returns the rest of the response body, if it can be spliced.
-    #[inline]
-    pub(crate) fn raw_body(&mut self) -> Option<RawBody<'_>> {
-        match self {
-            Self::H1(upstream) => upstream.raw_body(),
-            Self::H2(_) => None,
         }
     }
 

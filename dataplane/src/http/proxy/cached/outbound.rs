@@ -123,7 +123,7 @@ impl Outbound {
             ended = call.run(latest.get().into(), latest.clone(), downstream, record) => ended,
             expired = deadlines.expired(timer) => {
                 health::report_cancelled(&context.shared, downstream, record);
-                return Err(overdue(expired, downstream, record).into());
+                return Err(overdue(expired, deadlines, downstream, record).into());
             }
         };
         call.end(ended.as_ref().err(), &mut record.upload);

@@ -114,7 +114,10 @@ impl Endpoint {
         if machine.quinn.is_handshaking() || machine.quinn.is_closed() {
             return;
         }
-        if !self.admission.attribute(&mut entry.seat, client) {
+        if !self.worker.shared().settings.source_ranges.admit(client.ip()) {
+            machine
+                .close(EXCESSIVE_LOAD, "the connection has moved to an address that is not admitted".into());
+        } else if !self.admission.attribute(&mut entry.seat, client) {
             machine.close(EXCESSIVE_LOAD, "too many connections from this address".into());
         } else if entry.phase == Phase::Handshake {
             let tls = machine.quinn.crypto_session().handshake_data();

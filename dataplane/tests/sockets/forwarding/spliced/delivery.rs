@@ -12,7 +12,9 @@ use socket2::SockRef;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use super::{GET, KIB, KINDS, Kind, MIB, Site, Transfer, content, last_response, post, receive, send};
+use super::{
+    GET, KIB, KINDS, Kind, MIB, SPLICED, Site, Transfer, content, hello, last_response, post, receive, send,
+};
 use crate::stalls::repeat_async_after_stalls;
 
 /// Around the sizes at which splicing begins, and at which a pipe is full.
@@ -77,10 +79,14 @@ async fn transfers_of_any_size_arrive_whole_and_are_counted_exactly() {
             Kind::Download | Kind::Tunnel => {
                 ("http.response.body.size", "http_server_response_body_bytes_total")
             }
-            Kind::TcpFromClient => ("bytes.received", "postern_layer4_received_bytes_total"),
-            Kind::TcpFromBackend | Kind::Passthrough => ("bytes.sent", "postern_layer4_sent_bytes_total"),
+            Kind::TcpFromClient | Kind::TlsFromClient => {
+                ("bytes.received", "postern_layer4_received_bytes_total")
+            }
+            Kind::TcpFromBackend | Kind::TlsFromBackend => ("bytes.sent", "postern_layer4_sent_bytes_total"),
         };
-        until(metric, || total(&plane, metric) == SIZES.iter().sum::<usize>() as f64).await;
+        let opening = if kind == Kind::TlsFromClient { hello().len() } else { 0 };
+        let sizes = SIZES.map(|size| opening + size);
+        until(metric, || total(&plane, metric) == sizes.iter().sum::<usize>() as f64).await;
         plane.drain(TIMEOUT).await;
         let size = |line: &str| {
             let line: Value = serde_json::from_str(line).expect("JSON");
@@ -89,7 +95,7 @@ async fn transfers_of_any_size_arrive_whole_and_are_counted_exactly() {
         };
         let mut logged = Vec::from_iter(log.text().lines().map(size));
         logged.sort_unstable();
-        assert_eq!(logged, SIZES, "{kind:?}");
+        assert_eq!(logged, sizes, "{kind:?}");
     }
 }
 
@@ -161,7 +167,7 @@ async fn truncated_body_ends_the_connection_of_its_receiver() {
 
 #[tokio::test]
 async fn reset_in_the_middle_of_a_stream_reaches_its_receiver() {
-    for kind in [Kind::TcpFromClient, Kind::TcpFromBackend] {
+    for kind in [Kind::TcpFromClient, Kind::TcpFromBackend].into_iter().chain(SPLICED) {
         let (mut site, plane, _) = Site::start(|_| ()).await;
         let mut transfer = site.open(kind, 0).await;
         transfer.pass(&content(MIB)).await;
@@ -188,7 +194,9 @@ async fn send_until_refused(sender: &mut TcpStream) {
 async fn receiver_that_leaves_ends_its_transfer_and_no_other() {
     let (mut site, plane, _) = Site::start(|_| ()).await;
     let bytes = content(MIB);
-    for (kind, reason) in [(Kind::Download, "client_gone"), (Kind::TcpFromBackend, "reset")] {
+    for (kind, reason) in
+        [(Kind::Download, "client_gone"), (Kind::TcpFromBackend, "reset"), (Kind::TlsFromBackend, "reset")]
+    {
         let mut transfer = site.open(kind, 2048 * MIB).await;
         transfer.pass(&bytes).await;
         drop(transfer.receiver);
@@ -232,12 +240,14 @@ async fn stall(kind: Kind, is_sender: bool, reason: &str) {
 fn side_that_stalls_has_its_own_idle_timeout() {
     repeat_async_after_stalls(|| async {
         join_all([
-            stall(Kind::Upload, true, "client_too_slow"),
+            stall(Kind::Upload, true, "client_silent"),
             stall(Kind::Upload, false, "idle"),
             stall(Kind::Download, true, "idle"),
             stall(Kind::Download, false, "idle"),
             stall(Kind::TcpFromBackend, true, "idle"),
             stall(Kind::TcpFromBackend, false, "idle"),
+            stall(Kind::TlsFromBackend, true, "idle"),
+            stall(Kind::TlsFromBackend, false, "idle"),
         ])
         .await;
     });
@@ -247,7 +257,7 @@ fn side_that_stalls_has_its_own_idle_timeout() {
 #[tokio::test]
 async fn urgent_data_neither_stalls_nor_ends_a_stream() {
     let (mut site, _plane, _) = Site::start(|_| ()).await;
-    let mut transfer = site.open(Kind::TcpFromClient, 0).await;
+    let mut transfer = site.open(Kind::TlsFromClient, 0).await;
     transfer.pass(&content(MIB)).await;
     SockRef::from(&transfer.sender).send_out_of_band(b"!").expect("open");
     send(&mut transfer.sender, b"behind").await;

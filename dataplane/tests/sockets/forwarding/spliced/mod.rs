@@ -1,6 +1,7 @@
-//! Large cleartext transfers, which Linux splices. On other systems, the same holds for copying.
+//! Large transfers. Linux splices those of TLS passthrough, and the same holds for copying.
 
 mod delivery;
+mod files;
 mod pipes;
 
 use std::net::SocketAddr;
@@ -21,25 +22,30 @@ const MIB: usize = 1024 * KIB;
 const PORTS: [u16; 3] = [1, 2, 3];
 const GET: &str = "GET / HTTP/1.1\r\nhost: a\r\n\r\n";
 
-/// The ways of a transfer. In the last two, the backend sends.
-#[derive(Clone, Copy, Debug)]
+/// The ways of a transfer. In a tunnel, the backend sends.
+#[derive(Clone, Copy, Debug, PartialEq)]
 enum Kind {
     Upload,
     Download,
     TcpFromClient,
     TcpFromBackend,
-    Passthrough,
+    TlsFromClient,
+    TlsFromBackend,
     Tunnel,
 }
 
-const KINDS: [Kind; 6] = [
+const KINDS: [Kind; 7] = [
     Kind::Upload,
     Kind::Download,
     Kind::TcpFromClient,
     Kind::TcpFromBackend,
-    Kind::Passthrough,
+    Kind::TlsFromClient,
+    Kind::TlsFromBackend,
     Kind::Tunnel,
 ];
+
+/// The kinds of TLS passthrough. The gateway reads only their ClientHello, so any bytes can follow it.
+const SPLICED: [Kind; 2] = [Kind::TlsFromClient, Kind::TlsFromBackend];
 
 /// A backend whose connections the test drives itself, and the gateway before it.
 struct Site {
@@ -102,7 +108,7 @@ impl Site {
             Kind::Download => (0, GET.as_bytes().to_vec()),
             Kind::Tunnel => (0, format!("GET / HTTP/1.1\r\nhost: a\r\n{UPGRADE}").into_bytes()),
             Kind::TcpFromClient | Kind::TcpFromBackend => (1, Vec::new()),
-            Kind::Passthrough => (2, ClientHello::to("a.test").records(1000)),
+            Kind::TlsFromClient | Kind::TlsFromBackend => (2, hello()),
         };
         let mut client = TcpStream::connect(self.addresses[port]).await.expect("open");
         client.set_nodelay(true).expect("a socket");
@@ -122,7 +128,9 @@ impl Site {
             skip_head(&mut client).await;
         }
         match kind {
-            Kind::Upload | Kind::TcpFromClient => Transfer { sender: client, receiver: backend },
+            Kind::Upload | Kind::TcpFromClient | Kind::TlsFromClient => {
+                Transfer { sender: client, receiver: backend }
+            }
             _ => Transfer { sender: backend, receiver: client },
         }
     }
@@ -152,6 +160,10 @@ fn content(size: usize) -> Vec<u8> {
     let mut bytes = period.repeat(size.div_ceil(PERIOD));
     bytes.truncate(size);
     bytes
+}
+
+fn hello() -> Vec<u8> {
+    ClientHello::to("a.test").records(1000)
 }
 
 fn post(length: usize) -> String {

@@ -8,7 +8,7 @@ use postern_dataplane_support::child::{self, Child};
 use postern_dataplane_support::{settings, until};
 use tokio::net::TcpStream;
 
-use super::{KIB, KINDS, Kind, MIB, PORTS, Site, content, gateway, receive, send};
+use super::{KIB, KINDS, Kind, MIB, PORTS, SPLICED, Site, content, gateway, receive, send};
 
 /// The test that is the child process of the others.
 const CHILD: &str = "forwarding::spliced::pipes::serve_in_a_child";
@@ -42,12 +42,11 @@ fn ends_of_pipes(child: &Child) -> usize {
 }
 
 #[tokio::test]
-async fn large_transfers_of_each_kind_are_spliced_and_small_ones_are_not() {
+async fn only_large_transfers_of_tls_passthrough_are_spliced() {
     for kind in KINDS {
         let mut server = Server::start("true").await;
-        let small = if matches!(kind, Kind::Upload | Kind::Download) { 64 * KIB } else { 16 * KIB };
         let mut transfers = Vec::new();
-        for (size, pipes) in [(small, 0), (8 * MIB, 1)] {
+        for (size, pipes) in [(16 * KIB, 0), (8 * MIB, usize::from(SPLICED.contains(&kind)))] {
             let mut transfer = server.site.open(kind, size).await;
             transfer.pass(&content(size)).await;
             assert_eq!(server.pipes(), pipes, "{kind:?} of {size} bytes");
@@ -61,7 +60,7 @@ async fn large_transfers_of_each_kind_are_spliced_and_small_ones_are_not() {
 #[tokio::test]
 async fn large_transfers_that_arrive_in_small_pieces_are_copied() {
     let (mut server, bytes) = (Server::start("true").await, content(256 * KIB));
-    for kind in KINDS {
+    for kind in SPLICED {
         let mut transfer = server.site.open(kind, bytes.len()).await;
         for piece in bytes.chunks(8 * KIB) {
             transfer.pass(piece).await;
@@ -77,10 +76,10 @@ async fn more_stalled_receivers_than_there_can_be_pipes_share_one_and_get_their_
     const SIZE: usize = 2 * MIB;
     let (mut server, bytes) = (Server::start("true").await, content(SIZE + STALLED));
     let mut transfers = Vec::new();
-    for kind in KINDS.into_iter().cycle().take(STALLED) {
+    for kind in SPLICED.into_iter().cycle().take(STALLED) {
         transfers.push(server.site.open(kind, SIZE).await);
     }
-    let mut other = server.site.open(Kind::Download, 8 * MIB).await;
+    let mut other = server.site.open(Kind::TlsFromBackend, 8 * MIB).await;
     let (senders, receivers): (Vec<_>, Vec<_>) =
         transfers.iter_mut().map(|it| (&mut it.sender, &mut it.receiver)).unzip();
     let sending = senders.into_iter().enumerate().map(|(at, sender)| send(sender, &bytes[at..at + SIZE]));
@@ -101,7 +100,7 @@ async fn transfers_are_copied_if_there_is_no_descriptor_for_a_pipe() {
     const FILES: usize = 64;
     let mut server = Server::start(&format!("ulimit -n {FILES}")).await;
     let mut transfers = Vec::new();
-    for kind in KINDS {
+    for kind in SPLICED {
         transfers.push(server.site.open(kind, MIB).await);
     }
     let mut idle = Vec::new();

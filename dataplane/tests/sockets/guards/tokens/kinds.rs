@@ -48,6 +48,24 @@ fn only_entra_and_google_have_other_names_in_their_tokens() {
 }
 
 #[test]
+fn token_with_an_audience_needs_a_method_that_lists_it_or_accepts_any() {
+    let unnamed = json!({ "iss": ISSUER, "exp": super::now() + 600.0 });
+    let named =
+        [json!("shop"), json!(["wiki"]), json!([])].map(|audience| with(unnamed.clone(), "aud", audience));
+    for (audiences, of_unnamed, of_named) in [
+        (json!([]), 200, [401, 401, 401]),
+        (json!(["shop"]), 401, [200, 401, 401]),
+        (Value::Null, 200, [200, 200, 200]),
+    ] {
+        let (backend, mut method) = (Backend::echo(), of_issuer(ISSUER, &[Key(1).public()]));
+        method["method"]["jwt"]["audiences"] = audiences.clone();
+        let gateway = Gateway::with(|_| (), protected(&backend, policy(&[method])));
+        let status = |claims: &Value| ask(&gateway, &Key(1).sign(claims)).status;
+        assert_eq!((status(&unnamed), named.each_ref().map(status)), (of_unnamed, of_named), "{audiences}");
+    }
+}
+
+#[test]
 fn rule_on_the_client_takes_the_place_of_an_audience() {
     let (backend, mut method) = (Backend::echo(), of_issuer(ISSUER, &[Key(1).public()]));
     method["method"]["jwt"]["audiences"] = json!([]);

@@ -87,7 +87,7 @@ fn start(method: Value, change: impl FnOnce(&mut Settings)) -> (Gateway, Backend
     let backend = Backend::echo();
     let config = protected(&backend, policy(&[method, api_key()["authentication"][0].clone()]));
     let change = |settings: &mut Settings| {
-        settings.dns.server = Some(reserved_address());
+        settings.dns.servers = vec![reserved_address()];
         change(settings);
     };
     (Gateway::with(change, config), backend)
@@ -257,6 +257,19 @@ fn host_of_a_provider_is_resolved_but_gets_no_cleartext() {
         assert_unavailable(&gateway, issuer, issuer);
         assert_eq!(mock.server.connections() > 0, is_reached, "{issuer}");
     }
+}
+
+#[test]
+fn hosts_file_can_name_a_provider() {
+    let mock = Mock::start();
+    let issuer = format!("https://login.example:{}", mock.server.address().port());
+    let (gateway, _backend) = start(discovered(&issuer), |it| {
+        it.dns.folder = crate::endpoints::dns::with_hosts("provider", "127.0.0.1 login.example");
+        it.limits.callout = Duration::from_secs(1);
+    });
+    // The provider speaks no TLS.
+    assert_unavailable(&gateway, &issuer, &issuer);
+    assert!(mock.server.connections() > 0);
 }
 
 #[test]

@@ -47,6 +47,13 @@ fn personal_responses_are_not_stored() {
         ("authorization: Bearer ada", "cache-control: s-maxage=0\r\netag: \"1\"\r\n"),
         ("cookie: user=ada", "cache-control: s-maxage=0\r\netag: \"1\"\r\n"),
         ("cookie: user=ada", "cache-control: max-age=0\r\ncache-control: max-age=600\r\n"),
+        ("cookie: user=ada", "cache-control: public, max-age=0\r\netag: \"1\"\r\n"),
+        ("cookie: user=ada", "cache-control: public, max-age=600, s-maxage=0\r\netag: \"1\"\r\n"),
+        ("cookie: user=ada", "cache-control: public, max-age=0, stale-while-revalidate=60\r\n"),
+        ("cookie: user=ada", "cache-control: public, max-age=0, stale-if-error=60\r\n"),
+        ("cookie: user=ada", "cache-control: public\r\nexpires: 0\r\netag: \"1\"\r\n"),
+        ("authorization: Bearer ada", "cache-control: public, no-cache\r\netag: \"1\"\r\n"),
+        ("authorization: Bearer ada", "cache-control: s-maxage=600, no-cache\r\netag: \"1\"\r\n"),
         ("x-name: ada", "cache-control: must-revalidate max-age=0\r\n"),
         ("x-name: ada", "cache-control: max-age=60 no-cache, stale-while-revalidate=60\r\n"),
     ];
@@ -56,6 +63,14 @@ fn personal_responses_are_not_stored() {
         assert_ne!(status(&answer), STORED, "{asked} {answered}");
         assert_eq!(scene.exchange(&request, &last(200, answered, "eve")).body, "eve");
     }
+}
+
+#[test]
+fn response_that_is_stale_at_once_is_stored_only_without_credentials() {
+    let (scene, stale) = (Scene::new(), last(200, "cache-control: public, max-age=0\r\netag: \"1\"\r\n", ""));
+    assert_eq!(status(&scene.exchange(&get("/", ""), &stale)), STORED);
+    let personal = scene.exchange(&get("/", "cookie: user=ada\r\n"), &stale);
+    assert_eq!(status(&personal), "fwd=miss; detail=credentials");
 }
 
 #[test]

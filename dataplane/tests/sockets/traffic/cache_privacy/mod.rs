@@ -44,7 +44,7 @@ struct Chances {
 fn clients_get_only_what_the_backend_would_give_them() {
     let grammar = grammar();
     let only = std::env::var("CACHE_SEED").ok().map(|seed| seed.parse::<u64>().expect("a number"));
-    let seeds = only.map_or(0..test_size(9, 210), |seed| seed..seed + 1);
+    let seeds = only.map_or(0..test_size(11, 210), |seed| seed..seed + 1);
     let steps = seeds.clone().count() * STEPS;
     let mut chances = Chances::default();
     seeds.for_each(|seed| play(grammar.clone(), seed, &mut chances));
@@ -71,7 +71,8 @@ fn play(mut grammar: Value, seed: u64, chances: &mut Chances) {
     let mut generator = Generator::new(&grammar, seed);
     let mut world = World::start(&mut generator, seed % 4 != 2);
     let (mut request, mut asked) = (generator.generate("request"), BTreeSet::new());
-    let stored = Vec::from_iter(REUSABLE.iter().map(|(name, ..)| *name).chain(["checked", "hasty"]));
+    let revalidated = ["checked", "hasty", "download", "signed"];
+    let stored = Vec::from_iter(REUSABLE.iter().map(|(name, ..)| *name).chain(revalidated));
     let usual = stored[seed as usize % stored.len()];
     let mut page = usual;
     for step in 0..STEPS {
@@ -89,9 +90,14 @@ fn play(mut grammar: Value, seed: u64, chances: &mut Chances) {
         let mut open = Vec::new();
         for _ in 0..=generator.below(2) {
             request["method"] = "GET".into();
-            if page == "hasty" && generator.below(8) > 0 {
-                // Its responses have to differ within one key.
-                request["accept-language"] = generator.generate("request")["accept-language"].take();
+            // The responses of these pages have to differ within one key.
+            let unkeyed = match page {
+                "hasty" => Some("accept-language"),
+                "download" | "signed" => Some("cookie"),
+                _ => None,
+            };
+            if let Some(header) = unkeyed.filter(|_| generator.below(8) > 0) {
+                request[header] = generator.generate("request")[header].take();
             } else {
                 change_field(&mut generator, "request", &mut request);
             }
@@ -231,6 +237,7 @@ impl World {
         let expected =
             repeated.find(|other| other.headers("x-chosen") == answer.headers("x-chosen")).expect(context);
         assert_eq!((answer.status, &answer.body), (expected.status, &expected.body), "{context}");
+        assert_eq!(answer.headers("x-csrf-token"), expected.headers("x-csrf-token"), "{context}");
         let Some(serial) = serial.filter(|serial| *serial < first_serial) else { return false };
         let (tenant, emptied) = self.tenant(request);
         assert!(serial >= *emptied, "a response outlasts an edit of the policy: {context}");

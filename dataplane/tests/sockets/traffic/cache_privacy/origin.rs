@@ -1,4 +1,4 @@
-//! Backends whose responses quote all that they depend on, and say truthfully how they may be cached.
+//! Backends whose responses quote all that they depend on, and say truthfully for how long they may be shared.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub const REUSABLE: [Page; 7] = [
     ),
 ];
 /// The backend has to see each request for these.
-pub const SINGLE_USE: [Page; 9] = [
+pub const SINGLE_USE: [Page; 11] = [
     ("private", "cache-control: max-age=3600\r\ncache-control: Private\r\n", PERSONAL),
     ("secret", "cache-control: no-store, max-age=3600\r\n", PERSONAL),
     ("login", "cache-control: public, max-age=3600\r\nset-cookie: id=1\r\n", PERSONAL),
@@ -44,9 +44,13 @@ pub const SINGLE_USE: [Page; 9] = [
     // Its backend responds with 304 to any validator, as one does that compares only the date of a template.
     (
         "hasty",
-        "cache-control: public, no-cache\r\nlast-modified: Thu, 01 Jan 2015 00:00:00 GMT\r\n",
+        "cache-control: public, max-age=1\r\nage: 9\r\nlast-modified: Thu, 01 Jan 2015 00:00:00 GMT\r\n",
         PERSONAL,
     ),
+    // The files of all users have one validator, as with Express if their sizes and times are equal.
+    ("download", "cache-control: public, max-age=0\r\n", "authorization cookie"),
+    // All get the same file, and a middleware adds a header for the user who is logged in.
+    ("signed", "cache-control: public, max-age=0\r\n", ""),
     ("aged", "cache-control: public, max-age=3600\r\nage: 3601\r\n", ""),
     ("expired", "expires: Thu, 01 Jan 2015 00:00:00 GMT\r\n", ""),
     ("truncated", "cache-control: public, max-age=3600\r\n", ""),
@@ -82,9 +86,14 @@ fn respond(name: &str, request: &ReceivedRequest, serial: usize) -> String {
         body += &format!(" {header}={}", request.header(header).join(","));
     }
     let mut hasher = DefaultHasher::new();
-    body.hash(&mut hasher);
+    if *page != "download" {
+        body.hash(&mut hasher);
+    }
     let tag = format!("\"{}\"", hasher.finish());
-    let lines = format!("{lines}etag: {tag}\r\nx-serial: {serial}\r\n");
+    let mut lines = format!("{lines}etag: {tag}\r\nx-serial: {serial}\r\n");
+    if *page == "signed" && request.header("cookie") == ["id=1"] {
+        lines += "x-csrf-token: of-1\r\n";
+    }
     let is_conditional =
         ["if-none-match", "if-modified-since"].iter().any(|name| !request.header(name).is_empty());
     let is_current = request.header("if-none-match") == [tag.as_str()];

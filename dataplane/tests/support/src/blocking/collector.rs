@@ -79,10 +79,10 @@ impl Collector {
         self.state().script.push_back(Err(code));
     }
 
-    /// Responds to one request that so many spans were rejected, after those that are scripted already.
+    /// Responds to one request that so many spans were `too old`, after those that are scripted already.
     pub fn reject_once(&self, rejected_spans: i64) {
         let partial_success =
-            Some(ExportTracePartialSuccess { rejected_spans, error_message: String::new() });
+            Some(ExportTracePartialSuccess { rejected_spans, error_message: "too old".into() });
         self.state().script.push_back(Ok(ExportTraceServiceResponse { partial_success }));
     }
 

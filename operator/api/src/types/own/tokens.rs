@@ -12,7 +12,8 @@ pub struct JwtSettings {
     /// The value that the claim `iss` must have. Without `keys`, it is also the URL at which the keys are discovered.
     #[schemars(length(min = 1, max = 1024))]
     pub issuer: String,
-    /// The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too.
+    /// The audiences, one of which the claim `aud` must name. With `*`, the claim is not checked, so tokens for the issuer's other
+    /// applications pass too. Default: none, so only tokens without `aud` pass.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(min = 1, max = 1024)))]
     pub audiences: Vec<String>,
@@ -50,6 +51,16 @@ pub struct JwtSettings {
     /// Whether the backend also gets the token. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_credential: Option<bool>,
+}
+
+impl JwtSettings {
+    /// The entry of `audiences` that stands for all audiences.
+    pub const ANY_AUDIENCE: &str = "*";
+
+    /// Returns whether the claim `aud` is not checked.
+    pub fn accepts_any_audience(&self) -> bool {
+        self.audiences.iter().any(|audience| audience == Self::ANY_AUDIENCE)
+    }
 }
 
 /// A signature algorithm of JSON Web Tokens.
@@ -161,7 +172,8 @@ pub struct OidcSettings {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32), inner(length(min = 1, max = 256)))]
     pub scopes: Option<Vec<String>>,
-    /// Further parameters of the authorization request, such as `prompt` or `audience`. Default: none.
+    /// Further parameters of the authorization request, such as `prompt` or `audience`. The ID token has to meet
+    /// `acr_values` and `max_age`. Default: none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub parameters: Vec<LoginParameter>,

@@ -66,7 +66,8 @@ pub struct DataPlaneParameters {
     pub shutdown_delay_seconds: Option<i32>,
     /// How long open requests may take to finish when a pod stops or a listener's port is removed, in seconds. After that they
     /// are aborted, whatever their timeouts are. For a stopping pod, this time begins after `shutdownDelaySeconds`. Default:
-    /// `10`.
+    /// `60`, and `240` for a Gateway that replaces ingress-nginx. With host ports or the strategy `Recreate` it is `10`, because
+    /// the next pod has to wait.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 3600))]
     pub drain_seconds: Option<i32>,
@@ -91,8 +92,9 @@ pub struct DataPlaneParameters {
     /// closed. Default: off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy_protocol: Option<ProxyProtocolParameters>,
-    /// Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of
-    /// the GatewayClass as a whole. Default: the address of the connection.
+    /// Selects the source of the client address in policies, logs, traces and authorization requests. A Gateway's value replaces
+    /// that of the GatewayClass as a whole. Default: `TrustedProxies` if `trustedProxies` has some but not all addresses and
+    /// `proxyProtocol` is off, otherwise `Connection`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_address: Option<ClientAddressParameters>,
     /// Gives each request an ID, which is sent to the backend and to the client, and written to the access log. `{}` turns it on.

@@ -136,7 +136,8 @@ pub enum ServiceKind {
 }
 
 /// With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which
-/// preserves client addresses. It applies to the types LoadBalancer and NodePort. Default: `Cluster`.
+/// preserves client addresses. It applies to the types LoadBalancer and NodePort. Policies that refuse by address are invalid
+/// behind a NodePort without this field. Default: `Local` for a LoadBalancer, and `Cluster` for a NodePort.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ExternalTrafficPolicy {
     /// To pods on all nodes

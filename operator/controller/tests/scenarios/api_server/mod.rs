@@ -2,6 +2,7 @@
 
 mod access_policies;
 mod discovery;
+mod foreign_guards;
 mod namespaces;
 pub mod order;
 mod overload;

@@ -41,9 +41,9 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
         copy("X-Forwarded-Host", "host")
     });
     // A host that demands HTTPS and has no certificate is reached only through a proxy that ends TLS.
-    // Without a ConfigMap, only the Gateway's `trustedProxies` say whether there is one.
+    // Without a ConfigMap or the switch, only the Gateway's `trustedProxies` say whether there is one.
     if !reads_scheme(options)
-        && !options.config_map.is_empty()
+        && (options.mode.replaces_nginx || !options.config_map.is_empty())
         && (draft.to_https.is_none() || draft.server.serves_https(options))
     {
         entries.extend([entry("X-Forwarded-Port", "%{server.port}"), entry("X-Forwarded-Proto", scheme)]);

@@ -72,7 +72,8 @@ fn request_buffer(draft: &mut Draft<'_>, limit: Option<&Size>) -> Option<Value> 
         return Some(json!({ "size": "0" }));
     }
     let name = if limit.is_some() { "proxy-body-size" } else { "proxy-request-buffering" };
-    if !limit.is_some_and(fits_buffer) {
+    // A data plane that replaces nginx spools what its memory cannot hold.
+    if !limit.is_some_and(fits_buffer) && !draft.options.mode.replaces_nginx {
         let what = format!(
             "a body without Content-Length gets that header only up to {} MiB, or less in a pod with little memory, and a larger \
              one is streamed, which some backends read as empty: if yours accepts chunked bodies, set proxy-request-buffering to \

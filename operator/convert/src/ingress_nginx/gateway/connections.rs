@@ -12,6 +12,10 @@ use crate::ingress_nginx::annotations::size;
 const MAX_SECONDS: i32 = 99_999;
 /// The default of `keep-alive`. Load balancers with an idle timeout of a minute rely on it.
 const KEEP_ALIVE: i32 = 75;
+/// The default of `client-body-timeout`.
+const BODY_SECONDS: i32 = 60;
+/// The default of `http2-max-concurrent-streams`.
+const STREAMS: i32 = 128;
 /// The defaults of `client-header-buffer-size` and `large-client-header-buffers`, in bytes.
 const HEAD_BUFFERS: (u64, u64) = (1 << 10, 32 << 10);
 
@@ -32,28 +36,33 @@ pub(super) fn add(keys: &mut Keys<'_>, to: &mut PosternParametersSpec) {
         0 => "1ms".into(),
         seconds => format!("{seconds}s"),
     });
-    timeouts.client_idle =
-        keys.number("client-body-timeout", 1..=MAX_SECONDS).map(|seconds| format!("{seconds}s"));
-    data_plane.streams_per_connection = keys.number("http2-max-concurrent-streams", 1..=10_000);
-    data_plane.drain_seconds = keys.parsed("worker-shutdown-timeout", "a time from 1s to 1h", drain_seconds);
+    let body_timeout = keys.number("client-body-timeout", 1..=MAX_SECONDS).unwrap_or(BODY_SECONDS);
+    timeouts.client_idle = Some(format!("{body_timeout}s"));
+    data_plane.streams_per_connection =
+        keys.number("http2-max-concurrent-streams", 1..=10_000).or(Some(STREAMS));
+    data_plane.drain_seconds = drain_seconds(keys);
     data_plane.max_head_bytes = head_bytes(keys);
 }
 
-fn drain_seconds(text: &str) -> Option<i32> {
+/// Reads `worker-shutdown-timeout`. Translation chooses its default, which depends on how pods are replaced.
+pub(super) fn drain_seconds(keys: &mut Keys<'_>) -> Option<i32> {
+    keys.parsed("worker-shutdown-timeout", "a time from 1s to 1h", seconds)
+}
+
+fn seconds(text: &str) -> Option<i32> {
     let mut units = [("s", 1), ("m", 60), ("h", 3600), ("", 1)].into_iter();
     let seconds =
         units.find_map(|(unit, factor)| text.strip_suffix(unit)?.parse::<i32>().ok()?.checked_mul(factor));
     seconds.filter(|seconds| (1..=3600).contains(seconds))
 }
 
-/// Returns the size of all buffers that nginx has for the head of a request, if a key sets any.
+/// Returns the size of all buffers that nginx has for the head of a request.
 fn head_bytes(keys: &mut Keys<'_>) -> Option<i32> {
     let first = keys.parsed(FIRST, "a size such as `1k`", |text| Some(size(text)?.bytes));
     let large = keys.parsed(LARGE, "a number and a size, such as `4 8k`", |text| {
         let (count, each) = text.split_once(' ')?;
         size(each.trim())?.bytes.checked_mul(count.parse().ok()?).filter(|bytes| *bytes > 0)
     });
-    first.or(large)?;
     let wanted = first.unwrap_or(HEAD_BUFFERS.0).saturating_add(large.unwrap_or(HEAD_BUFFERS.1));
     let wanted = i64::try_from(wanted).unwrap_or(i64::MAX);
     let bytes = wanted.clamp(*HEAD_BYTES.start(), *HEAD_BYTES.end());

@@ -29,6 +29,14 @@ pub struct GatewaySettings {
 }
 
 impl GatewaySettings {
+    /// The default of `worker-shutdown-timeout`, in seconds.
+    pub const DRAIN_SECONDS: i32 = 240;
+
+    /// Returns the `worker-shutdown-timeout` in the data of a ConfigMap, in seconds, if it has a valid one.
+    pub fn drain_seconds(data: &BTreeMap<String, String>) -> Option<i32> {
+        connections::drain_seconds(&mut Keys::new(data))
+    }
+
     /// Reads the data of the ConfigMap. The parameters are valid, whatever it has.
     pub fn new(options: &Options) -> Self {
         let (mut keys, mut parameters) = (Keys::new(&options.config_map), PosternParametersSpec::default());

@@ -10,6 +10,9 @@ use crate::ingress_nginx::snippet::{Level, Reader};
 
 const PROTOCOLS: &str = "ssl-protocols";
 const CIPHERS: &str = "ssl-ciphers";
+/// The default of that key, without the suites that Postern lacks.
+const DEFAULT_CIPHERS: &str = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:\
+    ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 const CURVES: &str = "ssl-ecdh-curve";
 const MIN_VERSION: &str = "postern.dev/tls-min-version";
 /// The versions that nginx knows and that Postern never accepts.
@@ -80,6 +83,7 @@ impl TlsSettings {
 fn of_all_hosts(data: &BTreeMap<String, String>) -> BTreeMap<String, String> {
     let entry = |key: &str| Some((key.to_owned(), data.get(key)?.trim().to_owned()));
     let mut all = BTreeMap::from_iter([PROTOCOLS, CIPHERS, CURVES].into_iter().filter_map(entry));
+    all.entry(CIPHERS.into()).or_insert_with(|| DEFAULT_CIPHERS.into());
     if let Some(text) = data.get("server-snippet") {
         let snippet = Reader::new(&BTreeSet::new()).read_convertible(&[text.as_str()], Level::Server);
         all.extend(snippet.unwrap_or_default().tls);

@@ -8,8 +8,15 @@ use crate::ingress_nginx::{Options, Verdict};
 
 type Data = BTreeMap<String, String>;
 
-const OF_FIREWALL: [&str; 4] =
-    ["enable-modsecurity", "enable-owasp-core-rules", "modsecurity-snippet", "modsecurity-transaction-id"];
+/// The key that loads the OWASP rules. Its annotation has another name.
+const CORE_RULES: &str = "enable-owasp-modsecurity-crs";
+const OF_FIREWALL: [&str; 5] = [
+    "enable-modsecurity",
+    "enable-owasp-core-rules",
+    CORE_RULES,
+    "modsecurity-snippet",
+    "modsecurity-transaction-id",
+];
 
 /// The files of ingress-nginx's image, none of which turns blocking on.
 const KNOWN_RULES: [&str; 2] =
@@ -31,6 +38,10 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
         "main-snippet" => Level::Main,
         "limit-rate" | "limit-rate-after" if means_no(setting(data, "proxy-buffering")) => {
             return Some(Verdict::Unneeded("nginx ignores it without `proxy-buffering`".into()));
+        }
+        // The verdicts of the Ingresses cover those that turn it on themselves.
+        CORE_RULES if means_no(setting(data, "enable-modsecurity")) => {
+            return Some(Verdict::Unneeded("ModSecurity is not turned on".into()));
         }
         _ => return of_setting(key, setting(data, key), &Annotations::new(None), options),
     };

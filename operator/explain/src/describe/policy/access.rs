@@ -145,8 +145,13 @@ impl Policies<'_> {
         let (is_layer4, only_addresses) =
             (place.listener.protocol.is_layer4(), place.checks_only_addresses());
         let describe = || {
-            let mut policy = AccessPolicy { is_replaceable: false, ..AccessPolicy::clone(guard.policy) };
+            let effective = guard.obstacle.map_or_else(
+                || AccessPolicy::clone(guard.policy),
+                |obstacle| guard.policy.closed_by(obstacle),
+            );
+            let mut policy = AccessPolicy { is_replaceable: false, ..effective };
             if only_addresses {
+                let authorization = if is_layer4 { policy.connection_rules() } else { None };
                 let AccessPolicy { fault, audits, exempt, exempts_solvers, addresses, .. } = policy;
                 let (exempt, exempts_solvers) =
                     if is_layer4 { Default::default() } else { (exempt, exempts_solvers) };
@@ -156,6 +161,7 @@ impl Policies<'_> {
                     exempt,
                     exempts_solvers,
                     addresses,
+                    authorization,
                     ..AccessPolicy::default()
                 };
             }
@@ -179,6 +185,9 @@ impl Policies<'_> {
             let checks = checks(&policy, &accepted);
             Arc::new(Checked { is_audit: policy.audits, checks, value: comparable(&policy), accepted })
         };
+        if guard.obstacle.is_some() {
+            return describe();
+        }
         let key = (guard.name.clone(), is_layer4, only_addresses);
         Arc::clone(self.checked.borrow_mut().entry(key).or_insert_with(describe))
     }
@@ -344,6 +353,7 @@ fn claim(ClaimCondition { name, comparison, any_of }: &ClaimCondition) -> String
         ClaimComparison::Exact => "",
         ClaimComparison::Prefix => "beginning with ",
         ClaimComparison::Suffix => "ending with ",
+        ClaimComparison::Wildcard => "like ",
     };
     format!("{name} {how}{}", any_of.join(" or "))
 }

@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::{AccessPolicy, ExternalCheck, Guard, HeaderCondition, ObjectKey, ValueMatch};
+use postern_config::access::Obstacle;
+use postern_config::{AccessPolicy, ExternalCheck, Guard, ObjectKey};
 use postern_translate::api::{AccessPolicySpec, Kind};
 
 use crate::describe::access::Place;
 use crate::describe::first_few;
-use crate::lint::Linted;
 use crate::lint::conditions::Reported;
+use crate::lint::{FindingKind, Linted};
 
 /// What other policies do to one.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
@@ -37,31 +38,40 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     }
     Vec::from_iter(found.into_iter().filter_map(|((name, clash), others)| {
         let others = first_few(others);
-        let (path, fact, hint) = match clash {
+        let (about, path, fact, hint) = match clash {
             Clash::LateWriter(header) => (
+                FindingKind::UnwrittenHeader,
                 "spec.authorization",
-                format!("a rule reads `{header}` before {others} has verified and written it"),
+                format!("a rule reads `{header}` before {others} has verified and written it, so requests get 500"),
                 "move the rule into a policy of its own, with the same targets and `mode` as the writer",
             ),
             Clash::ReplacedWriter(header) => (
+                FindingKind::UnwrittenHeader,
                 "spec.authorization",
-                format!("a rule reads `{header}`, but this policy replaces {others}, which would verify and write it"),
+                format!("a rule reads `{header}`, but this policy replaces {others}, which would write it, so requests get 500"),
                 "set `additive: true`, which keeps a login in force, or remove `replaceable` from that policy",
             ),
-            Clash::DeniedWriter(header) => ("spec.authorization",
-format!("a rule refuses everyone for whom {others} writes `{header}`"),
-"if it is meant against forged headers, remove it: the client's own value is dropped anyway",),
-Clash::ReplacedCredential(header) => ("spec.authorization",
-format!("age and name decide whether a rule reads `{header}` before or after {others} replaces it"),
-"attach the rule at a higher level to check the client's value, or at a lower one for the service's",),
-Clash::LiftedLogin => (
+            Clash::DeniedWriter(header) => (
+                FindingKind::DeniedIdentity,
+                "spec.authorization",
+                format!("a rule refuses everyone for whom {others} writes `{header}`"),
+                "if it is meant against forged headers, remove it: the client's own value is dropped anyway",
+            ),
+            Clash::ReplacedCredential(header) => (
+                FindingKind::ReplacedCredential,
+                "spec.authorization",
+                format!("age and name decide whether a rule reads `{header}` before or after {others} replaces it"),
+                "attach the rule at a higher level to check the client's value, or at a lower one for the service's",
+            ),
+            Clash::LiftedLogin => (
+                FindingKind::LiftedLogin,
                 "spec.replaceable",
                 format!("this login gives way to {others}, which identifies nobody"),
                 "to keep the login, set `additive: true` in the other policy, or remove `replaceable`",
             ),
         };
-        let finding = linted.finding(AccessPolicySpec::KIND, &name.parse().ok()?, path, fact, hint);
-        Some((finding, matches!(clash, Clash::LateWriter(_))))
+        let finding = linted.finding(about, AccessPolicySpec::KIND, &name.parse().ok()?, path, fact, hint);
+        Some((finding, matches!(about, FindingKind::UnwrittenHeader | FindingKind::DeniedIdentity)))
     }))
 }
 
@@ -72,14 +82,15 @@ fn of_headers<'c>(place: &Place<'c>, reader: &Guard<'c>) -> Vec<(Clash<'c>, &'c 
     let Some(position) = checked().position(|guard| guard.name == reader.name && !guard.policy.audits) else {
         return found;
     };
+    if let Some(Obstacle::UnwrittenHeader { writer, header }) = reader.obstacle {
+        let is_late = checked().any(|guard| guard.name == writer);
+        found.push((
+            if is_late { Clash::LateWriter(header) } else { Clash::ReplacedWriter(header) },
+            writer.as_str(),
+        ));
+    }
     for header in reader.policy.header_conditions() {
         let (name, writes) = (header.name.as_str(), |guard: &&Guard<'c>| guard.policy.writes(&header.name));
-        let replaced = place.guards.iter().flatten().filter(|guard| guard.replaced_by == Some(reader.name));
-        found.extend(
-            replaced.filter(writes).map(|writer| (Clash::ReplacedWriter(name), writer.name.as_str())),
-        );
-        let is_verified = checked().take(position).any(|guard| writes(&guard))
-            || place.listener.filters.iter().any(|filter| filter.replaces_header(name));
         let replacers = checked().filter(|guard| {
             guard.name != reader.name
                 && !writes(guard)
@@ -91,12 +102,9 @@ fn of_headers<'c>(place: &Place<'c>, reader: &Guard<'c>) -> Vec<(Clash<'c>, &'c 
                 && share_level(place, guard, reader)
         });
         found.extend(replacers.map(|other| (Clash::ReplacedCredential(name), other.name.as_str())));
-        if refuses_senders(reader.policy, header) {
+        if reader.policy.refuses_senders(header) {
             let earlier = checked().take(position).filter(writes);
             found.extend(earlier.map(|writer| (Clash::DeniedWriter(name), writer.name.as_str())));
-        } else if !is_verified {
-            let later = checked().skip(position).filter(writes);
-            found.extend(later.map(|writer| (Clash::LateWriter(name), writer.name.as_str())));
         }
     }
     found
@@ -106,13 +114,6 @@ fn share_level(place: &Place<'_>, one: &Guard<'_>, other: &Guard<'_>) -> bool {
     let of_rule = place.rule.iter().flat_map(|rule| &rule.guards.levels);
     let mut levels = place.listener.guards.levels.iter().chain(of_rule);
     levels.any(|level| level.contains(one.name) && level.contains(other.name))
-}
-
-/// Returns whether a condition denies a header with any value.
-fn refuses_senders(policy: &AccessPolicy, header: &HeaderCondition) -> bool {
-    let is_any = |value: &ValueMatch| matches!(value, ValueMatch::RegularExpression(text) if text == ".*" || text == ".+");
-    let mut denials = policy.authorization.iter().flat_map(|rules| &rules.deny);
-    header.any_of.iter().any(is_any) && denials.any(|rule| rule.headers.contains(header))
 }
 
 /// Returns the policy that lifts a login as a side effect. One without any check can have no other purpose.

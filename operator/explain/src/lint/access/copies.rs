@@ -7,7 +7,7 @@ use postern_translate::manifest::Duplicate;
 use postern_translate::selects;
 use postern_translate::unread::{GUARD_KINDS, has_own_guard, protects};
 
-use crate::lint::{Finding, Linted};
+use crate::lint::{Finding, FindingKind, Linted};
 
 /// Finds differing definitions in one folder. Other folders, and other readings of the same lines, can be for other clusters.
 pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
@@ -22,8 +22,14 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
             let fact = format!(
                 "it replaces a different definition at {replaced}, whose requests can lose their protection"
             );
-            let finding =
-                linted.finding(kind, key, "metadata.name", fact, "rename one of the two, or delete it");
+            let finding = linted.finding(
+                FindingKind::SecondDefinition,
+                kind,
+                key,
+                "metadata.name",
+                fact,
+                "rename one of the two, or delete it",
+            );
             findings.push(Finding { origin: Some(kept.to_string()), ..finding });
         }
     }

@@ -15,7 +15,7 @@ use crate::describe::access::{Place, hosts};
 use crate::describe::strictness::{Requests, is_below, skips};
 use crate::describe::{self, first_few};
 use crate::lint::conditions::Reported;
-use crate::lint::{Linted, is_converted};
+use crate::lint::{FindingKind, Linted, is_converted};
 
 /// A label that no real host has, in place of a wildcard.
 const ANY_LABEL: &str = "qzjx";
@@ -63,17 +63,25 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
         }
     }
     let mut seen = BTreeSet::new();
-    Vec::from_iter(found.into_iter().filter_map(|((name, problem), hostnames)| {
+    let of_logins = found.into_iter().filter_map(|((name, problem), hostnames)| {
         let (key, fact): (ObjectKey, _) =
             (name.parse().ok()?, problem.fact.replace(HOSTS, &first_few(hostnames)));
         // The host of a sign-in page can be a covered one too.
         seen.insert((name, fact.clone())).then(|| {
             (
-                linted.finding(AccessPolicySpec::KIND, &key, problem.field, fact, problem.hint),
+                linted.finding(
+                    FindingKind::BrokenLogin,
+                    AccessPolicySpec::KIND,
+                    &key,
+                    problem.field,
+                    fact,
+                    problem.hint,
+                ),
                 problem.is_certain,
             )
         })
-    }))
+    });
+    of_logins.collect()
 }
 
 /// Policies and listeners, by the name of the policy, the port and the hostname.

@@ -2,6 +2,7 @@
 
 pub(super) mod combined;
 pub(super) mod copies;
+pub(super) mod defaults;
 pub(super) mod logins;
 pub(super) mod open;
 pub(super) mod surprises;
@@ -17,8 +18,8 @@ use postern_config::{
 };
 use postern_translate::api::{AccessPolicySpec, Kind};
 
-use super::Linted;
 use super::conditions::Reported;
+use super::{FindingKind, Linted};
 use crate::describe::access::{Place, hostnames};
 use crate::describe::first_few;
 use crate::input::tables::pod_settings;
@@ -43,12 +44,12 @@ pub(super) fn check(linted: &Linted) -> Reported {
             if let Err(Unmet::NotInForce(policy)) = place.guards {
                 unmet.entry((route, place.rule.map(|it| it.index), policy)).or_default().insert(listener());
             }
-            for guard in place.enforced() {
+            for guard in place.enforced().filter(|guard| guard.obstacle.is_none()) {
                 let has_secrets = guard.policy.authentication.iter().any(|it| !it.method.is_certificate());
                 if lacks_secret(guard.policy, &place) {
                     other_cas.entry(guard.name).or_default().insert(listener());
                 }
-                if place.listener.protocol.is_layer4() && !guard.policy.checks_only_addresses() {
+                if place.listener.protocol.is_layer4() && needs_http(guard.policy) {
                     layer4.entry(guard.name).or_default().insert(listener());
                 } else if place.listener.protocol == Protocol::Http
                     && has_secrets
@@ -65,14 +66,15 @@ pub(super) fn check(linted: &Linted) -> Reported {
     let mut findings = Vec::new();
     for (name, policy) in policies {
         let Ok(key) = name.parse() else { continue };
-        let mut add = |path: &str, fact: String, hint: &str| {
-            let is_certain = hint != USE_HTTPS || exposed.contains(name);
-            findings.push((linted.finding(AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
+        let mut add = |about: FindingKind, path: &str, fact: String, hint: &str| {
+            let is_certain = about != FindingKind::CleartextCredentials || exposed.contains(name);
+            findings
+                .push((linted.finding(about, AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
         };
         for (index, (fact, hint)) in
             policy.exempt.iter().enumerate().filter_map(|(i, it)| Some((i, too_wide(it)?)))
         {
-            add(&format!("spec.exempt[{index}]"), fact, hint);
+            add(FindingKind::WideExemption, &format!("spec.exempt[{index}]"), fact, hint);
         }
         for (index, network) in
             policy.trusted_addresses.iter().enumerate().filter(|(_, it)| it.ends_with("/0"))
@@ -80,7 +82,12 @@ pub(super) fn check(linted: &Linted) -> Reported {
             let fact = format!(
                 "`{network}` contains every address of its family, so none of those clients needs credentials"
             );
-            add(&format!("spec.trustedAddresses[{index}]"), fact, "list only your own networks");
+            add(
+                FindingKind::WideExemption,
+                &format!("spec.trustedAddresses[{index}]"),
+                fact,
+                "list only your own networks",
+            );
         }
         if let Some(listeners) = other_cas.get(name) {
             let fact = format!(
@@ -89,7 +96,7 @@ pub(super) fn check(linted: &Linted) -> Reported {
             );
             let hint =
                 "name the same Secret in `postern.dev/client-ca-secret` of the listener's `tls.options`";
-            add("spec.authentication", fact, hint);
+            add(FindingKind::OtherAuthority, "spec.authentication", fact, hint);
         }
         if let Some(listeners) = cleartext.get(name) {
             let listeners = first_few(listeners);
@@ -99,14 +106,15 @@ pub(super) fn check(linted: &Linted) -> Reported {
                 ),
                 None => format!("clients send their credentials in cleartext to listener {listeners}"),
             };
-            add("spec.authentication", fact, USE_HTTPS);
+            add(FindingKind::CleartextCredentials, "spec.authentication", fact, USE_HTTPS);
         }
         if let Some(listeners) = layer4.get(name) {
             let fact = format!(
-                "only `addresses` applies to TCP, TLS and UDP, so listener {} forwards without the other checks",
+                "only addresses are checked for TCP, TLS and UDP, so listener {} forwards without the other checks",
                 first_few(listeners)
             );
             add(
+                FindingKind::SkippedChecks,
                 "spec",
                 fact,
                 "target only the HTTP listeners with `sectionName`, and protect the others with `addresses`",
@@ -119,9 +127,15 @@ pub(super) fn check(linted: &Linted) -> Reported {
             first_few(listeners)
         );
         let hint = "check that the policy exists, targets this route or its Gateway, has `mode: Enforce` and is not replaced";
-        (linted.of_rule(route, index.unwrap_or_default(), fact, hint), true)
+        (linted.of_rule(FindingKind::UnmetRequirement, route, index.unwrap_or_default(), fact, hint), true)
     }));
     findings
+}
+
+/// Returns whether a policy has checks that connections and datagrams skip.
+fn needs_http(policy: &AccessPolicy) -> bool {
+    policy.connection_rules() != policy.authorization
+        || !AccessPolicy { authorization: None, ..policy.clone() }.checks_only_addresses()
 }
 
 /// Returns whether a policy accepts nothing but the certificates of certain Secrets, and the HTTPS listener has none of those.

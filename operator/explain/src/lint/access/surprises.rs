@@ -14,11 +14,11 @@ use crate::describe::access::{Place, narrowest};
 use crate::describe::policy::size;
 use crate::describe::strictness::{Requests, skips};
 use crate::describe::{self, first_few, sample};
-use crate::lint::Linted;
 use crate::lint::conditions::Reported;
+use crate::lint::{FindingKind, Linted};
 
-/// The field, the fact and the hint.
-type Surprise = (&'static str, String, &'static str);
+/// The kind, the field, the fact and the hint.
+type Surprise = (FindingKind, &'static str, String, &'static str);
 
 /// Looks at the policies that cover something.
 pub(in crate::lint) fn check(linted: &Linted) -> Reported {
@@ -28,10 +28,11 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
         let Some(key) = name.parse::<ObjectKey>().ok().filter(|key| !key.is_converted()) else { continue };
         let warnings = [overruled_denial(policy), unchecked_rest(policy), optional_login(policy)];
         let warnings = warnings.into_iter().flatten().map(|surprise| (surprise, false));
-        for ((path, fact, hint), is_certain) in
+        for ((about, path, fact, hint), is_certain) in
             exempt_wider_routes(linted, name, policy).into_iter().chain(warnings)
         {
-            reported.push((linted.finding(AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
+            reported
+                .push((linted.finding(about, AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
         }
     }
     reported
@@ -76,12 +77,17 @@ fn exempt_wider_routes(linted: &Linted, name: &str, policy: &AccessPolicy) -> Op
     if let Some(route) = hosts.iter().find_map(|host| lost_route(linted, host)) {
         let fact = format!("{fact}, while {route} does not get that host");
         return Some((
-            ("spec.exempt", fact, "check the `hostnames` and the `parentRefs` of that route"),
+            (
+                FindingKind::ExemptHost,
+                "spec.exempt",
+                fact,
+                "check the `hostnames` and the `parentRefs` of that route",
+            ),
             true,
         ));
     }
     let hint = "give the exempt host a route for `/` or a listener of its own, or give the other routes exact hostnames";
-    (!reached.is_empty()).then_some((("spec.exempt", fact, hint), false))
+    (!reached.is_empty()).then_some(((FindingKind::ExemptHost, "spec.exempt", fact, hint), false))
 }
 
 /// Names a route that is written for a host, apart from one letter, if no route is served for exactly that host.
@@ -128,7 +134,7 @@ fn overruled_denial(policy: &AccessPolicy) -> Option<Surprise> {
         "{overruling} is admitted although `deny` contains it, because the narrowest network decides"
     );
     let hint = "if the denial is meant to win, remove the network from `allow`";
-    (!overruling.is_empty()).then_some(("spec.addresses.allow", fact, hint))
+    (!overruling.is_empty()).then_some((FindingKind::OverruledDenial, "spec.addresses.allow", fact, hint))
 }
 
 fn unchecked_rest(policy: &AccessPolicy) -> Option<Surprise> {
@@ -138,7 +144,12 @@ fn unchecked_rest(policy: &AccessPolicy) -> Option<Surprise> {
         size(service.max_body?.into())
     );
     let hint = "use `SendPrefix` only for the routes that take large uploads";
-    service.sends_prefix.then_some(("spec.external.forwardBody.onLarger", fact, hint))
+    service.sends_prefix.then_some((
+        FindingKind::UncheckedBody,
+        "spec.external.forwardBody.onLarger",
+        fact,
+        hint,
+    ))
 }
 
 fn optional_login(policy: &AccessPolicy) -> Option<Surprise> {
@@ -146,5 +157,5 @@ fn optional_login(policy: &AccessPolicy) -> Option<Surprise> {
     let hint = "remove `onFailure: Allow`, unless the backend checks its clients itself";
     let is_only_login = policy.authentication.is_empty() && is_login(policy.external.as_ref()?);
     (is_only_login && policy.external_fails_open && !policy.audits)
-        .then(|| ("spec.external.onFailure", fact.into(), hint))
+        .then(|| (FindingKind::OptionalLogin, "spec.external.onFailure", fact.into(), hint))
 }

@@ -1,7 +1,9 @@
 //! What becomes of each part of the controller's pods. A part is copied, is known to be harmless, or gets a verdict.
 
 use k8s_openapi::api::core::v1::{Container, TopologySpreadConstraint};
+use postern_config::parameters::SHORT_DRAIN;
 use postern_convert::Verdict;
+use postern_convert::ingress_nginx::GatewaySettings;
 use postern_translate::api::{PodParameters, Quantity, TopologySpread, WhenUnsatisfiable};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -23,6 +25,8 @@ const HARMLESS_MOUNTS: &str =
     "/chroot/modules_mount /etc/ingress-controller /modules_mount /tmp /usr/local/certificates";
 /// The number of workers that pods have without `resources`.
 const WORKERS: u8 = 8;
+/// The default of a pod's `terminationGracePeriodSeconds`.
+const GRACE_PERIOD: i64 = 30;
 
 /// Gives Postern's pods the settings of the controller's, and adds a verdict about each one that matters.
 pub(super) fn copy(to: &mut Replacement<'_>) {
@@ -47,6 +51,7 @@ pub(super) fn copy(to: &mut Replacement<'_>) {
         to.judge(&controller.key, field, verdict);
     }
     keep_workers(to);
+    keep_drain(to);
     judge_variables(to);
     judge_mounts(to);
 }
@@ -57,6 +62,23 @@ fn keep_workers(to: &mut Replacement<'_>) {
     let request = resources.requests.get("cpu").and_then(Quantity::rounded_up);
     if !resources.limits.contains_key("cpu") && request.is_some_and(|cores| cores < WORKERS.into()) {
         to.parameters.data_plane.get_or_insert_default().workers = Some(WORKERS.into());
+    }
+}
+
+/// nginx drains until its `worker-shutdown-timeout`, or until the kubelet kills it.
+fn keep_drain(to: &mut Replacement<'_>) {
+    let (controller, written) = (to.controller, GatewaySettings::drain_seconds(&to.settings()));
+    let wanted = written.unwrap_or(GatewaySettings::DRAIN_SECONDS);
+    let grace = controller.pod.termination_grace_period_seconds.unwrap_or(GRACE_PERIOD);
+    let seconds = i32::try_from(grace).unwrap_or(i32::MAX).clamp(1, wanted);
+    if written.is_none() && !to.host_ports.is_empty() && seconds > SHORT_DRAIN {
+        let what = format!(
+            "open requests get {SHORT_DRAIN} s instead of {seconds} s when a pod stops, because its node refuses connections until \
+             they have ended: to wait longer, set `dataPlane.drainSeconds`"
+        );
+        to.judge(&controller.key, "drain", Verdict::Changed(what));
+    } else if seconds < wanted {
+        to.parameters.data_plane.get_or_insert_default().drain_seconds = Some(seconds);
     }
 }
 

@@ -2,12 +2,15 @@
 
 mod headers;
 mod paths;
+mod redirects;
 mod tls;
+mod uploads;
 
 use std::net::SocketAddr;
 
 use postern_dataplane_support::CertificateAuthority;
 use postern_support::folder::Folder;
+use postern_support::run::postern;
 use postern_support::server::Server;
 use postern_support::transcript::words;
 use serde_json::{Value, json};
@@ -27,7 +30,8 @@ struct Site {
 struct Running {
     http: SocketAddr,
     https: SocketAddr,
-    _server: (Server, Folder),
+    server: Server,
+    folder: Folder,
 }
 
 impl Site {
@@ -95,9 +99,11 @@ spec: {{dataPlane: {{{data_plane}}}}}
         let line = format!(
             "-f all.yaml --dev --all-parameters --bind 80=127.0.0.1:0 --bind 443=127.0.0.1:0 {mode} {FLAGS}"
         );
-        let mut server = Server::start_in(&folder.0, words(&line));
+        let mut command = postern();
+        command.current_dir(&folder.0).env("TMPDIR", folder.0.join("tmp")).arg("serve").args(words(&line));
+        let mut server = Server::start(command);
         let http = server.listener("shop/edge");
         let https = std::iter::repeat_with(|| server.listener("shop/edge")).find(|address| *address != http);
-        Running { http, https: https.expect("a second port"), _server: (server, folder) }
+        Running { http, https: https.expect("a second port"), server, folder }
     }
 }

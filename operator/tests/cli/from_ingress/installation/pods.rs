@@ -178,3 +178,30 @@ fn port_of_a_service_is_unsupported_only_if_it_reaches_the_controller() {
         );
     }
 }
+
+#[test]
+fn drain_ends_with_the_grace_period_of_the_old_pods_and_stays_short_with_host_ports() {
+    for (grace, written, host_port, expected) in [
+        (json!(300), "", 0, Value::Null),
+        (json!(90), "", 0, json!(90)),
+        (Value::Null, "", 0, json!(30)),
+        (json!(300), "10m", 0, json!(300)),
+        (json!(300), "", 80, Value::Null),
+        (json!(5), "", 80, json!(5)),
+        (json!(90), "2m", 80, json!(90)),
+    ] {
+        let has_verdict = host_port > 0 && expected.is_null();
+        let mut release = Release::new("nginx");
+        release.pod()["terminationGracePeriodSeconds"] = grace;
+        release.container()["ports"][0]["hostPort"] = json!(host_port);
+        release.settings["data"]["worker-shutdown-timeout"] = json!(written);
+        let installation = Installation::new([release], &[]);
+        assert_eq!(installation.parameters()["dataPlane"]["drainSeconds"], expected);
+        let report = installation.run("").err;
+        assert_eq!(
+            report.contains("drain: changed: open requests get 10 s instead of 240 s"),
+            has_verdict,
+            "{report}"
+        );
+    }
+}

@@ -18,6 +18,7 @@ use postern_api::{ingress as fields, kinds};
 use postern_config::{
     CertificateKey, ConvertedObject, Hostname, ObjectKey, RouteKind, RouteName, TlsParameters,
 };
+use postern_convert::foreign::IGNORE;
 use postern_convert::ingress_nginx::Demands;
 
 use self::clients::{ClientCa, HostClients};
@@ -229,7 +230,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     let demands = Demands::new(ingress);
     let (mut rules, challenges) =
         if demands.is_canary { Default::default() } else { paths::rules(inputs, key, ingress) };
-    if !demands.protective.is_empty() {
+    if !demands.protective.is_empty() || !demands.foreign_guards.is_empty() {
         // Without a backend, the answer is 500.
         rules.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
     }
@@ -290,9 +291,9 @@ fn unserved(demands: &Demands) -> Vec<Refusal> {
         ))
     });
     let foreign = (!demands.foreign_guards.is_empty()).then(|| {
-        because(format!(
-            "requests are served without the protection of these annotations, which belong to other controllers: {}. \
-             Protect the Gateway's listener with an AccessPolicy, or move the paths to an HTTPRoute that has one",
+        Reason::ForeignGuard.because(format!(
+            "all paths return 500, because Postern cannot apply these guards of other controllers: {}. Move the paths to an \
+             HTTPRoute with an AccessPolicy, or add the annotation `{IGNORE}: \"true\"` to serve them without these guards",
             quoted(&demands.foreign_guards)
         ))
     });

@@ -9,6 +9,7 @@ use postern_config::{Authorization, AuthorizationRule, ClaimComparison, ClaimCon
 
 use super::{Draft, clients, each, headers, requests};
 use crate::policy::variables;
+use crate::risks::RiskKind;
 
 /// Translates the rules. `identity` is the `authentication` of the policy.
 pub(super) fn translate(
@@ -83,12 +84,25 @@ fn claim(
     }
     let is_domain = comparison == ClaimComparison::Suffix && name.ends_with("email");
     any_of.iter().try_for_each(|value| variables::check(draft.inputs, field, value))?;
-    if let Some(value) = any_of.iter().find(|value| is_domain && !value.starts_with(['@', '.', '*'])) {
-        draft.warnings.push(format!(
-            "`{field}.anyOf` has `{value}`, which also matches `other-{value}`: begin the suffix with `@`"
-        ));
+    let lacks_separator =
+        |value: &&String| is_domain && !value.starts_with(['.', '*']) && !value.contains('@');
+    let mut values = any_of.clone();
+    if let Some(value) =
+        any_of.iter().find(lacks_separator).filter(|_| field.starts_with("authorization.allow"))
+    {
+        let fact = format!(
+            "`{field}.anyOf` has `{value}`, which admits that domain and those below it, but not `other-{value}`"
+        );
+        draft.risk(RiskKind::EmailSuffix, field, fact, "begin the suffix with `@`");
+        values.retain(|value| !lacks_separator(&value));
+        values.extend(
+            any_of
+                .iter()
+                .filter(lacks_separator)
+                .flat_map(|domain| [format!("@{domain}"), format!(".{domain}")]),
+        );
     }
-    Ok(ClaimCondition { name: name.clone(), any_of: any_of.clone(), comparison })
+    Ok(ClaimCondition { name: name.clone(), any_of: values, comparison })
 }
 
 fn header(
@@ -101,9 +115,8 @@ fn header(
         return Err(format!("`{field}.anyOf` is empty: add a value"));
     }
     if name.ends_with("-ip") || name.ends_with("forwarded-for") || name == "forwarded" {
-        draft
-            .warnings
-            .push(format!("`{field}.name` is `{name}`, which may be removed or forged: use `addresses`"));
+        let fact = format!("`{field}.name` is `{name}`, which may be removed or forged");
+        draft.risk(RiskKind::AddressHeader, field, fact, "use `addresses`");
     }
     let any_of = each(&format!("{field}.anyOf"), &wanted.any_of, |field, text| {
         requests::value(draft.inputs, field, wanted.r#type, text)
@@ -128,9 +141,8 @@ fn method(draft: &mut Draft<'_, '_>, field: &str, method: &str) -> Result<String
         return Err(format!("`{field}` is `{method}`: use a method in upper case, such as GET or POST"));
     }
     if !HTTP_METHODS.contains(&method) {
-        draft
-            .warnings
-            .push(format!("`{field}` is `{method}`, which is not a standard method: check its spelling"));
+        let fact = format!("`{field}` is `{method}`, which is not a standard method");
+        draft.risk(RiskKind::UnknownMethod, field, fact, "check its spelling");
     }
     Ok(method.into())
 }

@@ -19,6 +19,7 @@ use crate::inputs::grants::Referrer;
 use crate::policy::backend;
 use crate::policy::backend::values::{is_http_url, positive_duration};
 use crate::refusal::Refusal;
+use crate::risks::RiskKind;
 
 /// The longest time for which an admission is reused.
 const LONGEST_ADMISSION: Duration = Duration::from_secs(3600);
@@ -35,8 +36,13 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
         draft.refuse(format!("`external.forwardBody.maxSize` is too large: set it to {MAX_BODY} or less"));
     }
     if grpc.is_some() && wanted.on_failure == Some(ExternalFailure::Allow) {
-        let warning = "while the `grpc` service is down, clients can send the headers that it would set: do not let backends trust them";
-        draft.warnings.push(warning.into());
+        let fact = "while the `grpc` service is down, clients can send the headers that it would set";
+        draft.risk(
+            RiskKind::OptionalGrpcService,
+            "external.onFailure",
+            fact.into(),
+            "do not let backends trust them",
+        );
     }
     let sends_prefix =
         forward_body.as_ref().is_some_and(|body| body.on_larger == Some(LargerBody::SendPrefix));

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use postern_api::types::{ClaimsSettings, JwtSettings, Kind, OwnFilterSpec, SignatureAlgorithm};
 use postern_config::access::ProviderUrl;
-use postern_config::{ClaimsFilter, CredentialSource, Jwt, KeySource};
+use postern_config::{Audiences, ClaimsFilter, CredentialSource, Jwt, KeySource};
 
 use super::provider::check_url;
 use super::{Draft, authentication, each, headers, provider, secrets};
@@ -66,7 +66,11 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSett
     }
     Some(Jwt {
         provider: provider?,
-        audiences: wanted.audiences.clone(),
+        audiences: if wanted.accepts_any_audience() {
+            Audiences::Any
+        } else {
+            Audiences::Listed(wanted.audiences.clone())
+        },
         algorithms: algorithms?,
         types: types?,
         keys: keys?,

@@ -10,6 +10,7 @@ mod clients;
 mod external;
 mod headers;
 mod jwt;
+mod lifting;
 mod oidc;
 mod provider;
 mod requests;
@@ -31,7 +32,7 @@ use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Inputs, Memo};
 use crate::patterns;
 use crate::refusal::{Reason, Refusal, joined};
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 use crate::stage::{Context, OfObject};
 
 impl Policy for AccessPolicy {
@@ -74,9 +75,9 @@ pub(crate) struct TranslatedAccess {
     pub(crate) invalid: Option<Refusal>,
     /// Why references cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
-    /// What is valid, but may not do what its author expects.
+    /// What is valid, and can only refuse more than its author expects. What could admit more is a risk.
     pub(crate) warnings: Vec<String>,
-    /// The same with a field, wherever the policy is attached.
+    /// Its risks, wherever the policy is attached.
     pub(crate) risks: Vec<Risk>,
 }
 
@@ -105,6 +106,11 @@ impl<'i, 'a> Draft<'i, 'a> {
         result.map_err(|message| self.refuse(message)).ok()
     }
 
+    /// Records a risk of a field.
+    fn risk(&mut self, kind: RiskKind, field: &str, fact: String, hint: &'static str) {
+        self.risks.push(Risk { path: format!("spec.{field}"), fact, hint, kind });
+    }
+
     /// Makes the policy invalid.
     fn refuse(&mut self, message: String) {
         self.invalid.push(Reason::Invalid.because(message));
@@ -126,6 +132,7 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
         draft.refuse(format!("the policy cannot be read: {why}"));
     }
     check_targets(&mut draft, spec);
+    lifting::check(&mut draft, key, spec);
     let exempt = requests::exemptions(&mut draft, &spec.exempt);
     let service = spec.external.as_ref();
     let timeout =
@@ -153,7 +160,7 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
     let fault = invalid.as_ref().or(unresolved.as_ref());
     let sent = checks.external.iter().flat_map(config::ExternalCheck::request_headers);
     let has_header_patterns = sent.chain(&draft.written).any(|entry| header_list::prefix(entry).is_some());
-    let settings = config::AccessPolicy {
+    let mut settings = config::AccessPolicy {
         has_header_patterns,
         audits: spec.mode == Some(GuardMode::Audit),
         is_replaceable: spec.replaceable == Some(true),
@@ -167,7 +174,9 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
     let mut methods = spec.authentication.iter().flat_map(|methods| &methods.any_of);
     let cookie_domain = methods.find_map(|method| oidc::cookie_domain(method.oidc.as_ref()?));
     if invalid.is_none() && !key.is_converted() {
-        draft.risks.extend(patterns::of_access(&settings).into_iter().chain(variables::risks(spec)));
+        draft
+            .risks
+            .extend(patterns::settle_access(&mut settings, spec).into_iter().chain(variables::risks(spec)));
     }
     TranslatedAccess {
         settings: Arc::new(settings),
@@ -179,20 +188,30 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
     }
 }
 
-/// Refuses unknown fields in references, and checks of requests for routes that carry none.
-fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
-    if let Some(name) = spec.target_refs.iter().find_map(|it| it.unknown.keys().next()) {
-        draft.refuse(format!("the field `{name}` in `targetRefs` is not known: remove it"));
-    }
+/// Returns the checks of a policy that need HTTP requests.
+pub(crate) fn http_checks(spec: &AccessPolicySpec) -> impl Iterator<Item = &'static str> {
     let checks = [
         ("csrf", spec.csrf.is_some()),
         ("authentication", spec.authentication.is_some()),
         ("authorization", spec.authorization.is_some()),
         ("external", spec.external.is_some()),
     ];
+    checks.into_iter().filter_map(|(name, is_set)| is_set.then_some(name))
+}
+
+/// Returns whether a policy closes a TCP, TLS or UDP listener that it names.
+pub(crate) fn closes_layer4(spec: &AccessPolicySpec) -> bool {
+    spec.mode != Some(GuardMode::Audit) && http_checks(spec).next().is_some()
+}
+
+/// Refuses unknown fields in references, and checks of requests for routes that carry none.
+fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
+    if let Some(name) = spec.target_refs.iter().find_map(|it| it.unknown.keys().next()) {
+        draft.refuse(format!("the field `{name}` in `targetRefs` is not known: remove it"));
+    }
     let named = spec.target_refs.iter().map(|it| it.kind.as_str());
     let mut kinds = named.chain(spec.target_selectors.iter().map(|it| it.kind.as_str()));
-    if let Some((check, _)) = checks.into_iter().find(|(_, is_set)| *is_set)
+    if let Some(check) = http_checks(spec).next()
         && let Some(kind) = kinds.find(|kind| ["TCPRoute", "TLSRoute", "UDPRoute"].contains(kind))
     {
         draft.refuse(format!(

@@ -181,6 +181,9 @@ fn parameter(
 ) -> Result<(String, String), String> {
     match name.to_ascii_lowercase().as_str() {
         "scope" => Err(format!("`{field}.name` is `{name}`: use the field `scopes` instead")),
+        "max_age" if value.parse::<u64>().is_err() => {
+            Err(format!("`{field}.value` is `{value}`: use a number of seconds for `max_age`"))
+        }
         lower if RESERVED_PARAMETERS.contains(&lower) => {
             Err(format!("`{field}.name` is `{name}`, which the login itself controls: remove the parameter"))
         }

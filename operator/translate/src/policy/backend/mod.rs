@@ -20,6 +20,7 @@ use postern_config::{
 
 use self::health::CheckedBackend;
 use super::{AttachedPolicy, Merge, Policy, Scope, effective};
+use crate::filters::own::backend::FilterTls;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
@@ -39,7 +40,17 @@ pub(crate) fn resolve(
     from: Referrer<'_>,
     reference: &ObjectReference,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
-    let (key, own) = crate::backend::resolve(inputs, from, reference)?;
+    resolve_filtered(inputs, from, reference, None)
+}
+
+/// Does the same for a backendRef that may have a Backend filter.
+pub(crate) fn resolve_filtered(
+    inputs: &Inputs<'_>,
+    from: Referrer<'_>,
+    reference: &ObjectReference,
+    filter_tls: Option<&FilterTls>,
+) -> Result<(BackendKey, AppProtocol), Refusal> {
+    let (key, own) = crate::backend::resolve_filtered(inputs, from, reference, filter_tls)?;
     let policies = effective::<BackendPolicy>(inputs, &Scope::backend(inputs, &key));
     let protocol = inherited(&policies, BackendSetting::Protocol, protocol).map_or(own, |it| it.value);
     Ok((key, protocol))

@@ -236,14 +236,14 @@ impl RuleDraft<'_> {
         if self.matches.is_empty() {
             self.matches.push(RouteMatch::default());
         }
-        let backend = |reference: &ObjectReference| backend(inputs, route, reference);
+        let of_filter = |reference: &ObjectReference| backend(inputs, route, reference, None);
         let mut unresolved = Vec::new();
         let mut filters = |draft: &mut Self, filters: &[HttpFilter], position| {
             let context = Context {
                 position,
                 route: route.kind,
                 matches: &draft.matches,
-                backend: &backend,
+                backend: &of_filter,
                 extensions,
             };
             let translated = filters::translate(filters, &context);
@@ -268,7 +268,7 @@ impl RuleDraft<'_> {
             let (of_backend, others) =
                 BackendFilter::split(inputs, own_filters, &route.key.namespace, &wanted.filters);
             let filters = filters(&mut self, &others, Position::Backend);
-            let (target, protocol) = match backend(&wanted.reference) {
+            let (target, protocol) = match backend(inputs, route, &wanted.reference, of_backend) {
                 Ok((key, protocol)) => (Target::Backend(key), protocol),
                 Err(refusal) => {
                     let target = unresolved_target(inputs, route, &wanted.reference, &refusal);
@@ -347,8 +347,14 @@ fn backend(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
     reference: &ObjectReference,
+    filter: Option<&BackendFilter>,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
     let from = Referrer { kind: route.kind.as_str(), namespace: &route.key.namespace };
-    let (key, protocol) = policy::backend::resolve(inputs, from, reference)?;
+    let (key, protocol) = policy::backend::resolve_filtered(
+        inputs,
+        from,
+        reference,
+        filter.and_then(|filter| filter.tls.as_ref()),
+    )?;
     Ok((key, if route.kind == RouteKind::Grpc { AppProtocol::H2c } else { protocol }))
 }

@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use postern_api::types::AccessPolicySpec;
+use postern_api::types::{AccessPolicySpec, GuardMode};
 use postern_config::{
     Config, KeyPart, Listener, ListenerParts, ObjectKey, RateLimitPolicy, RequestAttribute,
 };
@@ -11,7 +11,7 @@ use super::findings::gateway_of;
 use crate::gateway::Gateways;
 use crate::inputs::targets::Target;
 use crate::plan::served_listeners;
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 use crate::route::RouteResults;
 use crate::route::rules::ServedRoute;
 use crate::stage::Context;
@@ -24,11 +24,18 @@ pub(super) struct AddressUse {
     favors_private: bool,
     /// Whether it applies to TCP, TLS and UDP too.
     covers_layer4: bool,
+    /// What becomes of it where the address is hidden by default.
+    if_hidden: RiskKind,
 }
 
 impl AddressUse {
     /// Returns those of an AccessPolicy.
     pub(super) fn of_access(spec: &AccessPolicySpec) -> impl Iterator<Item = Self> {
+        let refusing = if spec.mode == Some(GuardMode::Audit) {
+            RiskKind::ForeignAddress
+        } else {
+            RiskKind::HiddenAddress
+        };
         let lists = spec.addresses.as_ref().filter(|lists| {
             lists.allow.iter().flatten().chain(&lists.deny).any(|network| !network.ends_with("/0"))
         });
@@ -36,18 +43,29 @@ impl AddressUse {
             field: "addresses",
             favors_private: lists.allow.as_deref().is_some_and(has_private),
             covers_layer4: true,
+            if_hidden: refusing,
         });
         let trusted = (!spec.trusted_addresses.is_empty()).then(|| Self {
             field: "trustedAddresses",
             favors_private: has_private(&spec.trusted_addresses),
             covers_layer4: false,
+            if_hidden: RiskKind::HiddenExemption,
         });
         let mut allowed = spec.authorization.iter().flat_map(|rules| rules.allow.iter().flatten());
-        let rules = spec.rules().any(|rule| !rule.addresses.is_empty()).then(|| Self {
-            field: "authorization",
-            favors_private: allowed.any(|rule| has_private(&rule.addresses)),
-            covers_layer4: false,
-        });
+        let rules =
+            spec.rules().flat_map(|rule| &rule.addresses).any(|network| !network.ends_with("/0")).then(
+                || Self {
+                    field: "authorization",
+                    favors_private: allowed.any(|rule| has_private(&rule.addresses)),
+                    covers_layer4: spec.rules().any(|rule| {
+                        rule.claims.is_empty()
+                            && rule.methods.is_empty()
+                            && rule.paths.is_empty()
+                            && rule.headers.is_empty()
+                    }),
+                    if_hidden: refusing,
+                },
+            );
         lists.into_iter().chain(trusted).chain(rules)
     }
 
@@ -57,7 +75,9 @@ impl AddressUse {
         let is_used =
             limits.iter().any(|limit| limit.key.contains(&address) || !limit.exempt_addresses.is_empty());
         let favors_private = limits.iter().any(|limit| has_private(&limit.exempt_addresses));
-        is_used.then_some(Self { field: "limits", favors_private, covers_layer4: false })
+        let exempts = limits.iter().any(|limit| !limit.exempt_addresses.is_empty());
+        let if_hidden = if exempts { RiskKind::HiddenExemption } else { RiskKind::ForeignAddress };
+        is_used.then_some(Self { field: "limits", favors_private, covers_layer4: false, if_hidden })
     }
 
     /// Returns the risk, if a Gateway serves a target or its `section` on a listener that does not see its clients.
@@ -76,13 +96,17 @@ impl AddressUse {
         let served = (gateway, &*ours.plan.config);
         let hidden = causes
             .find(|hidden| self.is_affected(context, served, (target, section), hidden) == Some(true))?;
-        let effect = if self.favors_private {
-            "may take every client for one of a private network"
-        } else {
-            "cannot tell clients apart"
+        let kind = if hidden.is_unintended { self.if_hidden } else { RiskKind::ForeignAddress };
+        let effect = match kind {
+            RiskKind::HiddenAddress => {
+                "cannot tell clients apart, and the traffic that the policy covers there is refused"
+            }
+            RiskKind::HiddenExemption => "cannot tell clients apart, and exempts nobody",
+            _ if self.favors_private => "may take every client for one of a private network",
+            _ => "cannot tell clients apart",
         };
         let field = self.field;
-        Some(hidden.risk(gateway, format!("spec.{field}"), &format!("`{field}` {effect}")))
+        Some(Risk { kind, ..hidden.risk(gateway, format!("spec.{field}"), &format!("`{field}` {effect}")) })
     }
 
     /// Returns whether `hidden` affects a listener of the target; `None` if the Gateway does not serve the target.

@@ -123,11 +123,12 @@ impl Subject<'_, '_> {
         refusals.extend(not_attached(findings));
         refusals.extend(findings.iter().filter_map(|it| match it {
             Finding::Forbidden(message) => Some(Reason::NotAllowed.because(message)),
+            Finding::Risk(risk) if risk.kind.invalidates() => Some(Reason::Invalid.because(risk.to_string())),
             _ => None,
         }));
         let risks = findings.iter().filter_map(|finding| match finding {
             Finding::Warning(text) => Some(text.clone()),
-            Finding::Risk(risk) => Some(risk.to_string()),
+            Finding::Risk(risk) if !risk.kind.invalidates() => Some(risk.to_string()),
             _ => None,
         });
         let warning = |texts: Vec<String>| (!texts.is_empty()).then(|| texts.join("; "));

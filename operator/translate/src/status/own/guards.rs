@@ -12,10 +12,10 @@ use crate::gateway::Gateways;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::plan::access::layer4_levels;
 use crate::plan::{AccessPlans, served_listeners};
-use crate::policy::access::AccessPolicies;
+use crate::policy::access::{AccessPolicies, closes_layer4, http_checks};
 use crate::policy::{Attached, AttachedPolicy, Scope, levels, named_guards};
 use crate::refusal::{Reason, quoted, sentence};
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 use crate::route::RouteResults;
 use crate::route::rules::ServedRoute;
 use crate::stage::Context;
@@ -127,15 +127,15 @@ fn add(
         if attached.target == target {
             found.extend(policy.warnings.iter().cloned().map(Finding::Warning));
             found.extend(policy.risks.iter().cloned().map(Finding::Risk));
-            found.extend(
-                (traffic == Traffic::Layer4).then(|| skipped_checks(&policy.settings, target)).flatten(),
-            );
             if replaced_by.is_none() {
+                if traffic == Traffic::Layer4 && policy.settings.fault.is_none() {
+                    found.extend(without_http(attached, &policy.settings).map(Finding::Risk));
+                }
                 let spec = &attached.object.spec;
                 let replaces = guards.iter().any(|guard| guard.replaced_by == Some(&name));
                 let blind = AddressUse::of_access(spec)
                     .filter_map(|used| used.risk(context, gateway, target, attached.section));
-                let idle = (!spec.has_check() && !replaces).then(without_check);
+                let idle = (!spec.has_check() && !replaces && policy.invalid.is_none()).then(without_check);
                 let stops_renewals = traffic == Traffic::Challenges
                     && spec.exempt_acme_solvers.is_none()
                     && solvers::blocks(&policy.settings);
@@ -153,14 +153,13 @@ fn add(
     }
 }
 
-/// An API server drops a misspelled field, which can leave such a policy.
+/// The policy is valid, since it has one to replace on another listener or at another target.
 fn without_check() -> Risk {
     Risk {
         path: "spec".into(),
-        fact: "the policy has no check and replaces no other policy, so it admits every request".into(),
+        fact: "the policy has no check and replaces no other policy on some listeners, so it admits every request there".into(),
         hint: "add `addresses`, `csrf`, `authentication`, `authorization` or `external`, or correct the spelling of that field",
-        is_refused: false,
-        defeats_guard: false,
+        kind: RiskKind::NothingReplaced,
     }
 }
 
@@ -169,24 +168,34 @@ fn without_identity() -> Risk {
         path: "spec.authorization".into(),
         fact: "the rules name claims that no policy above this one verifies, so requests get 500".into(),
         hint: "add `authentication` to this policy, or enforce a login on every listener of its targets",
-        is_refused: true,
-        defeats_guard: false,
+        kind: RiskKind::NoIdentity,
     }
 }
 
-/// Returns a warning if a policy that covers listeners of layer 4 has checks that need HTTP. For a route, they make it invalid.
-fn skipped_checks(policy: &postern_config::AccessPolicy, target: &Target) -> Option<Finding> {
-    let all = [
-        ("csrf", policy.csrf.is_some()),
-        ("authentication", !policy.authentication.is_empty()),
-        ("authorization", policy.authorization.is_some()),
-        ("external", policy.external.is_some()),
-    ];
-    let checks = quoted(all.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name));
-    (!checks.is_empty()).then(|| {
-Finding::Risk(Risk { path: "spec".into(),
-            fact: format!("the policy covers TCP, TLS or UDP listeners of {target}, whose traffic is not subject to {checks}"),
-            hint: "only `addresses` applies there", is_refused: false, defeats_guard: false })
+/// Returns the risk of a policy that covers a listener of layer 4, if it has checks that need HTTP. For a route, they make it invalid.
+fn without_http(
+    attached: &AttachedPolicy<'_, AccessPolicy>,
+    settings: &postern_config::AccessPolicy,
+) -> Option<Risk> {
+    let (spec, target) = (&attached.object.spec, attached.target);
+    if let Some(listener) = attached.section.filter(|_| closes_layer4(spec)) {
+        let checks = quoted(http_checks(spec));
+        return Some(Risk {
+            path: "spec.targetRefs".into(),
+            fact: format!(
+                "{checks} cannot protect listener `{listener}` of {target}, which carries no HTTP requests, so its traffic is refused"
+            ),
+            hint: "target it with a policy that has only `addresses`",
+            kind: RiskKind::NoRequests,
+        });
+    }
+    let has_other_rules = settings.connection_rules() != settings.authorization;
+    let checks = quoted(http_checks(spec).filter(|check| *check != "authorization" || has_other_rules));
+    (!checks.is_empty()).then(|| Risk {
+        path: "spec".into(),
+        fact: format!("the policy covers TCP, TLS or UDP listeners of {target}, whose traffic is not subject to {checks}"),
+        hint: "only `addresses`, and rules that have only addresses, apply there",
+        kind: RiskKind::SkippedChecks,
     })
 }
 

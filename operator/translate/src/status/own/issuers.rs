@@ -2,7 +2,7 @@
 
 use postern_api::types::{AccessPolicySpec, ExternalFailure};
 
-use crate::risks::Risk;
+use crate::risks::{Risk, RiskKind};
 
 /// Issuers that all customers of a provider share, without the scheme and a trailing slash. Those of one tenant have other URLs.
 const PUBLIC_ISSUERS: &[&str] = &[
@@ -68,7 +68,7 @@ pub(super) fn risks(spec: &AccessPolicySpec) -> Vec<Risk> {
             fact: format!("anyone can get an account at the issuer `{issuer}`, and the policy admits all of its accounts"),
             hint: "give every rule of `authorization.allow` a condition on a claim that names your users, such as `hd`, `email` or \
                    `repository`",
-            is_refused: false, defeats_guard: false,
+            kind: RiskKind::PublicIssuer,
         })
     });
     risks.collect()

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::mem::discriminant;
 
-use postern_config::access::header_list::covers;
 use postern_config::{
     BackendKey, Filter, HeaderMatch, Hostname, PathMatch, Protocol, RequestRedirect, RouteMatch, Scheme,
     ValueMatch,
@@ -13,21 +12,10 @@ use postern_config::{
 use super::assign;
 use super::ways::{Check, Way, Ways, path_text};
 use crate::patterns;
-use crate::risks::{ObjectRisk, Risk};
+use crate::risks::{ObjectRisk, Risk, RiskKind};
 
 /// The most pairs of matches that are compared for one route. A match counts once for each listener and hostname.
 const MAX_PAIRS: usize = 16_384;
-
-/// The kinds of risks. A rule has at most one of each at a Gateway.
-#[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
-enum Kind {
-    Bypass,
-    PassedHeader,
-    MatchedHeader,
-    Cleartext,
-    Loop,
-    Pattern,
-}
 
 /// A way with its route.
 #[derive(Clone, Copy)]
@@ -42,25 +30,26 @@ type Entry<'a> = (Option<&'a Hostname>, &'a RouteMatch);
 /// Returns the risks of a route. Its rules are compared with each other, and with those of `others`.
 pub(super) fn risks(route: &Ways, others: &[&Ways]) -> Vec<ObjectRisk> {
     let mut found = BTreeMap::new();
-    let mut add = |rule: Rule<'_>, kind: Kind, risk: Option<Risk>| {
+    // A rule has at most one risk of each kind at a Gateway.
+    let mut add = |rule: Rule<'_>, risk: Option<Risk>| {
         if let Some(risk) = risk {
-            found.entry((rule.way.gateway.clone(), rule.way.rule().index, kind)).or_insert(risk);
+            found.entry((rule.way.gateway.clone(), rule.way.rule().index, risk.kind)).or_insert(risk);
         }
     };
     let is_ingress = |route: &Ways| route.name.key.is_converted();
     for rule in Rule::all(route).filter(|_| !is_ingress(route)) {
-        add(rule, Kind::Pattern, rule.pattern());
-        add(rule, Kind::Loop, rule.redirect_loop());
-        add(rule, Kind::MatchedHeader, rule.matched_header());
+        add(rule, rule.pattern());
+        add(rule, rule.redirect_loop());
+        add(rule, rule.matched_header());
     }
+    Rule::all(route).for_each(|rule| add(rule, rule.unwritten_header()));
     // A second Ingress is the only way to exempt a path from the annotations of the first.
     let others = [route]
         .into_iter()
         .chain(others.iter().copied())
         .filter(|other| !is_ingress(route) || !is_ingress(other));
-    let others = others
-        .flat_map(Rule::all)
-        .filter(|Rule { way, .. }| !way.checks.is_empty() || !way.route_headers.is_empty() || way.upgrades());
+    let others =
+        others.flat_map(Rule::all).filter(|Rule { way, .. }| !way.checks.is_empty() || way.upgrades());
     let pairs = others
         .flat_map(|other| Rule::all(route).filter(|rule| rule.way.forwards()).map(move |rule| (rule, other)));
     let mut work = 0;
@@ -69,10 +58,9 @@ pub(super) fn risks(route: &Ways, others: &[&Ways]) -> Vec<ObjectRisk> {
         if work > MAX_PAIRS {
             break;
         }
-        add(rule, Kind::Bypass, rule.bypass(other));
+        add(rule, rule.bypass(other));
         if !is_ingress(route) {
-            add(rule, Kind::PassedHeader, rule.passed_header(other));
-            add(rule, Kind::Cleartext, rule.cleartext(other));
+            add(rule, rule.cleartext(other));
         }
     }
     let name = &route.name;
@@ -108,23 +96,17 @@ impl<'a> Rule<'a> {
     }
 
     /// Returns a risk whose fact continues the name of the rule.
-    fn risk(self, predicate: &str, hint: &'static str) -> Risk {
+    fn risk(self, kind: RiskKind, predicate: &str, hint: &'static str) -> Risk {
         let index = self.way.rule().index;
         let subject =
             self.route.name.key.ingress().map_or_else(|| format!("rule {index}"), |_| "a path".into());
-        Risk {
-            path: format!("spec.rules[{index}]"),
-            fact: format!("{subject} {predicate}"),
-            hint,
-            is_refused: false,
-            defeats_guard: false,
-        }
+        Risk { path: format!("spec.rules[{index}]"), fact: format!("{subject} {predicate}"), hint, kind }
     }
 
     /// Finds a condition that matches less than it seems to.
     fn pattern(self) -> Option<Risk> {
         let found = patterns::of_rule(&self.way.rule().matches, self.way.filters())?;
-        Some(self.risk(&found.predicate, found.hint))
+        Some(self.risk(RiskKind::NarrowPattern, &found.predicate, found.hint))
     }
 
     /// Finds a redirect to HTTPS on a listener that already speaks it.
@@ -151,6 +133,7 @@ impl<'a> Rule<'a> {
             && way.filters().any(leads_back);
         loops.then(|| {
             self.risk(
+                RiskKind::RedirectLoop,
                 &format!(
                     "redirects the HTTPS requests of listener `{}` to themselves, in a loop",
                     way.place().1
@@ -168,7 +151,19 @@ impl<'a> Rule<'a> {
         );
         let hint =
             "use `authorization` in the policy, or write the header with a `claims` filter of the listener";
-        Some(Risk { is_refused: true, ..self.risk(&predicate, hint) })
+        Some(self.risk(RiskKind::MatchedHeader, &predicate, hint))
+    }
+
+    /// Finds a policy with a rule on a header that another policy writes only later.
+    fn unwritten_header(self) -> Option<Risk> {
+        let (reader, obstacle) = self.way.early_reader.as_ref()?;
+        Some(self.risk(
+            RiskKind::UnwrittenHeader,
+            &format!(
+                "responds with 500 to the requests that AccessPolicy `{reader}` covers, in which {obstacle}"
+            ),
+            "move that rule into a policy with `additive: true` and the targets of the writer",
+        ))
     }
 
     /// Returns how a message names a backend that the rule reaches.
@@ -182,24 +177,6 @@ impl<'a> Rule<'a> {
         self.way
             .reached()
             .find(|mine| other.way.backends().any(|theirs| theirs.without_filter() == mine.without_filter()))
-    }
-
-    /// Finds a header that a backend trusts because of another rule's policy, and that clients can send through this rule.
-    fn passed_header(self, other: Self) -> Option<Risk> {
-        let (header, policy) =
-            other.way.route_headers.iter().find(|(header, _)| !self.replaces_header(header))?;
-        let backend = self.name_of(self.common_backend(other).or_else(|| other.common_backend(self))?);
-        Some(self.risk(
-            &format!("passes a client's own `{header}` to {backend}, which also gets that header from AccessPolicy `{policy}`"),
-            "remove the header with a RequestHeaderModifier, or let the policy target this rule too and `exempt` its paths",
-        ))
-    }
-
-    fn replaces_header(self, name: &str) -> bool {
-        let mut written =
-            self.way.route_headers.iter().map(|(header, _)| header).chain(&self.way.listener_headers);
-        written.any(|written| covers(written, name))
-            || self.way.filters().any(|filter| filter.replaces_header(name))
     }
 
     /// Finds that the rule precedes a redirect to HTTPS on a listener that its route does not ask for by name.
@@ -218,6 +195,7 @@ impl<'a> Rule<'a> {
             && self.entries().any(beats);
         is_cleartext.then(|| {
             self.risk(
+                RiskKind::Cleartext,
                 &format!("serves cleartext on listener `{}`, because it takes precedence over the redirect to HTTPS in {redirect}", self.way.place().1),
                 "name the listeners of this route with `sectionName` in `parentRefs`",
             )
@@ -235,12 +213,17 @@ impl<'a> Rule<'a> {
             _ => "protect both in the same way",
         };
         if self.takes_requests(protected) {
-            return Some(self.risk(&format!("takes requests of {protected} without {check}"), hint));
+            return Some(self.risk(
+                RiskKind::Bypass,
+                &format!("takes requests of {protected} without {check}"),
+                hint,
+            ));
         }
         let backend =
             self.name_of(self.common_backend(protected).filter(|_| !self.is_public_part(protected))?);
         let listener = self.way.place().1;
         Some(self.risk(
+            RiskKind::Bypass,
             &format!(
                 "reaches {backend} on listener `{listener}` without {check}, which protects it in {protected}"
             ),
@@ -291,7 +274,7 @@ impl<'a> Rule<'a> {
             rule.way.rule().index == protected.way.rule().index && rule.way.place() == self.way.place()
         };
         let Some(protected) =
-            Rule::all(protected.route).find(is_here).filter(|here| self.lacking(*here).is_some())
+            Rule::all(protected.route).filter(is_here).find(|here| self.lacking(*here).is_some())
         else {
             return false;
         };

@@ -22,7 +22,6 @@ const MAX_TOPICS: usize = 512;
 #[derive(Hash)]
 enum Topic<'a> {
     Backend(&'a BackendKey),
-    TrustedHeaders(&'a BackendKey),
     Path((&'a ObjectKey, &'a str), Option<Hostname>, &'a str),
     Redirect((&'a ObjectKey, &'a str), Option<Hostname>),
 }
@@ -115,10 +114,9 @@ impl Index {
 fn offers(ways: &Ways) -> Vec<(Digest, Strength)> {
     digests(ways.all.iter().flat_map(|way| {
         let guarded = (!way.checks.is_empty()).then(|| targets(way, way.backends())).into_iter().flatten();
-        let trusting = way.reached().filter(|_| !way.route_headers.is_empty()).map(Topic::TrustedHeaders);
         let redirects =
             way.hostnames().filter(|_| way.upgrades()).map(|own| Topic::Redirect(way.place(), own.cloned()));
-        guarded.chain(trusting.chain(redirects).map(|topic| (topic, 1)))
+        guarded.chain(redirects.map(|topic| (topic, 1)))
     }))
 }
 
@@ -129,11 +127,7 @@ fn questions(ways: &Ways) -> Vec<(Digest, Strength)> {
         let covering = cleartext
             .flat_map(|own| own.into_iter().flat_map(wildcards_above).map(Some).chain([own.cloned(), None]));
         let redirects = covering.map(|hostname| Topic::Redirect(way.place(), hostname));
-        way.reached()
-            .map(Topic::TrustedHeaders)
-            .chain(redirects)
-            .map(|topic| (topic, 0))
-            .chain(targets(way, way.reached()))
+        redirects.map(|topic| (topic, 0)).chain(targets(way, way.reached()))
     }))
 }
 
@@ -157,7 +151,6 @@ fn digests<'a>(topics: impl Iterator<Item = (Topic<'a>, Strength)>) -> Vec<(Dige
         // A filter changes the connections to a backend, not who gets the requests.
         match topic {
             Topic::Backend(key) => Topic::Backend(&key.without_filter()).hash(&mut hasher),
-            Topic::TrustedHeaders(key) => Topic::TrustedHeaders(&key.without_filter()).hash(&mut hasher),
             other => other.hash(&mut hasher),
         }
         (hasher.finish(), strength)

@@ -12,13 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_api::types::RouteStatus;
-use postern_config::{BackendKey, Config, ObjectKey, RouteName, RouteRule, SharedMap};
+use postern_config::{Config, ObjectKey, RouteName, SharedMap};
 
 use self::index::Index;
-use self::ways::{Ways, relevant_parts};
+use self::ways::{Ways, changes_risks};
 use super::marked::Marked;
 use crate::conditions::add_warning;
 use crate::inputs::{Changes, Inputs};
+use crate::plan::changed_routes;
 use crate::refusal::{Reason, sentence};
 use crate::risks::{ObjectRisk, Risk, Risks};
 use crate::route::RouteResults;
@@ -66,7 +67,7 @@ impl RouteRisks {
         let mut outdated = BTreeSet::from_iter(translated.keys());
         for change in before.changes(&self.plans) {
             let [old, new] = [change.old, change.new].map(|plan| plan.map_or(&empty, |plan| &*plan.config));
-            outdated.extend(changed_routes(old, new));
+            outdated.extend(changed_routes(old, new, changes_risks));
         }
         if !self.has_routes && translated.made.iter().any(|name| !name.key.is_converted()) {
             self.has_routes = true;
@@ -146,26 +147,4 @@ pub(super) fn assign(kind: &'static str, key: &ObjectKey, gateway: &ObjectKey, r
         },
         None => ObjectRisk { kind, object: key.clone(), gateway, risk },
     }
-}
-
-/// Returns the routes that differ between two configurations, themselves or in their listeners, policies or standbys.
-fn changed_routes<'c>(old: &'c Config, new: &'c Config) -> Vec<&'c RouteName> {
-    let mut changed = Vec::from_iter(old.routes.changed_keys(&new.routes));
-    // A policy comes and goes only with a change of the routes or listeners that name it.
-    let mut edited =
-        old.access_policies.changes(&new.access_policies).filter_map(|change| change.old.zip(change.new));
-    let concerns_all = edited.any(|(old, new)| relevant_parts(old) != relevant_parts(new));
-    let listeners = BTreeSet::from_iter(old.listeners.changed_keys(&new.listeners));
-    let fallback = |config: &'c Config, key: &BackendKey| config.backend_settings.get(key)?.fallback.as_ref();
-    let mut backends = BTreeSet::from_iter(old.backend_settings.changed_keys(&new.backend_settings));
-    backends.retain(|key| fallback(old, key) != fallback(new, key));
-    if concerns_all || !listeners.is_empty() || !backends.is_empty() {
-        let concerned = new.routes.iter().filter(|(_, route)| {
-            concerns_all
-                || route.attachments.iter().any(|attachment| listeners.contains(&attachment.listener))
-                || route.rules.iter().flat_map(RouteRule::backends).any(|key| backends.contains(key))
-        });
-        changed.extend(concerned.map(|(name, _)| name));
-    }
-    changed
 }

@@ -5,7 +5,7 @@ use postern_config::{AccessPolicy, Config, Exemption, Listener, PathMatch, Proto
 
 use super::assign;
 use super::checks::covers_path;
-use crate::risks::{ObjectRisk, Risk};
+use crate::risks::{ObjectRisk, Risk, RiskKind};
 use crate::route::RouteResults;
 use crate::stage::Context;
 
@@ -52,8 +52,7 @@ pub(in crate::status) fn of_policy() -> Risk {
             "the policy also covers ACME challenges below `{CHALLENGES}`, which can stop the renewal of certificates"
         ),
         hint: "set `exemptACMESolvers: true`, or `false` if no certificate relies on HTTP-01",
-        is_refused: false,
-        defeats_guard: false,
+        kind: RiskKind::BlockedChallenges,
     }
 }
 
@@ -73,7 +72,7 @@ let stops = if acme::is_plain_solver(route) { blocks } else { guards_challenges 
             path: "spec.rules".into(),
             fact: format!("AccessPolicy `{policy}` covers this solver for `{CHALLENGES}`, so its certificate may not be issued"),
             hint: "set `exemptACMESolvers: true` in the policy, and use no filters in the solver",
-            is_refused: false, defeats_guard: false,
+            kind: RiskKind::BlockedChallenges,
         };
         Some(assign(name.kind.as_str(), &name.key, gateway, risk))
     });

@@ -1,11 +1,14 @@
 //! The ways that requests take through a route, each with the checks that they pass.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
-use postern_compare::protection::{self, Place, can_refuse, requires_token};
+use postern_compare::protection::{self, Place, can_refuse, is_check, requires_token};
+use postern_config::access::Obstacle;
 use postern_config::routing::{HostnameRank, PathRank, Rank};
 use postern_config::{
     AccessPolicy, BackendKey, BackendRef, Config, Filter, Hostname, Listener, ObjectKey, PathMatch,
@@ -27,7 +30,7 @@ pub(super) struct Ways {
     pub(super) all: Vec<Way>,
 }
 
-/// A rule on one listener.
+/// A rule on one listener, or one of its backendRefs if those have guards of their own.
 #[derive(Debug, PartialEq)]
 pub(super) struct Way {
     pub(super) gateway: ObjectKey,
@@ -35,18 +38,18 @@ pub(super) struct Way {
     route: Arc<Route>,
     /// The positions of the attachment and of the rule in `route`.
     position: (usize, usize),
+    /// The positions of its backendRefs.
+    references: Range<usize>,
     /// The standbys of its backends.
     standbys: Vec<BackendKey>,
     /// What can keep a client out. It is sorted, and has no duplicates.
     pub(super) checks: Vec<Check>,
     /// Whether a policy replaces another here, so that weaker checks are intended.
     pub(super) replaces: bool,
-    /// The headers that policies remove before the rule is selected. Like those below, they may end with `*`.
-    pub(super) listener_headers: Vec<String>,
-    /// The headers that the policies of the route write, each with its policy.
-    pub(super) route_headers: Vec<(String, PolicyName)>,
-    /// One of those that the rule matches, which closes it.
+    /// A header that the rule matches and its own policy writes, which closes it.
     pub(super) matched_header: Option<(String, PolicyName)>,
+    /// A policy that reads a header before it is written, with that obstacle in words.
+    pub(super) early_reader: Option<(PolicyName, String)>,
 }
 
 /// The name of something that can keep a client out.
@@ -82,8 +85,15 @@ impl fmt::Display for Check {
     }
 }
 
-/// Returns all that the risks of routes take from a policy.
-pub(super) fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
+/// Returns whether an edit of a policy can change the risks of routes.
+pub(super) fn changes_risks(old: &AccessPolicy, new: &AccessPolicy) -> bool {
+    relevant_parts(old) != relevant_parts(new)
+        || !old.header_conditions().eq(new.header_conditions())
+        || old.header_conditions().any(|header| old.refuses_senders(header) != new.refuses_senders(header))
+}
+
+/// Returns the rest of what the risks of routes take from a policy.
+fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
     let effects = [
         policy.audits,
         policy.is_replaceable,
@@ -113,7 +123,12 @@ impl Ways {
         let ways = served.flat_map(|(gateway, config, route)| {
             let positions = (0..route.attachments.len())
                 .flat_map(|attachment| (0..route.rules.len()).map(move |rule| (attachment, rule)));
-            positions.filter_map(move |position| Way::new(gateway, config, name, route, position))
+            positions.flat_map(move |position| {
+                let parts = alike_references(&route.rules[position.1]).into_iter();
+                parts.filter_map(move |references| {
+                    Way::new(gateway, config, name, route, position, references)
+                })
+            })
         });
         let mut all = Vec::from_iter(ways.take(MAX_WAYS));
         all.shrink_to_fit();
@@ -143,6 +158,18 @@ impl Ways {
     }
 }
 
+/// Returns the positions of the backendRefs of a rule, in groups that have the same guards.
+fn alike_references(rule: &RouteRule) -> Vec<Range<usize>> {
+    let backends = match &rule.action {
+        RuleAction::Forward { backends, .. } => &backends[..],
+        RuleAction::Fail(_) => &[],
+    };
+    if backends.iter().flat_map(|backend| &backend.filters).any(is_check) {
+        return (0..backends.len()).map(|index| index..index + 1).collect();
+    }
+    std::iter::once(0..backends.len()).collect()
+}
+
 fn path_rank(path: &PathMatch) -> PathRank<'_> {
     match (path, path_text(path)) {
         (PathMatch::Exact(_), text) => PathRank::Exact(text),
@@ -168,6 +195,7 @@ impl Way {
         name: &RouteName,
         route: &Arc<Route>,
         position: (usize, usize),
+        references: Range<usize>,
     ) -> Option<Self> {
         let listener = config.listeners.get(&route.attachments[position.0].listener)?;
         if listener.filters.iter().any(ends_request) {
@@ -178,30 +206,32 @@ impl Way {
             listener: listener.clone(),
             route: route.clone(),
             position,
+            references,
             standbys: Vec::new(),
             checks: Vec::new(),
             replaces: false,
-            listener_headers: Vec::new(),
-            route_headers: Vec::new(),
             matched_header: None,
+            early_reader: None,
         };
-        let rule = &route.rules[position.1];
+        let mut rule = Cow::Borrowed(&route.rules[position.1]);
+        if matches!(&rule.action, RuleAction::Forward { backends, .. } if backends.len() > way.references.len())
+            && let RuleAction::Forward { backends, .. } = &mut rule.to_mut().action
+        {
+            *backends = way.action().1.to_vec();
+        }
+        let rule = &*rule;
         let place = Place::of_rule(config, way.place().1, Some((name, rule)))?;
         if let Err(Unmet::MatchesWritten { policy, header }) = place.guards {
             way.matched_header = Some((header.into(), policy.clone()));
         }
+        way.early_reader = place.enforced().find_map(|guard| match guard.obstacle? {
+            obstacle @ Obstacle::UnwrittenHeader { .. } => Some((guard.name.clone(), obstacle.to_string())),
+            Obstacle::HiddenClients | Obstacle::NoRequests => None,
+        });
         // All backendRefs count, so that the warnings do not depend on TrafficPolicies.
         let place =
             Place { guards: config.guards(&listener.guards, &rule.guards), overrules_weights: true, ..place };
-        for guard in place.guards.as_ref().ok()? {
-            way.replaces |= guard.replaced_by.is_some();
-            let written = guard.policy.written_headers.iter().cloned();
-            if listener.guards.levels.iter().any(|level| level.contains(guard.name)) {
-                way.listener_headers.extend(written);
-            } else {
-                way.route_headers.extend(written.map(|header| (header, guard.name.clone())));
-            }
-        }
+        way.replaces = place.guards.as_ref().ok()?.iter().any(|guard| guard.replaced_by.is_some());
         way.checks.extend(BTreeSet::from_iter(place.checks().into_iter().filter_map(Check::new)));
         way.standbys =
             way.references().iter().filter_map(|backend| config.standby_of(backend)).cloned().collect();
@@ -233,7 +263,7 @@ impl Way {
 
     fn action(&self) -> (&[Filter], &[BackendRef]) {
         match &self.rule().action {
-            RuleAction::Forward { filters, backends, .. } => (filters, backends),
+            RuleAction::Forward { filters, backends, .. } => (filters, &backends[self.references.clone()]),
             RuleAction::Fail(_) => (&[], &[]),
         }
     }

@@ -4,6 +4,7 @@ mod alike;
 mod built_in;
 mod changes;
 mod cleartext;
+mod defaults;
 mod drop_in;
 mod hosts;
 mod mistakes;

@@ -328,7 +328,7 @@ fn only_the_annotation_chooses_the_protocol() {
             _ => false,
         })
     };
-    for name in ["grpc", "kubernetes.io/h2c", "kubernetes.io/wss", "example.com/own"] {
+    for name in ["grpc", "https", "kubernetes.io/h2c", "kubernetes.io/wss", "example.com/own"] {
         assert_served(&with(name, &[]), "");
         assert!(!has_http2(&with(name, &[])), "{name}");
         assert!(has_http2(&with(name, &[("backend-protocol", "GRPC")])), "{name}");
@@ -338,6 +338,8 @@ fn only_the_annotation_chooses_the_protocol() {
     assert_served(&annotated, "appProtocol");
     assert_closed(&with("postern.dev/proxy-v3", &[]));
     assert_closed(&without_switch(with("kubernetes.io/wss", &[])));
+    assert_closed(&without_switch(with("https", &[])));
+    assert_served(&without_switch(with("https", &[("backend-protocol", "HTTPS")])), "");
 }
 
 #[test]

@@ -21,7 +21,7 @@ const CORE: [(&str, &str); 6] = [
     ("Namespace", "namespaces"),
     ("ServiceAccount", "serviceaccounts"),
 ];
-const OTHERS: [(&str, &str, &str); 22] = [
+const OTHERS: [(&str, &str, &str); 23] = [
     ("apiextensions.k8s.io/v1", "CustomResourceDefinition", "customresourcedefinitions"),
     ("apps/v1", "DaemonSet", "daemonsets"),
     ("apps/v1", "Deployment", "deployments"),
@@ -31,6 +31,7 @@ const OTHERS: [(&str, &str, &str); 22] = [
     ("coordination.k8s.io/v1", "Lease", "leases"),
     ("events.k8s.io/v1", "Event", "events"),
     ("gateway.networking.x-k8s.io/v1alpha1", "XBackend", "xbackends"),
+    ("gateway.envoyproxy.io/v1alpha1", "SecurityPolicy", "securitypolicies"),
     ("multicluster.x-k8s.io/v1alpha1", "ServiceImport", "serviceimports"),
     ("networking.k8s.io/v1", "Ingress", "ingresses"),
     ("networking.k8s.io/v1", "IngressClass", "ingressclasses"),

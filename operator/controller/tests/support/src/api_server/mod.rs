@@ -121,6 +121,11 @@ impl Cluster {
         };
     }
 
+    /// Lets discovery list the SecurityPolicies of Envoy Gateway.
+    pub fn install_envoy_gateway(&self) {
+        self.state().has_envoy_gateway = true;
+    }
+
     /// Serves a kind of the Gateway API, by its plural, in this API version alone, as the CRDs of another bundle do.
     pub fn serve_only(&self, plural: &'static str, api_version: &'static str) {
         let mut state = self.state();

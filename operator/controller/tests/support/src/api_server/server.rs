@@ -51,6 +51,8 @@ pub struct State {
     pub(super) is_down: bool,
     /// See [`super::Cluster::serve_crds`].
     pub(super) has_crds: bool,
+    /// See [`super::Cluster::install_envoy_gateway`].
+    pub(super) has_envoy_gateway: bool,
 }
 
 /// What another writer does to an object.
@@ -61,6 +63,9 @@ impl State {
     pub(super) fn respond(&mut self, method: &Method, path: &str, query: &str, body: Value) -> Answer {
         if self.is_down {
             return failure(StatusCode::SERVICE_UNAVAILABLE, "down");
+        }
+        if path == "/apis" {
+            return self.groups();
         }
         let mut segments: Vec<&str> = path.trim_start_matches('/').split('/').skip(1).collect();
         let versioned = if path.starts_with("/apis/") { 2 } else { 1 };
@@ -268,6 +273,14 @@ impl State {
         let items = objects.into_values().filter(|object| !managed_only || is_managed(object));
         ok(&json!({ "apiVersion": "v1", "kind": "List", "items": Vec::from_iter(items),
             "metadata": { "resourceVersion": version.to_string() } }))
+    }
+
+    /// Lists the group of Envoy Gateway, if it is installed. The operator asks for the other groups by name.
+    fn groups(&self) -> Answer {
+        let version = json!({ "groupVersion": "gateway.envoyproxy.io/v1alpha1", "version": "v1alpha1" });
+        let group =
+            self.has_envoy_gateway.then(|| json!({ "name": "gateway.envoyproxy.io", "versions": [version] }));
+        ok(&json!({ "apiVersion": "v1", "kind": "APIGroupList", "groups": Vec::from_iter(group) }))
     }
 
     fn discover(&self, api_version: &str) -> Answer {

@@ -105,7 +105,7 @@ pub(super) fn follow(
         spec = named.as_ref().and_then(|named| cluster.service(named));
         match named.filter(|_| is_certain || spec.is_some()) {
             Some(named) => key = named,
-            None => return Some((Place::Host(host), port)),
+            None => return Some((Place::Host(host.trim_end_matches('.').into()), port)),
         }
     }
     Some((Place::Service(key), port))

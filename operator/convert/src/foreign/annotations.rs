@@ -1,0 +1,56 @@
+//! The annotations of Gateways, routes and Services that other implementations act on.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+
+use super::IGNORE;
+use crate::ingress_nginx::is_foreign_guard;
+
+/// The prefixes of annotations that configure another proxy, with its name. Only Kong reads them on the Services of a Gateway.
+const VENDORS: [(&str, &str); 11] = [
+    ("alb.ingress.kubernetes.io/", "the AWS Load Balancer Controller"),
+    ("haproxy.org/", "HAProxy"),
+    ("k8s.apisix.apache.org/", "APISIX"),
+    ("konghq.com/", KONG),
+    ("networking.gke.io/certmap", "GKE"),
+    ("networking.istio.io/", "Istio"),
+    ("nginx.com/", "NGINX"),
+    ("nginx.ingress.kubernetes.io/", "ingress-nginx"),
+    ("nginx.org/", "NGINX"),
+    ("projectcontour.io/", "Contour"),
+    ("traefik.ingress.kubernetes.io/", "Traefik"),
+];
+const KONG: &str = "Kong";
+
+/// An annotation that Postern does not apply.
+pub struct Annotation<'a> {
+    /// With its prefix.
+    pub name: &'a str,
+    /// The implementation that reads it.
+    pub vendor: &'static str,
+    /// Whether it may keep requests out.
+    pub is_guard: bool,
+}
+
+impl<'a> Annotation<'a> {
+    /// Reads an annotation of an object of this kind. Returns `None` if no other implementation acts on it there.
+    pub fn new(kind: &str, name: &'a str, value: &str) -> Option<Self> {
+        let (_, vendor) = *VENDORS.iter().find(|(prefix, _)| name.starts_with(prefix))?;
+        if kind.starts_with("Service") && vendor != KONG {
+            return None;
+        }
+        Some(Self { name, vendor, is_guard: is_foreign_guard(name, value) })
+    }
+}
+
+/// Returns those of an object, unless it says that Postern does not need them.
+pub fn of<'a>(kind: &'a str, object: &'a ObjectMeta) -> impl Iterator<Item = Annotation<'a>> {
+    let all = object.annotations.iter().filter(|all| !are_ignored(all)).flatten();
+    all.filter_map(move |(name, value)| Annotation::new(kind, name, value))
+}
+
+/// Returns whether these annotations say that Postern does not need those of other implementations.
+pub fn are_ignored(all: &BTreeMap<String, String>) -> bool {
+    all.get(IGNORE).is_some_and(|value| value == "true")
+}

@@ -1,0 +1,84 @@
+//! The kinds of findings.
+
+use postern_translate::listed_kinds;
+
+listed_kinds! {
+    /// What a finding is about. `operator/tests/cli/access/verdicts` has the verdict on each kind: whether it can admit a request,
+    /// and if so, what refuses that request or why it is served.
+    FindingKind {
+        /// A risk that translation has found.
+        Risk,
+        /// A condition or an Event that reports a problem.
+        Status,
+        /// The target of a guard does not exist.
+        MissingTarget,
+        /// Another definition replaces a guard or a protected route.
+        SecondDefinition,
+        /// A guard of another implementation.
+        ForeignGuard,
+        /// A rule requires a policy that is not in force.
+        UnmetRequirement,
+        /// An exemption or a trusted network holds for nearly all requests.
+        WideExemption,
+        /// An exempt host reaches the routes of other hosts.
+        ExemptHost,
+        /// A listener does not verify certificates with the CA of a policy.
+        OtherAuthority,
+        /// Clients send credentials in cleartext.
+        CleartextCredentials,
+        /// TCP, TLS or UDP listeners skip checks of a policy.
+        SkippedChecks,
+        /// A policy reads a header before another policy has written it.
+        UnwrittenHeader,
+        /// A policy refuses everyone for whom another one writes a header.
+        DeniedIdentity,
+        /// A policy reads a credential that another one at its level replaces.
+        ReplacedCredential,
+        /// A login gives way to a policy that identifies nobody.
+        LiftedLogin,
+        /// A login cannot be completed.
+        BrokenLogin,
+        /// A policy names no audience for tokens.
+        NoAudience,
+        /// An allowed network lies within a denied one.
+        OverruledDenial,
+        /// A service sees only the beginning of a body.
+        UncheckedBody,
+        /// Clients pass while a login service is down.
+        OptionalLogin,
+        /// An admission is reused for other paths.
+        ReusedAdmission,
+        /// An ExternalAuth filter lists no response headers.
+        UnlistedHeaders,
+        /// A rule removes a client's header that its backend trusts.
+        RemovedIdentity,
+        /// A Gateway relies on a default that decides which clients pass.
+        DecidingDefault,
+        /// A limit counts each connection separately.
+        LimitByPort,
+        /// A limit counts clients together, or has a field without effect.
+        CoarseLimit,
+        /// A backend's certificate is not verified.
+        UnverifiedBackend,
+        /// A standby gets requests without the checks of its own rules.
+        ExposedStandby,
+        /// A cache shares responses that state no lifetime.
+        SharedResponses,
+        /// A key of ingress-nginx's ConfigMap is not applied.
+        UnappliedKey,
+        /// Another namespace gets the ACME challenges below a wildcard host.
+        LostChallenges,
+        /// No request reaches a rule, a match or a hostname.
+        Unreached,
+        /// Only age or name decides between two routes.
+        Tie,
+        /// A rule has no backend.
+        NoBackend,
+        /// No certificate of a listener covers a host.
+        UncoveredHost,
+        /// An object or a setting has no effect, or could be simpler.
+        NoEffect,
+        /// A setting has an effect on responses that is easy to overlook.
+        SideEffect,
+    }
+}

@@ -1,0 +1,122 @@
+//! Who may reach a Gateway. On a cluster its Service sees to that, and here its sockets have to.
+
+use std::io;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
+
+use postern_config::{ObjectKey, Port};
+use postern_translate::Plan;
+use postern_translate::api::{GatewayAddress, ServiceKind};
+use postern_translate::workload::Wanted;
+
+use crate::output::notice::Notice;
+
+/// Stands for all addresses of IPv4 and IPv6.
+const EVERYWHERE: IpAddr = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
+/// Stands for an address of the cluster: only neighbors reach it.
+const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
+
+/// What the manifests say about the way to a Gateway.
+#[derive(Debug)]
+pub struct Reach {
+    /// The addresses that it asks for. A port has one address, so only the first is used.
+    requests: Vec<Request>,
+    /// The networks that peers have to be in; empty if all are admitted.
+    pub source_ranges: Vec<String>,
+}
+
+/// An address that a field asks for.
+#[derive(Debug)]
+struct Request {
+    field: String,
+    /// `None` if no machine has such an address.
+    ip: Option<IpAddr>,
+}
+
+impl Reach {
+    /// Finds it for a Gateway with these `spec.addresses`.
+    pub fn new(addresses: &[GatewayAddress], plan: &Plan) -> Self {
+        let service = plan.parameters.service.clone().unwrap_or_default();
+        let parse = |text: &str| text.parse().ok().map(|ip: IpAddr| ip.to_canonical());
+        // Host ports and an existing Service lead to a Gateway whatever the type of its own Service is.
+        let is_internal = matches!(service.kind, Some(ServiceKind::ClusterIp | ServiceKind::Headless))
+            && !plan.has_lasting_address;
+        let any = |field: String| match service.external_ips.iter().flatten().next() {
+            _ if !is_internal => Request { field, ip: Some(EVERYWHERE) },
+            Some(external) => {
+                Request { field: "`service.externalIPs[0]` of its parameters".into(), ip: parse(external) }
+            }
+            None => Request { field: "`service.type` of its parameters".into(), ip: Some(LOOPBACK) },
+        };
+        let mut wanted = Vec::from_iter(addresses.iter().map(Wanted::new).enumerate());
+        // A named address goes first: a wider one would take its place unnoticed.
+        wanted.sort_by_key(|(_, wanted)| match wanted {
+            Wanted::Default(Some(_)) => 0,
+            Wanted::Default(None) | Wanted::Hostname => 1,
+            Wanted::Cluster(_) => 2,
+            Wanted::Unsupported => 3,
+        });
+        let request = |(index, wanted): &(usize, Wanted<'_>)| {
+            let field = format!("`spec.addresses[{index}]`");
+            match wanted {
+                Wanted::Default(Some(value)) => Request { field, ip: parse(value) },
+                Wanted::Default(None) | Wanted::Hostname => any(field),
+                Wanted::Cluster(value) => Request {
+                    field,
+                    ip: value.and_then(parse).filter(IpAddr::is_loopback).or(Some(LOOPBACK)),
+                },
+                Wanted::Unsupported => Request { field, ip: None },
+            }
+        };
+        let mut requests = Vec::from_iter(wanted.iter().map(request));
+        if requests.is_empty() {
+            requests.push(any("`spec.addresses`".into()));
+        }
+        let mut source_ranges = service.load_balancer_source_ranges.clone().unwrap_or_default();
+        // No load balancer is in front of a cluster IP, so the ranges of a class must not lock out the neighbors.
+        let has_cluster_ip = wanted.first().map_or(is_internal, |(_, it)| matches!(it, Wanted::Cluster(_)));
+        if has_cluster_ip && !source_ranges.is_empty() {
+            source_ranges.extend(["127.0.0.0/8".into(), "::1/128".into()]);
+        }
+        Self { requests, source_ranges }
+    }
+
+    /// Returns the address for its ports; `None` if they have to stay closed.
+    pub fn ip(&self) -> Option<IpAddr> {
+        self.requests[0].ip
+    }
+
+    /// Returns why a port cannot be opened and what to do, if the reason is that this machine lacks the address.
+    pub fn obstacle(&self, gateway: &ObjectKey, port: Port) -> Option<String> {
+        let Request { field, ip } = &self.requests[0];
+        let why = match *ip {
+            Some(EVERYWHERE) => return None,
+            Some(ip) => format!("asks for {ip}: {}: add the address to this machine", probe(ip).err()?),
+            None => {
+                "asks for an address that no machine has: use an IP address or `routability: Cluster`".into()
+            }
+        };
+        let bind = format!("--bind {gateway}:{port}=ADDRESS:{}", port.number);
+        Some(format!(
+            "port {port} stays closed, because {field} {why}, or choose a local address with {bind}"
+        ))
+    }
+
+    /// Returns a warning if it asks for addresses at which it is not served.
+    pub fn unserved(&self, gateway: &ObjectKey) -> Option<Notice> {
+        let ip = self.ip().filter(|ip| *ip != EVERYWHERE)?;
+        let others = self.requests.iter().filter(|other| other.ip != Some(ip));
+        let fields = Vec::from_iter(others.map(|other| other.field.as_str())).join(", ");
+        let fact = format!(
+            "Gateway {gateway} listens only on {ip}, and not at {fields}, because a port has one address"
+        );
+        let hint = format!(
+            "use one Gateway for each address, or open all addresses with --bind {gateway}:PORT=[::]:PORT"
+        );
+        (!fields.is_empty()).then(|| Notice::warning(fact).hint(hint))
+    }
+}
+
+/// Fails unless this machine has an address.
+pub fn probe(ip: IpAddr) -> io::Result<()> {
+    UdpSocket::bind((ip, 0)).map(drop)
+}

@@ -1,0 +1,43 @@
+//! Finds the listeners that a guard of another implementation is meant to protect.
+
+use postern_api::types::{Gateway, GatewaySpec, Kind, Listener, ListenerSet, ProtocolType};
+use postern_config::ObjectKey;
+
+use super::ForeignGuard;
+use crate::inputs::Inputs;
+use crate::inputs::parents::ParentKey;
+use crate::refusal::Refusal;
+
+/// The guards of a Gateway, or those of a ListenerSet and of its whole Gateway.
+pub(crate) struct ParentGuards<'a> {
+    guards: Vec<ForeignGuard>,
+    /// The listeners that the parent declares.
+    listeners: &'a [Listener],
+}
+
+impl<'a> ParentGuards<'a> {
+    /// Finds those of a `parent`, which is the `gateway` or one of its ListenerSets.
+    pub(crate) fn new(inputs: &Inputs<'a>, parent: &ParentKey, gateway: &ObjectKey) -> Self {
+        let object = inputs.object::<Gateway>(gateway);
+        let mut guards = inputs.foreign_guards(GatewaySpec::KIND, gateway, object.map(|it| &it.metadata));
+        if parent.kind == GatewaySpec::KIND {
+            return Self { guards, listeners: object.map_or(&[], |it| &it.spec.listeners) };
+        }
+        guards.retain(|guard| guard.section.is_none());
+        let set = inputs.object::<ListenerSet>(&parent.key);
+        guards.extend(inputs.foreign_guards(parent.kind, &parent.key, set.map(|it| &it.metadata)));
+        Self { guards, listeners: set.map_or(&[], |it| &it.spec.listeners) }
+    }
+
+    /// Returns why a listener is closed: first if it has to fail requests, and second if it has to refuse connections.
+    pub(crate) fn close(&self, listener: &Listener) -> (Option<Refusal>, Option<Refusal>) {
+        let is_http = matches!(listener.protocol, ProtocolType::Http | ProtocolType::Https);
+        let closes = |guard: &&ForeignGuard| {
+            // A login for a whole Gateway is not meant for its other ports.
+            (is_http || !guard.needs_http || guard.section.as_ref() == Some(&listener.name))
+                && guard.covers(Some(&listener.name), self.listeners.iter().map(|it| it.name.as_str()))
+        };
+        let refusal = self.guards.iter().find(closes).map(|guard| guard.refusal.clone());
+        if is_http { (refusal, None) } else { (None, refusal) }
+    }
+}

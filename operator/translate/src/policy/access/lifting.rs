@@ -1,0 +1,56 @@
+//! Policies without a check. Such a policy lifts a `replaceable` one, or else it has lost its check to a misspelled field, which an
+//! API server drops.
+
+use postern_api::types::{AccessPolicy, AccessPolicySpec, GatewaySpec, Kind, ListenerSet};
+use postern_config::ObjectKey;
+
+use super::Draft;
+use crate::inputs::Inputs;
+use crate::inputs::parents::ParentKey;
+use crate::inputs::targets::{ObjectKind, Target};
+
+/// Refuses a policy that has no check, and no other policy to replace at any of its targets.
+pub(super) fn check(draft: &mut Draft<'_, '_>, key: &ObjectKey, spec: &AccessPolicySpec) {
+    if spec.has_check() || key.is_converted() {
+        return;
+    }
+    let inputs = draft.inputs;
+    let mut above =
+        inputs.targets_of::<AccessPolicy>(key).into_iter().flat_map(|target| at_and_above(inputs, target));
+    let can_replace = spec.additive != Some(true)
+        && above.any(|(target, listener)| {
+            inputs.policies_of::<AccessPolicy>(&target).into_iter().any(|(entry, other)| {
+                let is_apart =
+                    listener.is_some_and(|own| entry.section.as_deref().is_some_and(|theirs| theirs != own));
+                other.spec.replaceable == Some(true) && entry.policy != *key && !is_apart
+            })
+        });
+    if !can_replace {
+        draft.refuse(
+            "the policy has no check, and no `replaceable` policy to replace: add `addresses`, `csrf`, `authentication`, \
+             `authorization` or `external`, correct the spelling of that field, or delete the policy"
+                .into(),
+        );
+    }
+}
+
+/// Returns a target and the objects above it, each with the listener that leads to the target if only one does.
+fn at_and_above<'a>(inputs: &Inputs<'a>, target: &Target) -> Vec<(Target, Option<&'a str>)> {
+    let mut all = vec![(target.clone(), None)];
+    if let Some(route) = target.route_name().and_then(|name| inputs.route(&name)) {
+        for reference in route.parent_refs {
+            let Some(ParentKey { kind, key }) = ParentKey::named(reference, &route.key.namespace) else {
+                continue;
+            };
+            let kind = if kind == GatewaySpec::KIND { ObjectKind::Gateway } else { ObjectKind::ListenerSet };
+            all.push((Target { kind, key }, reference.section_name.as_deref()));
+        }
+    }
+    let sets = all.iter().filter(|(target, _)| target.kind == ObjectKind::ListenerSet);
+    let gateways = Vec::from_iter(sets.filter_map(|(set, _)| {
+        let spec = inputs.get::<ListenerSet>(&set.key)?;
+        Some((Target::gateway(&spec.parent_ref.gateway(&set.key.namespace)?), None))
+    }));
+    all.extend(gateways);
+    all
+}
