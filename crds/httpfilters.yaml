@@ -122,7 +122,7 @@ spec:
                         maxItems: 16
                         type: array
                       audiences:
-                        description: "The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too."
+                        description: "The audiences, one of which the claim `aud` must name. With `*`, the claim is not checked, so tokens for the issuer's other applications pass too. Default: none, so only tokens without `aud` pass."
                         items:
                           maxLength: 1024
                           minLength: 1

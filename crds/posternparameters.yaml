@@ -178,7 +178,7 @@ spec:
                     pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][-+]?[0-9]+)?$
                     x-kubernetes-int-or-string: true
                   clientAddress:
-                    description: "Selects the source of the client address in logs, traces and authorization requests. A Gateway's value replaces that of the GatewayClass as a whole. Default: the address of the connection."
+                    description: "Selects the source of the client address in policies, logs, traces and authorization requests. A Gateway's value replaces that of the GatewayClass as a whole. Default: `TrustedProxies` if `trustedProxies` has some but not all addresses and `proxyProtocol` is off, otherwise `Connection`."
                     properties:
                       from:
                         description: "`Connection` uses the peer's address, or the address in its PROXY protocol header. `TrustedProxies` uses the last address in `X-Forwarded-For` that is not in `trustedProxies`, and needs that field. `Hops` uses the address at position `hops` from the right of that header. Without `trustedProxies`, `Hops` trusts the header of every peer. `Header` uses the address in `header`, and needs `trustedProxies`."
@@ -244,7 +244,7 @@ spec:
                     minimum: 1
                     type: integer
                   drainSeconds:
-                    description: "How long open requests may take to finish when a pod stops or a listener's port is removed, in seconds. After that they are aborted, whatever their timeouts are. For a stopping pod, this time begins after `shutdownDelaySeconds`. Default: `10`."
+                    description: "How long open requests may take to finish when a pod stops or a listener's port is removed, in seconds. After that they are aborted, whatever their timeouts are. For a stopping pod, this time begins after `shutdownDelaySeconds`. Default: `60`, and `240` for a Gateway that replaces ingress-nginx. With host ports or the strategy `Recreate` it is `10`, because the next pod has to wait."
                     format: int32
                     maximum: 3600
                     minimum: 1
@@ -806,7 +806,7 @@ spec:
                     maxItems: 16
                     type: array
                   externalTrafficPolicy:
-                    description: "With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which preserves client addresses. It applies to the types LoadBalancer and NodePort. Default: `Cluster`."
+                    description: "With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which preserves client addresses. It applies to the types LoadBalancer and NodePort. Policies that refuse by address are invalid behind a NodePort without this field. Default: `Local` for a LoadBalancer, and `Cluster` for a NodePort."
                     enum:
                     - Cluster
                     - Local
@@ -887,8 +887,8 @@ spec:
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: externalTrafficPolicy needs the type LoadBalancer or NodePort
-                  rule: "!has(self.externalTrafficPolicy) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']"
+                - message: externalTrafficPolicy needs the type LoadBalancer or NodePort, or externalIPs
+                  rule: "!has(self.externalTrafficPolicy) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort'] || has(self.externalIPs)"
                 - message: loadBalancerClass needs the type LoadBalancer
                   rule: "!has(self.loadBalancerClass) || !has(self.type) || self.type == 'LoadBalancer'"
                 - message: loadBalancerSourceRanges needs the type LoadBalancer

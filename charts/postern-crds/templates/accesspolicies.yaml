@@ -254,7 +254,7 @@ spec:
                               maxItems: 16
                               type: array
                             audiences:
-                              description: "The audiences, one of which the claim `aud` must name. Default: any, so tokens for the issuer's other applications pass too."
+                              description: "The audiences, one of which the claim `aud` must name. With `*`, the claim is not checked, so tokens for the issuer's other applications pass too. Default: none, so only tokens without `aud` pass."
                               items:
                                 maxLength: 1024
                                 minLength: 1
@@ -555,7 +555,7 @@ spec:
                               minLength: 1
                               type: string
                             parameters:
-                              description: "Further parameters of the authorization request, such as `prompt` or `audience`. Default: none."
+                              description: "Further parameters of the authorization request, such as `prompt` or `audience`. The ID token has to meet `acr_values` and `max_age`. Default: none."
                               items:
                                 description: A query parameter of the authorization request.
                                 properties:

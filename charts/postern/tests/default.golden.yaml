@@ -112,11 +112,32 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
+  - apiGroups: [agentgateway.dev]
+    resources: [agentgatewaypolicies]
+    verbs: [list, watch]
+  - apiGroups: [alb.networking.azure.io]
+    resources: [frontendtlspolicies, webapplicationfirewallpolicy]
+    verbs: [list, watch]
+  - apiGroups: [apisix.apache.org]
+    resources: [httproutepolicies]
+    verbs: [list, watch]
+  - apiGroups: [application-networking.k8s.aws]
+    resources: [iamauthpolicies]
+    verbs: [list, watch]
   - apiGroups: [certificates.k8s.io]
     resources: [clustertrustbundles]
     verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
+    verbs: [list, watch]
+  - apiGroups: [extensions.istio.io]
+    resources: [wasmplugins]
+    verbs: [list, watch]
+  - apiGroups: [gateway.envoyproxy.io]
+    resources: [backendtrafficpolicies, clienttrafficpolicies, envoyextensionpolicies, envoypatchpolicies, securitypolicies]
+    verbs: [list, watch]
+  - apiGroups: [gateway.kgateway.dev]
+    resources: [httplistenerpolicies, listenerpolicies, trafficpolicies]
     verbs: [list, watch]
   - apiGroups: [gateway.networking.k8s.io]
     resources: [backendtlspolicies, gatewayclasses, gateways, grpcroutes, httproutes, listenersets, tcproutes, tlsroutes, udproutes]
@@ -127,14 +148,32 @@ rules:
   - apiGroups: [gateway.networking.x-k8s.io]
     resources: [xbackends, xbackendtrafficpolicies, xtelemetrypolicies]
     verbs: [get, list, watch]
+  - apiGroups: [gateway.nginx.org]
+    resources: [clientsettingspolicies, ratelimitpolicies, snippetspolicies, wafpolicies]
+    verbs: [list, watch]
+  - apiGroups: [gateway.solo.io]
+    resources: [httplisteneroptions, listeneroptions, routeoptions, virtualhostoptions]
+    verbs: [list, watch]
+  - apiGroups: [kuadrant.io]
+    resources: [authpolicies, ratelimitpolicies, tokenratelimitpolicies]
+    verbs: [list, watch]
   - apiGroups: [multicluster.x-k8s.io]
     resources: [serviceimports]
+    verbs: [list, watch]
+  - apiGroups: [networking.gke.io]
+    resources: [gcpauthzpolicies, gcpbackendpolicies, gcpgatewaypolicies, gcptrafficextensions]
+    verbs: [list, watch]
+  - apiGroups: [networking.istio.io]
+    resources: [envoyfilters]
     verbs: [list, watch]
   - apiGroups: [postern.dev]
     resources: [accesspolicies, backendpolicies, httpfilters, ratelimitpolicies, trafficpolicies]
     verbs: [get, list, watch]
   - apiGroups: [postern.dev]
     resources: [posternparameters]
+    verbs: [list, watch]
+  - apiGroups: [security.istio.io]
+    resources: [authorizationpolicies, requestauthentications]
     verbs: [list, watch]
   - apiGroups: [""]
     resources: [secrets]
@@ -162,7 +201,7 @@ rules:
   # A CRD says whether its kind is installed, and its annotations name the release and the channel of the Gateway API.
   - apiGroups: [apiextensions.k8s.io]
     resources: [customresourcedefinitions]
-    resourceNames: [accesspolicies.postern.dev, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httproutes.gateway.networking.k8s.io, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, ratelimitpolicies.postern.dev, referencegrants.gateway.networking.k8s.io, serviceimports.multicluster.x-k8s.io, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
+    resourceNames: [accesspolicies.postern.dev, agentgatewaypolicies.agentgateway.dev, authorizationpolicies.security.istio.io, authpolicies.kuadrant.io, backendpolicies.postern.dev, backendtlspolicies.gateway.networking.k8s.io, backendtrafficpolicies.gateway.envoyproxy.io, clientsettingspolicies.gateway.nginx.org, clienttrafficpolicies.gateway.envoyproxy.io, envoyextensionpolicies.gateway.envoyproxy.io, envoyfilters.networking.istio.io, envoypatchpolicies.gateway.envoyproxy.io, frontendtlspolicies.alb.networking.azure.io, gatewayclasses.gateway.networking.k8s.io, gateways.gateway.networking.k8s.io, gcpauthzpolicies.networking.gke.io, gcpbackendpolicies.networking.gke.io, gcpgatewaypolicies.networking.gke.io, gcptrafficextensions.networking.gke.io, grpcroutes.gateway.networking.k8s.io, httpfilters.postern.dev, httplisteneroptions.gateway.solo.io, httplistenerpolicies.gateway.kgateway.dev, httproutepolicies.apisix.apache.org, httproutes.gateway.networking.k8s.io, iamauthpolicies.application-networking.k8s.aws, listeneroptions.gateway.solo.io, listenerpolicies.gateway.kgateway.dev, listenersets.gateway.networking.k8s.io, posternparameters.postern.dev, ratelimitpolicies.gateway.nginx.org, ratelimitpolicies.kuadrant.io, ratelimitpolicies.postern.dev, referencegrants.gateway.networking.k8s.io, requestauthentications.security.istio.io, routeoptions.gateway.solo.io, securitypolicies.gateway.envoyproxy.io, serviceimports.multicluster.x-k8s.io, snippetspolicies.gateway.nginx.org, tcproutes.gateway.networking.k8s.io, tlsroutes.gateway.networking.k8s.io, tokenratelimitpolicies.kuadrant.io, trafficpolicies.gateway.kgateway.dev, trafficpolicies.postern.dev, udproutes.gateway.networking.k8s.io, virtualhostoptions.gateway.solo.io, wafpolicies.gateway.nginx.org, wasmplugins.extensions.istio.io, webapplicationfirewallpolicy.alb.networking.azure.io, xbackends.gateway.networking.x-k8s.io, xbackendtrafficpolicies.gateway.networking.x-k8s.io, xtelemetrypolicies.gateway.networking.x-k8s.io]
     verbs: [get]
 ---
 # Source: postern/templates/rbac/status.yaml
@@ -687,13 +726,14 @@ spec:
         && has(it.configMap.items) && it.configMap.items.all(item, item.key == 'ca.crt')
         || it.name == 'token' && has(it.projected) && it.projected.sources.all(source, has(source.serviceAccountToken)
         && has(source.serviceAccountToken.audience) && source.serviceAccountToken.audience == 'postern')
-        || it.name == 'state' && has(it.emptyDir)
+        || it.name in ['state', 'uploads'] && has(it.emptyDir)
         || variables.before.exists(old, has(old.volumes) && it in old.volumes))
-      message: the volumes of data planes are limited to their CA bundle, a token for the audience postern, and an emptyDir
+      message: the volumes of data planes are limited to their CA bundle, a token for the audience postern, and emptyDirs
     # A ConfigMap that is mounted over the program would replace it.
     - expression: >-
         variables.own.all(it, !has(it.volumeDevices) && (!has(it.volumeMounts) || it.volumeMounts.all(mount,
-        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern']
+        mount.name + ':' + mount.mountPath in ['ca:/etc/postern', 'token:/var/run/secrets/postern', 'state:/var/lib/postern',
+        'uploads:/tmp']
         || variables.earlier.exists(old, has(old.volumeMounts) && mount in old.volumeMounts))))
       message: data planes must mount their volumes at the default paths
     # A data plane sends the file that POSTERN_TOKEN names to its operator.

@@ -148,11 +148,15 @@ impl GuardTable {
         removals.find(|(name, index, _)| *index == rule && name == listener).map(|(.., headers)| headers)
     }
 
-    /// Returns whether the requests of a port have the address of a node or a proxy in place of the client's.
+    /// Returns whether a request has the address of a node or a proxy in place of the client's. `is_of_peer` says that it has the
+    /// address of its connection, because no header of a trusted proxy has named another.
     #[inline]
-    pub(crate) fn hides_clients(&self, port: u16) -> bool {
-        let all = &self.config.hidden_clients;
-        !all.is_empty() && all.values().any(|hidden| hidden.of_requests.contains(&port.into()))
+    pub(crate) fn hides_client(&self, port: u16, is_of_peer: bool) -> bool {
+        let (all, port) = (&self.config.hidden_clients, &port.into());
+        !all.is_empty()
+            && all.values().any(|hidden| {
+                hidden.of_requests.contains(port) || is_of_peer && hidden.of_connections.contains(port)
+            })
     }
 
     /// Returns the policies with a login that another Gateway applies behind a backend, which is named `namespace/name:port`.

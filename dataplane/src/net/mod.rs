@@ -26,7 +26,7 @@ pub(crate) use self::address::write_address;
 pub(crate) use self::blocks::Blocks;
 pub(crate) use self::budget::{
     BodyBudget, Claim, EncoderBudget, EncoderClaim, Owner, Party, ReceiveBudget, Revocation, STALL, Sums,
-    UNCOUNTED,
+    UNCOUNTED, Volume,
 };
 pub(crate) use self::copy::{Broken, Cause, Relay};
 pub(crate) use self::drain::{Drain, Drainer};

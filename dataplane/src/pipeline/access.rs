@@ -52,8 +52,9 @@ impl<E: Effects> Pipeline<'_, '_, E> {
     /// Notes it if the address of the request is known not to be the client's.
     fn doubt_address(&mut self, state: &State) {
         let is_unreadable = self.passage.sender.as_ref().is_some_and(|sender| sender.is_unreadable);
-        self.passage.filters.arrival.is_stand_in =
-            is_unreadable || state.guards.hides_clients(self.inbound.port);
+        let arrival = &mut self.passage.filters.arrival;
+        let is_of_peer = arrival.client.ip == self.inbound.client.ip().to_canonical();
+        arrival.is_stand_in = is_unreadable || state.guards.hides_client(self.inbound.port, is_of_peer);
     }
 
     /// Checks the client's address for all policies, and then answers a CORS preflight request.

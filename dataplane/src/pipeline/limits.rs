@@ -12,7 +12,7 @@ use crate::codec::fault::Fault;
 use crate::codec::target::Rewrites;
 use crate::guards::Chain;
 use crate::guards::counters::Permit;
-use crate::guards::limits::{Clients, CountedRequest, Phase, Usage};
+use crate::guards::limits::{Clients, CountedRequest, Phase, Tally, Usage};
 use crate::guards::withheld::Withheld;
 use crate::state::State;
 use crate::telemetry::metrics::Metrics;
@@ -45,8 +45,16 @@ impl Counting<'_> {
 }
 
 impl Passage<'_> {
-    /// Lets a fetch of the cache, or a redirected request, hold the places in limits on concurrent requests. They are free once both
-    /// have ended.
+    /// Gives the passage after a redirect what the request has taken from limits so far.
+    pub(super) fn hand_over_limits(&mut self, next: &mut Passage<'_>) {
+        next.permits = std::mem::take(&mut self.permits);
+        self.share_permits(next);
+        if let Some(tally) = self.filters.extensions.remove::<Tally>() {
+            next.filters.extensions.insert(tally);
+        }
+    }
+
+    /// Lets a fetch of the cache hold the places in limits on concurrent requests. They are free once both have ended.
     pub(crate) fn share_permits(&mut self, fetch: &mut Passage<'_>) {
         if !self.permits.is_empty() {
             self.filters.extensions.insert(Arc::<[Permit]>::from(std::mem::take(&mut self.permits)));
@@ -66,8 +74,7 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         state: &'s State,
         metrics: &'s Metrics,
     ) -> Option<Limits<'s>> {
-        // A request counts once, however often its backends redirect it.
-        let table = state.limits.as_ref().filter(|_| self.passage.redirected().is_none())?;
+        let table = state.limits.as_ref()?;
         let matched = self.passage.matched;
         let listener = matched.map(|matched| &*matched.listener).or(self.passage.listener.as_deref())?;
         let covering = table.covering(listener, matched.map(|matched| &*matched.action.rule))?;
@@ -93,7 +100,13 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         });
         let at_listener = at_listener.as_deref();
         let counting = Counting { phase, arrival: &filters.arrival, at_listener, as_sent, rewrites, clients };
+        if self.shared.settings.ingress_headers.is_some() {
+            usage.tally = Some(filters.extensions.remove().unwrap_or_default());
+        }
         let limited = self.effects.count(usage, &counting, state, refusal).await;
+        if let Some(tally) = usage.tally.take() {
+            filters.extensions.insert(tally);
+        }
         usage.tell(&mut filters.added_headers);
         if limited.is_err() {
             permits.clear();

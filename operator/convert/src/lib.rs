@@ -5,6 +5,7 @@
 pub mod accepted;
 pub mod envoy_gateway;
 pub mod foreign;
+mod ignored;
 pub mod ingress_nginx;
 pub mod json;
 pub mod targets;

@@ -282,13 +282,13 @@ impl DataPlanes {
     }
 
     /// Returns a future that waits until no slow request is open. The ports stay open meanwhile, because no replica takes their
-    /// clients. It ends after half of the drain timeout, so that the requests that it has let in get the other half.
+    /// clients. It ends in time for the requests that it has let in to finish.
     pub fn await_slow_requests(&mut self) -> impl Future<Output = ()> + use<> {
         let now = Instant::now();
         self.retired
             .extend(self.planes.values().map(|it| (Arc::new(it.plane.open_requests()), now + it.drain)));
-        let halfway = |end: &Instant| now + end.saturating_duration_since(now) / 2;
-        let all = Vec::from_iter(self.retired.iter().map(|(open, end)| (Arc::clone(open), halfway(end))));
+        let closing = |end: &Instant| now + open_time(end.saturating_duration_since(now));
+        let all = Vec::from_iter(self.retired.iter().map(|(open, end)| (Arc::clone(open), closing(end))));
         async move {
             // A busy server is never without requests, and slow ones may begin while we wait for others.
             loop {
@@ -410,5 +410,20 @@ impl Write for Tap {
 
     fn flush(&mut self) -> io::Result<()> {
         if self.prints { io::stdout().flush() } else { Ok(()) }
+    }
+}
+
+/// Returns for how much of a drain the ports may stay open. Nobody is served in the rest, so a long drain does not lengthen that.
+fn open_time(drain: Duration) -> Duration {
+    drain.saturating_sub(drain.min(DRAIN_TIMEOUT) / 2)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_drain_closes_the_ports_for_no_longer_than_the_default_one() {
+        assert_eq!([4, 20, 240].map(|drain| open_time(Duration::from_secs(drain)).as_secs()), [2, 10, 230]);
     }
 }

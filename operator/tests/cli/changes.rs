@@ -86,7 +86,8 @@ fn markdown_has_the_names_of_variables_instead_of_their_values() {
     let header = "{name: authorization, value: 'Bearer ${TOKEN}'}";
     let rules = [
         format!("filters: [{{type: RequestHeaderModifier, requestHeaderModifier: {{set: [{header}]}}}}]"),
-        format!("matches: [{{headers: [{header}]}}]"),
+        // Only a request that is handled differently is shown, so the match alone would not print its value.
+        format!("matches: [{{headers: [{header}]}}], timeouts: {{request: 5s}}"),
     ];
     for value in ["canary", "Canary-with-a-\"quote's\"-and-\\"] {
         let (old, values) = (manifests.replace(", RULE", ""), format!("TOKEN={value}\nPORT=80\n"));

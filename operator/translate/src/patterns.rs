@@ -74,9 +74,9 @@ impl<'a> Pattern<'a> {
             Self::Claim(text) if is_glob(text) => {
                 (LITERAL.into(), "use the `type` Prefix or Suffix without it")
             }
-            Self::PathExpression(text) if text.ends_with("/*") => (
+            Self::PathExpression(text) if with_wildcards(text) != text => (
                 format!(
-                    "matches only slashes at the end of `{text}`, because `*` is no wildcard in an expression"
+                    "matches only slashes for `/*` in `{text}`, because `*` is no wildcard in an expression"
                 ),
                 "write `/.*`, or add `$` if slashes are meant",
             ),
@@ -100,6 +100,18 @@ fn is_glob(text: &str) -> bool {
 /// Returns an expression for a text in which each `*` stands for any text.
 fn of_glob(text: &str) -> String {
     Vec::from_iter(text.split('*').map(regex_syntax::escape)).join(ANY)
+}
+
+/// Returns an expression in which each `/*` that ends a segment or an alternative stands for any text. A final `$` says that
+/// slashes are meant.
+fn with_wildcards(expression: &str) -> String {
+    if expression.ends_with('$') {
+        return expression.into();
+    }
+    let inner = ["/", "|", ")"].iter().fold(expression.to_owned(), |text, next| {
+        text.replace(&format!("/*{next}"), &format!("/{ANY}{next}"))
+    });
+    inner.strip_suffix("/*").map_or_else(|| inner.clone(), |start| format!("{start}/{ANY}"))
 }
 
 /// Returns an expression that finds another one anywhere in a text. The anchors of that one still hold.
@@ -206,10 +218,13 @@ impl Widened {
             return;
         }
         *path = match &*path {
-            PathMatch::RegularExpression(text) if text.ends_with("/*") => {
-                PathMatch::RegularExpression(format!("{text}(?:/{ANY})?"))
+            PathMatch::RegularExpression(text) => {
+                let meant = with_wildcards(text);
+                let is_search =
+                    is_search(text, true, Purpose::Restrict) || is_search(&meant, true, Purpose::Restrict);
+                let meant = if is_search { searching(&meant) } else { meant };
+                PathMatch::RegularExpression(format!("(?:{text})|{meant}"))
             }
-            PathMatch::RegularExpression(text) => PathMatch::RegularExpression(searching(text)),
             PathMatch::Exact(text) | PathMatch::PathPrefix(text) => {
                 match text.trim_end_matches('*').strip_suffix('/') {
                     Some(folder) if !folder.contains('*') => {

@@ -21,7 +21,6 @@ pub use self::authorization::Denied;
 use self::authorization::Rules;
 pub use self::claims::Claims;
 pub use self::header_list::HeaderList;
-pub use self::obstacles::Obstacle;
 pub use self::provider_url::{InvalidUrl, ProviderUrl};
 pub use self::source_ranges::SourceRanges;
 use crate::routing::Request;

@@ -2,27 +2,8 @@
 
 use crate::{
     AccessPolicy, Authorization, AuthorizationRule, Config, Fault, Guard, HeaderCondition, Listener,
-    PolicyName, ValueMatch,
+    Obstacle, ValueMatch,
 };
-
-/// Why the checks of a policy cannot run.
-#[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
-pub enum Obstacle<'c> {
-    /// The policy refuses by address, and the listener sees only nodes or proxies.
-    #[error("the policy decides by the client's address, which the listener does not see")]
-    HiddenClients,
-    /// The policy names a TCP, TLS or UDP listener, and has checks that need HTTP.
-    #[error("the policy has checks for HTTP requests, and names a listener that carries none")]
-    NoRequests,
-    /// A rule of the policy would read the client's value, or none, of a header that looks verified.
-    #[error("a rule reads the header `{header}` before AccessPolicy {writer} has verified and written it")]
-    UnwrittenHeader {
-        /// The policy that comes later, or that this one replaces.
-        writer: &'c PolicyName,
-        /// The name of the header, in lower case.
-        header: &'c str,
-    },
-}
 
 impl Config {
     /// Sets the `obstacle` of the enforced policies among those that cover a rule on a listener.
@@ -79,7 +60,11 @@ impl AccessPolicy {
 
     /// Returns whether one of its conditions denies a header with any value. Such a rule is meant for the client's own value.
     pub fn refuses_senders(&self, header: &HeaderCondition) -> bool {
-        let is_any = |value: &ValueMatch| matches!(value, ValueMatch::RegularExpression(text) if text == ".*" || text == ".+");
+        let is_any = |value: &ValueMatch| {
+            let ValueMatch::RegularExpression(text) = value else { return false };
+            // The last one is what `*` is widened to.
+            [".*", ".+", "(?s:.*)"].contains(&text.trim_start_matches('^').trim_end_matches('$'))
+        };
         let mut denials = self.authorization.iter().flat_map(|rules| &rules.deny);
         header.any_of.iter().any(is_any) && denials.any(|rule| rule.headers.contains(header))
     }

@@ -5,8 +5,6 @@
 
 use std::net::IpAddr;
 use std::pin::pin;
-use std::sync::atomic::AtomicBool;
-use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use domain::base::iana::{Rcode, Rtype};
@@ -22,10 +20,9 @@ use tokio::time::timeout;
 
 use super::NO_ADDRESS_TTL;
 
-/// How long a server has to itself before the next one is asked as well.
+/// How long a server has to itself before the next one is asked as well. It is the same after a missed query, or a slow
+/// server would never be heard again.
 const PATIENCE: Duration = Duration::from_secs(2);
-/// The same for a server that has not responded to its last query in time.
-const SHORT_PATIENCE: Duration = Duration::from_millis(200);
 
 /// The addresses of a name in one family, with their TTL, or why there is no answer.
 type Outcome = Result<(Vec<IpAddr>, Duration), String>;
@@ -33,8 +30,6 @@ type Outcome = Result<(Vec<IpAddr>, Duration), String>;
 /// A name server.
 pub(super) struct Server {
     resolver: StubResolver,
-    /// One for each family, since some servers ignore the queries for one of them.
-    is_silent: [AtomicBool; 2],
 }
 
 /// Reads the text of a `resolv.conf`. Like the system's resolver, it skips what it does not understand.
@@ -58,17 +53,11 @@ impl Server {
     pub(super) fn all(config: &ResolvConf) -> Vec<Self> {
         let alone = |server| ResolvConf { servers: vec![server], options: config.options.clone() };
         let resolvers = config.servers.iter().cloned().map(alone).map(StubResolver::from_conf);
-        resolvers.map(|resolver| Self { resolver, is_silent: Default::default() }).collect()
-    }
-
-    fn is_silent(&self, family: Rtype) -> &AtomicBool {
-        &self.is_silent[usize::from(family == Rtype::AAAA)]
+        resolvers.map(|resolver| Self { resolver }).collect()
     }
 
     async fn ask(&self, name: &Name<Vec<u8>>, family: Rtype) -> Outcome {
-        let answer = self.resolver.query((name, family)).await;
-        self.is_silent(family).store(answer.is_err(), Relaxed);
-        let answer = answer.map_err(|error| error.to_string())?;
+        let answer = self.resolver.query((name, family)).await.map_err(|error| error.to_string())?;
         match answer.header().rcode() {
             Rcode::NOERROR | Rcode::NXDOMAIN => read(&answer).map_err(|error| error.to_string()),
             code => Err(format!("the DNS server responded with {code}")),
@@ -84,12 +73,10 @@ pub(super) fn ask<'a>(
 ) -> BoxFuture<'a, Outcome> {
     async move {
         let (first, rest) = servers.split_first().ok_or("there is no further DNS server")?;
-        let patience = if first.is_silent(family).load(Relaxed) { SHORT_PATIENCE } else { PATIENCE };
         let (mut own, mut others) = (pin!(first.ask(name, family)), ask(rest, name, family));
-        let outcome = match timeout(patience, &mut own).await {
+        let outcome = match timeout(PATIENCE, &mut own).await {
             Ok(outcome) => outcome,
             Err(_) => {
-                first.is_silent(family).store(true, Relaxed);
                 tokio::select! {
                     outcome = &mut own => outcome,
                     later = &mut others => return match later {

@@ -34,8 +34,10 @@ pub(crate) enum ReadError {
     Malformed(&'static str),
 }
 
-/// Maximum number of bytes that are read at once.
+/// The number of bytes that are read at once.
 const READ_SIZE: usize = 64 * 1024;
+/// The last read may be larger. A short end would cost another read and write, and wait in the socket while the receiver is slow.
+const LAST_READ_SIZE: u64 = 96 * 1024;
 
 impl BodyReader {
     pub(crate) fn new(framing: Framing) -> Self {
@@ -119,10 +121,8 @@ impl BodyReader {
     /// Returns the room for the next read: more than is left, since one that fills its room does not tell whether there is more.
     fn room(&self) -> usize {
         match self.framing {
-            Framing::Length(left) => {
-                usize::try_from(left).unwrap_or(READ_SIZE).saturating_add(1).min(READ_SIZE)
-            }
-            Framing::None | Framing::Chunked | Framing::UntilClose => READ_SIZE,
+            Framing::Length(left) if left < LAST_READ_SIZE => left as usize + 1,
+            Framing::Length(_) | Framing::None | Framing::Chunked | Framing::UntilClose => READ_SIZE,
         }
     }
 }

@@ -13,4 +13,4 @@ pub(crate) use self::key::CountedRequest;
 pub(crate) use self::policy::Phase;
 pub(crate) use self::table::LimitTable;
 pub use self::usage::LoggedArrival;
-pub(crate) use self::usage::Usage;
+pub(crate) use self::usage::{Tally, Usage};

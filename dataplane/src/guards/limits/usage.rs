@@ -1,5 +1,6 @@
 //! What one request takes from the limits that cover it.
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use http::{HeaderName, HeaderValue};
@@ -13,7 +14,7 @@ use super::table::Covering;
 use crate::codec::fault::Fault;
 use crate::filters::FilterContext;
 use crate::guards::Refusal;
-use crate::guards::counters::Permit;
+use crate::guards::counters::{Counter, Permit};
 use crate::telemetry::metrics::Metrics;
 
 /// The limits of a request while they are applied. If one refuses it, the local counters get back what it has taken.
@@ -27,7 +28,13 @@ pub(crate) struct Usage<'t> {
     refused: Option<Vec<(HeaderName, HeaderValue)>>,
     /// Its places in limits on concurrent requests.
     pub(crate) permits: Vec<Permit>,
+    /// `None` unless the request can pass the limits again.
+    pub(crate) tally: Option<Tally>,
 }
+
+/// The limits that have counted a request, each with the key. They skip it when a backend redirects it.
+#[derive(Clone, Default)]
+pub(crate) struct Tally(Vec<(Arc<Counter>, u64)>);
 
 /// When and where a logged request has arrived.
 #[derive(Clone, Copy)]
@@ -50,7 +57,15 @@ struct Taken<'t> {
 
 impl<'t> Usage<'t> {
     pub(crate) fn new(covering: Covering<'t>, metrics: &'t Metrics) -> Self {
-        Self { covering, metrics, taken: Vec::new(), told: 0, refused: None, permits: Vec::new() }
+        Self {
+            covering,
+            metrics,
+            taken: Vec::new(),
+            told: 0,
+            refused: None,
+            permits: Vec::new(),
+            tally: None,
+        }
     }
 
     /// Applies the limits of a phase that data planes count. Returns whether [`Self::ask_services`] has to follow. Services come
@@ -67,7 +82,7 @@ impl<'t> Usage<'t> {
             for limit in attached.policy.limits(phase) {
                 if limit.is_remote {
                     has_remote = true;
-                } else if request.is_counted_by(limit) {
+                } else if self.is_due(attached, limit, request) {
                     self.count(attached, limit, request, refusal)?;
                 }
             }
@@ -147,8 +162,8 @@ impl<'t> Usage<'t> {
     ) -> Result<(), Fault> {
         for attached in self.covering.iter() {
             let (policy, request) = (&*attached.policy, &request.seen_by(attached));
-            let mut limits =
-                Vec::from_iter(policy.limits(phase).filter(|it| it.is_remote && request.is_counted_by(it)));
+            let remote = policy.limits(phase).filter(|it| it.is_remote);
+            let mut limits = Vec::from_iter(remote.filter(|it| self.is_due(attached, it, request)));
             if limits.is_empty() {
                 continue;
             }
@@ -195,6 +210,20 @@ impl<'t> Usage<'t> {
         };
         headers.extend(response.pop_if(|(name, _)| *name == http::header::ALT_SVC));
         *response = headers;
+    }
+
+    /// Returns whether a limit has yet to count the request, and notes that it does.
+    fn is_due(&mut self, attached: &Attached, limit: &CompiledLimit, request: &CountedRequest<'_>) -> bool {
+        if !request.is_counted_by(limit) {
+            return false;
+        }
+        let Some(Tally(counted)) = &mut self.tally else { return true };
+        let key = request.key(attached, limit);
+        let is_new = !counted.iter().any(|it| it.1 == key && Arc::ptr_eq(&it.0, &limit.counter));
+        if is_new {
+            counted.push((Arc::clone(&limit.counter), key));
+        }
+        is_new
     }
 
     /// Counts the request in the local counter of a limit.

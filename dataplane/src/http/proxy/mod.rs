@@ -129,6 +129,7 @@ fn overdue(
     record: &RequestRecord,
 ) -> Fault {
     match expired {
+        Expired::Claim if record.upload.is_spooled() => ingresses::spool::displaced(),
         Expired::Claim => Fault::BufferFull,
         Expired::Deadline => Fault::Timeout,
         Expired::Idle if !record.upload.awaits_client(downstream) => Fault::Idle,

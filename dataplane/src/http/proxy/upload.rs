@@ -306,6 +306,11 @@ impl Upload {
         !self.is_read && is_taken && is_due(self.bytes, downstream)
     }
 
+    /// Returns whether it is in a file.
+    pub(super) fn is_spooled(&self) -> bool {
+        self.spool.is_some()
+    }
+
     /// Returns whether another attempt can send the whole body.
     pub(super) fn is_replayable(&self) -> bool {
         self.bytes == 0 || self.spool.is_some() || self.kept.as_ref().is_none_or(KeptBody::is_replayable)

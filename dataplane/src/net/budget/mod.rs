@@ -70,6 +70,16 @@ pub(crate) struct Usage {
     pub(crate) refused: u64,
 }
 
+/// Where the spool has its files. Sizes are in bytes.
+#[derive(Clone, Copy)]
+pub(crate) struct Volume {
+    /// The size of the file system, and how much of it is free.
+    pub(crate) size: u64,
+    pub(crate) free: u64,
+    /// How much the pod may store before it is evicted.
+    pub(crate) limit: Option<u64>,
+}
+
 /// The first bytes of a body need no claim. They cost less than a request's other buffers, so small bodies never wait, and a
 /// client cannot reserve memory without sending any.
 pub(crate) const UNCOUNTED: usize = 16 * 1024;
@@ -81,8 +91,10 @@ const DEFAULT_TOTAL: usize = 256 * 1024 * 1024;
 /// large and slow.
 const BUFFER_WAIT_FACTOR: u32 = 6;
 
-/// The spool has this part of the free space of its file system. The largest body can take as much again, and the rest keeps the
-/// kubelet from evicting pods.
+/// The percentage of a file system that the spool leaves free. With less, a kubelet evicts pods by default.
+const EVICTION_PERCENT: u64 = 15;
+/// The spool has this part of the room on its volume. The largest body can take as much again, and the rest is for what others
+/// write meanwhile, such as logs.
 const SPOOL_DIVISOR: u64 = 3;
 
 impl BodyBudget {
@@ -149,10 +161,11 @@ impl BodyBudget {
         self.step(&self.filters, owner, held, size, most).await
     }
 
-    /// Sizes the spool for a file system with so many `free` bytes. Returns the size of the largest body in bytes.
-    pub(crate) fn fit_spool_to(&self, free: u64) -> usize {
+    /// Sizes the spool for its volume. Returns the size of the largest body in bytes.
+    pub(crate) fn fit_spool_to(&self, Volume { size, free, limit }: Volume) -> usize {
         let mut share = lock(&self.spool);
-        let total = (free.saturating_add(share.used() as u64) / SPOOL_DIVISOR).min(MAX_SPOOLED_BODY);
+        let room = free.saturating_add(share.used() as u64).saturating_sub(size / 100 * EVICTION_PERCENT);
+        let total = (room.min(limit.unwrap_or(u64::MAX)) / SPOOL_DIVISOR).min(MAX_SPOOLED_BODY);
         let total = usize::try_from(total).unwrap_or(usize::MAX);
         share.resize(total, total);
         total

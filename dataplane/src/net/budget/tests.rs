@@ -250,18 +250,18 @@ fn one_route_leaves_room_for_the_retries_of_others() {
 }
 
 #[test]
-fn spool_leaves_most_of_a_small_disk_free() {
+fn spool_stays_clear_of_evictions() {
     let budget = budget(8, 8);
-    assert_eq!(
-        [0, 30 << 20, u64::MAX].map(|free| budget.fit_spool_to(free) as u64),
-        [0, 10 << 20, MAX_SPOOLED_BODY]
-    );
+    let largest = |size, free, limit| budget.fit_spool_to(Volume { size, free, limit }) as u64;
+    assert_eq!([0, 150, 180, 900].map(|free| largest(1000, free, None)), [0, 0, 10, 250]);
+    assert_eq!([300, 3000].map(|limit| largest(1000, 900, Some(limit))), [100, 250]);
+    assert_eq!(largest(u64::MAX, u64::MAX, None), MAX_SPOOLED_BODY);
 }
 
 #[tokio::test(start_paused = true)]
 async fn client_that_fills_the_spool_loses_its_room_to_another() {
     let budget = budget(8, 8);
-    let total = budget.fit_spool_to(300 << 20);
+    let total = budget.fit_spool_to(Volume { size: 1 << 30, free: 1 << 30, limit: Some(300 << 20) });
     let greedy = budget.for_spool(owner(1, 1), None, total, total).await.expect("room");
     greedy.record_end();
     let mut held = vec![greedy];

@@ -80,7 +80,7 @@ impl Passage<'_> {
         next.filters.extensions.insert(Redirected { method: method.clone(), target, ingress, kept, count });
         // A refresh may have used up the token in the client's old cookie.
         next.filters.login_cookies.clone_from(&self.filters.login_cookies);
-        self.share_permits(&mut next);
+        self.hand_over_limits(&mut next);
         Ok(next)
     }
 

@@ -29,6 +29,8 @@ enum Reply {
     Negative(u32, u32),
     /// The same as `Address`, but so late that the next server is asked as well.
     Late,
+    /// The same as `Address`, from a distant server.
+    Slow,
     Failure,
     Silence,
 }
@@ -46,17 +48,19 @@ impl Zone {
         let (name, family) = (question.qname(), usize::from(question.qtype() == Rtype::AAAA));
         let reply = self.replies.lock().expect("no panic")[family];
         self.queries[family].fetch_add(1, SeqCst);
-        if matches!(reply, Reply::Late) {
-            std::thread::sleep(Duration::from_millis(2200));
+        match reply {
+            Reply::Late => std::thread::sleep(Duration::from_millis(2200)),
+            Reply::Slow => std::thread::sleep(Duration::from_millis(300)),
+            _ => {}
         }
         let code = if matches!(reply, Reply::Failure) { Rcode::SERVFAIL } else { Rcode::NOERROR };
         let mut response = MessageBuilder::new_vec().start_answer(&query, code).expect("room");
         let second = Ttl::from_secs(1);
         match reply {
-            Reply::Address | Reply::Late if family == 0 => {
+            Reply::Address | Reply::Late | Reply::Slow if family == 0 => {
                 response.push((name, second, A::new(Ipv4Addr::LOCALHOST))).expect("room")
             }
-            Reply::Address | Reply::Late => {
+            Reply::Address | Reply::Late | Reply::Slow => {
                 response.push((name, second, Aaaa::new(Ipv6Addr::LOCALHOST))).expect("room")
             }
             Reply::Negative(ttl, minimum) => {
@@ -145,6 +149,20 @@ fn second_server_stands_in_for_one_that_fails_or_is_silent() {
         let (gateway, _zones) = start_two([first, Reply::Address], &server);
         until("an address", || gateway.ask(GET).status == 200);
     }
+}
+
+#[test]
+fn slow_first_server_counts_again_after_a_silence() {
+    repeat_after_stalls(|| {
+        let server = Server::start(200);
+        let (gateway, [first, second]) = start_two([Reply::Silence, Reply::Address], &server);
+        until("an address", || gateway.ask(GET).status == 200);
+        first.replies.lock().expect("no panic")[0] = Reply::Slow;
+        first.await_queries(0, 2);
+        let before = second.queries[0].load(SeqCst);
+        first.await_queries(0, 2);
+        assert_eq!(second.queries[0].load(SeqCst), before);
+    });
 }
 
 #[test]

@@ -6,11 +6,7 @@ use serde_json::{Value, json};
 /// Starts a gateway whose backend reads a request and sends `response`.
 fn start(keeps_case: bool, filters: Value, response: &'static str) -> (Gateway, Backend) {
     let backend = Backend::start(move |mut peer| {
-        while let Some(request) = peer.request() {
-            // The backend looks for this name in lower case only.
-            if request.head.contains("Content-Length: 2") {
-                peer.bytes(2);
-            }
+        while peer.request().is_some() {
             peer.send(response);
         }
     });

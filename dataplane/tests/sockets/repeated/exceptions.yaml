@@ -93,7 +93,6 @@ they expect cleartext, or the version that their client speaks:
   - identity::behind_proxy
   - identity::client_address::forwarded_client_reaches_
   - login::domains::one_callback_never_leads_out_of_its_domain_or_to_cleartext
-  - login::ending::session_of_an_earlier_release_
   - login::flow::only_a_trusted_proxy_
   - observability::traces::request_has_a_server_span_
   - own_filters::headers::templates_replace_

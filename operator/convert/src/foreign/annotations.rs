@@ -1,10 +1,8 @@
 //! The annotations of Gateways, routes and Services that other implementations act on.
 
-use std::collections::BTreeMap;
-
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 
-use super::IGNORE;
+use crate::ignored::are_ignored;
 use crate::ingress_nginx::is_foreign_guard;
 
 /// The prefixes of annotations that configure another proxy, with its name. Only Kong reads them on the Services of a Gateway.
@@ -48,9 +46,4 @@ impl<'a> Annotation<'a> {
 pub fn of<'a>(kind: &'a str, object: &'a ObjectMeta) -> impl Iterator<Item = Annotation<'a>> {
     let all = object.annotations.iter().filter(|all| !are_ignored(all)).flatten();
     all.filter_map(move |(name, value)| Annotation::new(kind, name, value))
-}
-
-/// Returns whether these annotations say that Postern does not need those of other implementations.
-pub fn are_ignored(all: &BTreeMap<String, String>) -> bool {
-    all.get(IGNORE).is_some_and(|value| value == "true")
 }

@@ -66,11 +66,41 @@ const TUNING_KINDS: [&str; 11] = [
     "Telemetry",
     "UpstreamSettingsPolicy",
 ];
-/// Guards that can only check HTTP requests.
-const OF_HTTP: [&str; 7] = ["apiKeyAuth", "basicAuth", "body", "csrf", "extAuth", "jwt", "oidc"];
+/// Fields of guards that can only check HTTP requests.
+const OF_HTTP: [&str; 12] = [
+    "apiKeyAuth",
+    "basicAuth",
+    "body",
+    "csrf",
+    "extAuth",
+    "headers",
+    "jwt",
+    "jwtAuth",
+    "oidc",
+    "path",
+    "rateLimit",
+    "requestBuffer",
+];
+/// Kinds of which that is true for all fields.
+const HTTP_KINDS: [&str; 13] = [
+    "AuthPolicy",
+    "ClientSettingsPolicy",
+    "EnvoyExtensionPolicy",
+    "HTTPListenerOption",
+    "HTTPListenerPolicy",
+    "RateLimitPolicy",
+    "RequestAuthentication",
+    "RouteOption",
+    "TokenRateLimitPolicy",
+    "TrafficPolicy",
+    "VirtualHostOption",
+    "WAFPolicy",
+    "WebApplicationFirewallPolicy",
+];
 /// The fields whose values matter, in addition to the [`TARGET_FIELDS`]. Of all others, only the names do.
-const READ: [&str; 9] = [
+const READ: [&str; 10] = [
     "action",
+    "authorization",
     "clientIPDetection",
     "default",
     "defaults",
@@ -122,10 +152,18 @@ pub fn is_guard(policy: &Foreign) -> bool {
 
 /// Returns whether a guard has no effect on connections and datagrams that are forwarded as they are.
 pub fn needs_http(policy: &Foreign) -> bool {
-    let mut names = policy.value["spec"].as_object().into_iter().flat_map(|it| it.keys()).map(String::as_str);
+    let spec = &policy.value["spec"];
+    let mut names = spec.as_object().into_iter().flat_map(|it| it.keys()).map(String::as_str);
+    // Beside a login, the rules are about its users unless they name networks.
+    let has_networks = items(&spec["authorization"]["rules"])
+        .iter()
+        .any(|rule| rule["principal"].get("clientCIDRs").is_some());
     let is_http = |name: &str| OF_HTTP.contains(&name);
-    names.clone().any(is_http)
-        && names.all(|name| is_http(name) || TUNING.contains(&name) || TARGET_FIELDS.contains(&name))
+    let is_neutral = |name: &str| {
+        TUNING.contains(&name) || TARGET_FIELDS.contains(&name) || name == "authorization" && !has_networks
+    };
+    HTTP_KINDS.contains(&policy.kind.as_str())
+        || names.clone().any(is_http) && names.all(|name| is_http(name) || is_neutral(name))
 }
 
 /// Returns the objects on which a gateway would apply a policy. Some may not exist.

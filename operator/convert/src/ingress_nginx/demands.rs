@@ -8,7 +8,7 @@ use super::annotations::{Annotations, PREFIX, admits_everybody, is_off};
 use super::behavior::{OWN_HOST, fixed_redirect, standard_redirect};
 use super::catalog::{self, Treatment};
 use super::others::{self, Place};
-use crate::foreign::annotations::are_ignored;
+use crate::ignored::are_ignored;
 
 /// What to do about an annotation that can be converted.
 const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";

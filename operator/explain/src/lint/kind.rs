@@ -30,6 +30,8 @@ listed_kinds! {
         SkippedChecks,
         /// A policy reads a header before another policy has written it.
         UnwrittenHeader,
+        /// A policy reads a header that only a policy in audit mode writes.
+        AuditedHeader,
         /// A policy refuses everyone for whom another one writes a header.
         DeniedIdentity,
         /// A policy reads a credential that another one at its level replaces.

@@ -89,7 +89,7 @@ lint -f -:
   - ["authentication:", "replaceable: true, authentication:"]
   - ["clientID:", "claimsToHeaders: [{claim: sub, header: X-User}], clientID:"]
   - ["allow: [{claims: [{name: groups", "deny: [{headers: [{name: X-User"]
-  has: ["exit code: 0", "a rule reads `x-user`, but this policy replaces AccessPolicy shop/login"]
+  has: ["exit code: 1", "a rule reads `x-user`, but this policy replaces AccessPolicy shop/login"]
 # Rules on a header that another policy writes
 - policy: &guests "authorization: {deny: [{headers: [{name: Remote-Groups, anyOf: [guests]}]}]}"
   edits:
@@ -99,9 +99,10 @@ lint -f -:
 - {policy: *guests, edits: [*team, *writer, *on-route], has: [nothing found]}
 - {policy: *guests, edits: [*team, *writer, *on-route, ["  external:", "  mode: Audit\n  external:"]], has: ["exit code: 1", a rule reads]}
 - {policy: *guests, edits: [*team, *writer, ["anyOf: [guests]", "type: RegularExpression, anyOf: ['.*']"]], has: [nothing found]}
+- {policy: *guests, edits: [*team, *writer, ["anyOf: [guests]", "type: RegularExpression, anyOf: ['^.+$']"]], has: [nothing found]}
 - policy: *guests
   edits: [*team, *writer, *on-route, ["anyOf: [guests]", "type: RegularExpression, anyOf: ['.+']"]]
-  has: ["exit code: 0", "refuses everyone for whom AccessPolicy shop/team writes `remote-groups`"]
+  has: ["exit code: 1", "refuses everyone for whom AccessPolicy shop/team writes `remote-groups`"]
 - policy: *guests
   edits: [*team, *writer, *on-route, &reads-token [Remote-Groups, Authorization], &replaces-token ["Remote-*", Authorization]]
   has: ["exit code: 0", "age and name decide"]
@@ -140,7 +141,7 @@ lint -f -:
 - {policy: *regex, edits: [[^/admin, "^/admin(/.*)?"]], has: [nothing found]}
 - {policy: *regex, edits: [[^/admin, '/.*\.php$']], has: [nothing found]}
 - {policy: *guests, edits: [["anyOf: [guests]", "type: RegularExpression, anyOf: [^canary]"]], has: *whole}
-- {policy: *guests, edits: [[guests, canary*]], has: ["exit code: 0", no wildcard]}
+- {policy: *guests, edits: [[guests, canary*]], has: ["exit code: 1", no wildcard]}
 - {policy: "csrf: {}, exempt: [{path: {value: /hooks/*}}]", has: ["exit code: 0", "exempt[0].path"]}
 - {policy: "authentication: {anyOf: [{clientCertificate: {subjectPattern: ^CN=a}}]}", has: ["subjectPattern` compares"]}
 - {policy: *guests, edits: [["{value: /}", "{type: RegularExpression, value: '^/v[12]'}"]], has: ["exit code: 0", rule 0 compares]}

@@ -102,7 +102,10 @@ ingresses:
 # `x-POD` tells a pod how to respond: `|` separates lines, and `then` its turns. In `has` and `lacks`, `<` begins a header of the
 # response, and `>` one that the pod got.
 requests:
-  - {to: plain, send: ["x-main: 200 OK|x-accel-redirect: /files/1"], has: [pod main], lacks: [< x-accel]}
+  - {to: plain, send: ["x-main: 200 OK|x-accel-redirect: /files/1"], not_in: [drop-in], has: [pod main], lacks: [< x-accel]}
+  # The drop-in follows it, and the pod redirects each time.
+  - {to: plain, send: ["x-main: 200 OK|x-accel-redirect: /files/1"], not_in: [annotations, converted], has: [status 502],
+     lacks: [pod main, < x-accel]}
   - {to: "route/?b=1", not_in: [converted], has: ["GET /index.php?page=a&b=1 "]}
   - {to: wants-tls, has: [status 502]}
   - {to: grpc, has: [status 200, h2c /]}

@@ -24,6 +24,8 @@ const DEFAULTS: &[(&str, &str)] = &[
     ("dataPlane.concurrentLookups", "dataplane/src/settings/mod.rs lookups"),
     ("dataPlane.mirrorsPerWorker", "dataplane/src/settings/mod.rs mirrors"),
     ("dataPlane.drainSeconds", "workload/rollout.rs DRAIN"),
+    ("dataPlane.drainSeconds", "ingress_nginx/gateway/mod.rs DRAIN_SECONDS"),
+    ("dataPlane.drainSeconds", "config/src/parameters.rs SHORT_DRAIN"),
     ("dataPlane.maxHeadBytes", "dataplane/src/settings/mod.rs head_bytes"),
     ("dataPlane.requestId.header", "parameters/variables.rs REQUEST_ID"),
     ("dataPlane.shutdownDelaySeconds", "workload/rollout.rs BALANCED_DELAY"),

@@ -4,6 +4,7 @@ pub(crate) mod classes;
 pub(crate) mod clients;
 mod conflicts;
 mod deployed;
+mod drain;
 mod drop_in;
 pub(crate) mod http3;
 pub(crate) mod listener_sets;
@@ -301,7 +302,7 @@ fn parameters(
     let mut merged =
         parameters::limits::merged_within_limits(inputs, &key.namespace, gateway, below, class, own)?;
     let drain = replaced.map(|_| GatewaySettings::DRAIN_SECONDS);
-    parameters::rollout::choose_drain(&mut merged.spec, key, inputs.settings.is_in_cluster(), drain);
+    drain::choose(&mut merged.spec, key, inputs.settings.is_in_cluster(), drain);
     let namespaces = merged.spec.daemon_set.as_ref().and_then(|it| it.namespaces.as_ref());
     if namespaces.is_some_and(|all| !all.contains(&key.namespace)) {
         return Err(Reason::InvalidParameters.because(format!(

@@ -13,19 +13,32 @@ use postern_config::{
 };
 
 use super::changed_routes;
+use crate::route::RouteResults;
+use crate::route::rules::failed::{FailedRule, identity_headers};
+use crate::stage::Context;
 use crate::translation::Plan;
 
-/// Headers that clients send as credentials. A backend has to check them itself.
-const CREDENTIALS: [&str; 2] = ["authorization", "cookie"];
+/// Headers that backends expect from clients, whatever a guard writes.
+const OF_CLIENTS: [&str; 3] = ["authorization", "content-type", "cookie"];
 
-/// A header, and whether the rule that writes it is made from an Ingress.
-type Written = (String, bool);
+/// A header that the guard of a rule writes.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+struct Written {
+    header: String,
+    /// The namespace of the rule's route.
+    namespace: String,
+    is_of_ingress: bool,
+}
+
+/// The failing rules of the routes that have some.
+type FailedRules = SharedMap<RouteName, Arc<Vec<FailedRule>>>;
 
 /// What guards write for all backends, and what follows from that for each Gateway.
 #[derive(Debug, Default)]
 pub(super) struct TrustedHeaders {
     /// How many ways to each backend write each header.
     written: BTreeMap<BackendKey, BTreeMap<Written, usize>>,
+    failed: FailedRules,
     removed: BTreeMap<ObjectKey, SharedMap<RouteName, Arc<Vec<IdentityHeaders>>>>,
 }
 
@@ -36,35 +49,55 @@ struct Way<'c> {
     rule: &'c RouteRule,
     /// The filters of the rule and of the backendRef.
     filters: [&'c [Filter]; 2],
-    /// The backend of the backendRef, or its standby.
+    /// The backend of the backendRef, its standby, or a mirror.
     backend: &'c BackendKey,
+    /// The identity headers of the filters, if the rule fails.
+    of_failed_filters: &'c [String],
 }
 
 impl TrustedHeaders {
     /// Follows the change from the plans `before`, and completes the configurations of `plans`.
     pub(super) fn refresh(
         &mut self,
+        context: &Context<'_>,
         before: &SharedMap<ObjectKey, Plan>,
         plans: &mut SharedMap<ObjectKey, Plan>,
     ) {
-        let (now, empty) = (plans.clone(), Config::default());
+        let (now, empty, failed_before) = (plans.clone(), Config::default(), self.failed.clone());
+        for name in context.changed::<RouteResults>().keys() {
+            let failed = context.results::<RouteResults>().peek(name).map(|result| &result.failed);
+            self.failed.set(name, failed.filter(|rules| !rules.is_empty()).cloned().map(Arc::new));
+        }
+        let failed = self.failed.clone();
+        let configs =
+            |gateway| [before, &now].map(|plans| plans.get(gateway).map_or(&empty, |plan| &*plan.config));
         let mut outdated = BTreeMap::<&ObjectKey, BTreeSet<&RouteName>>::new();
+        for gateway in before.changed_keys(&now) {
+            let [old, new] = configs(gateway);
+            outdated.insert(gateway, BTreeSet::from_iter(changed_routes(old, new, changes_headers)));
+        }
+        // A rule that goes on failing for the same reason can change while its configuration does not.
+        for name in failed_before.changed_keys(&failed) {
+            for (gateway, _) in now.iter().filter(|(_, plan)| plan.config.routes.contains_key(name)) {
+                outdated.entry(gateway).or_default().insert(name);
+            }
+        }
         let mut balance = BTreeMap::new();
-        for change in before.changes(&now) {
-            let [old, new] = [change.old, change.new].map(|plan| plan.map_or(&empty, |plan| &*plan.config));
-            let routes = BTreeSet::from_iter(changed_routes(old, new, changes_headers));
-            for (config, sign) in [(old, -1), (new, 1)] {
-                for name in &routes {
-                    for way in ways(config, name) {
-                        for header in way.written() {
-                            let key =
-                                (way.backend.without_filter(), (header.clone(), name.key.is_converted()));
-                            *balance.entry(key).or_insert(0) += sign;
-                        }
+        for (gateway, name) in
+            outdated.iter().flat_map(|(gateway, names)| names.iter().map(move |name| (*gateway, *name)))
+        {
+            let [old, new] = configs(gateway);
+            for (config, failed, sign) in [(old, &failed_before, -1), (new, &failed, 1)] {
+                for way in ways(config, name, failed.get(name).map_or(&[], |rules| rules)) {
+                    for header in way.written().cloned() {
+                        let (namespace, is_of_ingress) =
+                            (name.key.namespace.clone(), name.key.is_converted());
+                        let key =
+                            (way.backend.without_filter(), Written { header, namespace, is_of_ingress });
+                        *balance.entry(key).or_insert(0) += sign;
                     }
                 }
             }
-            outdated.insert(change.key, routes);
         }
         let shifted = self.count(balance);
         if self.written.is_empty() && self.removed.is_empty() {
@@ -75,7 +108,7 @@ impl TrustedHeaders {
             if plan.config.backends.keys().any(is_shifted) {
                 let names = plan.config.routes.keys();
                 let concerned =
-                    names.filter(|name| ways(&plan.config, name).any(|way| is_shifted(way.backend)));
+                    names.filter(|name| ways(&plan.config, name, &[]).any(|way| is_shifted(way.backend)));
                 outdated.entry(gateway).or_default().extend(concerned);
             }
         }
@@ -110,13 +143,15 @@ impl TrustedHeaders {
 
     fn of_route(&self, config: &Config, name: &RouteName) -> Vec<IdentityHeaders> {
         let mut by_rule = BTreeMap::<_, BTreeSet<String>>::new();
-        for way in ways(config, name) {
-            for (header, is_of_ingress) in
+        for way in ways(config, name, &[]) {
+            for Written { header, namespace, is_of_ingress } in
                 self.written.get(&way.backend.without_filter()).into_iter().flat_map(BTreeMap::keys)
             {
+                // A tenant that may use the backend of another one does not decide what that one's clients can send.
+                let has_say = [&way.backend.object, &name.key].iter().any(|key| key.namespace == *namespace);
                 // Between Ingresses, ingress-nginx passes the header on.
                 let is_between_ingresses = *is_of_ingress && name.key.is_converted();
-                if !is_between_ingresses && way.passes(header) {
+                if has_say && !is_between_ingresses && way.passes(header) {
                     by_rule.entry((way.listener.0, way.rule.index)).or_default().insert(header.clone());
                 }
             }
@@ -129,10 +164,17 @@ impl TrustedHeaders {
 }
 
 fn changes_headers(old: &AccessPolicy, new: &AccessPolicy) -> bool {
-    old.written_headers != new.written_headers || old.audits != new.audits && !new.written_headers.is_empty()
+    old.written_headers != new.written_headers
+        || old.credential_headers() != new.credential_headers()
+        || old.audits != new.audits && !new.written_headers.is_empty()
 }
 
-fn ways<'c>(config: &'c Config, name: &RouteName) -> impl Iterator<Item = Way<'c>> + use<'c> {
+/// Returns the ways of a route, with those that its `failed` rules would have.
+fn ways<'c>(
+    config: &'c Config,
+    name: &RouteName,
+    failed: &'c [FailedRule],
+) -> impl Iterator<Item = Way<'c>> + use<'c> {
     let route = config.routes.get(name);
     let rules = route.into_iter().flat_map(move |route| {
         let listeners = route
@@ -143,20 +185,31 @@ fn ways<'c>(config: &'c Config, name: &RouteName) -> impl Iterator<Item = Way<'c
             .flat_map(move |(name, listener)| route.rules.iter().map(move |rule| ((name, &**listener), rule)))
     });
     rules.flat_map(move |(listener, rule)| {
-        let (filters, references) = match &rule.action {
-            RuleAction::Forward { filters, backends, .. } => (&filters[..], &backends[..]),
-            RuleAction::Fail(_) => (&[][..], &[][..]),
+        let way = |filters, backend, of_failed_filters| Way {
+            config,
+            listener,
+            rule,
+            filters,
+            backend,
+            of_failed_filters,
         };
-        references.iter().flat_map(move |reference| {
-            let backends = reference.target.backend().into_iter().chain(config.standby_of(reference));
-            backends.map(move |backend| Way {
-                config,
-                listener,
-                rule,
-                filters: [filters, &reference.filters],
-                backend,
-            })
-        })
+        let mut all = Vec::new();
+        if let RuleAction::Forward { filters, backends, .. } = &rule.action {
+            for reference in backends {
+                let filters = [&filters[..], &reference.filters];
+                let mirrors = filters.into_iter().flatten().filter_map(|filter| match filter {
+                    Filter::RequestMirror(mirror) => Some(&mirror.backend),
+                    _ => None,
+                });
+                let backends = reference.target.backend().into_iter().chain(config.standby_of(reference));
+                all.extend(backends.chain(mirrors).map(|backend| way(filters, backend, &[][..])));
+            }
+        } else if let Some(failed) = failed.iter().find(|failed| failed.index == rule.index) {
+            all.extend(
+                failed.backends.iter().map(|backend| way([&[], &[]], backend, &failed.identity_headers)),
+            );
+        }
+        all
     })
 }
 
@@ -172,20 +225,21 @@ impl<'c> Way<'c> {
         let of_policies =
             self.policies().filter(|policy| !policy.audits).flat_map(|policy| &policy.written_headers);
         let filters = self.listener.1.filters.iter().chain(self.filters.into_iter().flatten());
-        let guards = filters.filter(|filter| matches!(filter, Filter::Claims(_) | Filter::ExternalAuth(_)));
-        let of_filters = guards.flat_map(|filter| filter.written_request_headers().unwrap_or_default());
-        of_policies.chain(of_filters).filter(|header| !CREDENTIALS.contains(&header.as_str()))
+        let of_filters = filters.flat_map(identity_headers).chain(self.of_failed_filters);
+        of_policies.chain(of_filters).filter(|header| !OF_CLIENTS.contains(&header.as_str()))
     }
 
     /// Returns whether the client's value of a header gets to the backend, and can be removed after the rule is selected. By then,
-    /// a filter of the listener may have written a value of its own.
+    /// a filter of the listener may have written a value of its own, and the rule's policies have yet to read their credentials.
     fn passes(&self, header: &str) -> bool {
         let may_be_written = |filter: &Filter| {
             let names = filter.written_request_headers();
             names.is_none_or(|names| names.iter().any(|name| covers(header, name)))
         };
         let mut filters = self.listener.1.filters.iter().chain(self.filters.into_iter().flatten());
-        !self.policies().any(|policy| policy.writes(header))
+        let is_credential =
+            |policy: &AccessPolicy| policy.credential_headers().iter().any(|name| covers(header, name));
+        !self.policies().any(|policy| policy.writes(header) || is_credential(policy))
             && !filters.any(|filter| filter.replaces_header(header))
             && !self.listener.1.filters.iter().any(may_be_written)
     }

@@ -54,7 +54,7 @@ impl Stage for Plans {
     fn run(&mut self, context: &mut Context<'_>) -> Vec<BackendKey> {
         let before = self.of_gateways.clone();
         let changed = self.refresh(context);
-        self.trusted_headers.refresh(&before, &mut self.of_gateways);
+        self.trusted_headers.refresh(context, &before, &mut self.of_gateways);
         context.translation.plans = self.of_gateways.clone();
         changed
     }

@@ -6,6 +6,7 @@ use postern_api::types::{
 };
 use postern_config::{BackendKey, BackendKind, Hostname, RouteKind, RuleAction, Target};
 
+use super::rules::failed::FailedRule;
 use super::rules::{Rules, ServedRules};
 use crate::inputs::Inputs;
 use crate::inputs::foreign::ForeignGuard;
@@ -35,6 +36,7 @@ pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules
                 if let Some(refusal) =
                     refusal.or_else(|| backends.iter().find_map(|it| of_target(&it.target)))
                 {
+                    rules.failed.extend(FailedRule::of(rule));
                     rule.action = RuleAction::Fail((&refusal).into());
                     closed.push((rule.index, refusal));
                 }

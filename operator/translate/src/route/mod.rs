@@ -17,7 +17,8 @@ use postern_api::kinds::{AnyRoute, RouteObject};
 use postern_api::types::RouteStatus;
 use postern_config::{CertificateKey, ObjectKey, RouteKind, RouteName, TlsParameters};
 
-use self::rules::ServedRoute;
+use self::rules::failed::FailedRule;
+use self::rules::{ServedRoute, ServedRules};
 use crate::filters::own::OwnFilters;
 use crate::ingress::live::clients::HostClients;
 use crate::ingress::live::{Ingresses, OurIngress};
@@ -76,6 +77,8 @@ pub(crate) struct RouteResult {
     pub(crate) status: Option<Arc<RouteStatus>>,
     /// The route as each Gateway serves it.
     pub(crate) served: Vec<(ObjectKey, ServedRoute)>,
+    /// What its failing rules would give their backends.
+    pub(crate) failed: Vec<FailedRule>,
     /// The certificate that its host has beside those of listeners. Only an Ingress has one.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
     /// How the clients of its host are validated. Only an Ingress decides that.
@@ -124,12 +127,18 @@ impl RouteResult {
         served.extend(attachments.iter().map(|(gateway, attachments)| {
             (ObjectKey::clone(gateway), rules.served.clone().route(created, attachments.clone()))
         }));
+        let mut failed = rules.failed;
+        if let ServedRules::Http(all) = &rules.served
+            && !closed.is_empty()
+        {
+            failed.extend(all.iter().filter_map(FailedRule::of));
+        }
         for (gateway, closed) in closed {
             served.retain(|(other, _)| *other != gateway);
             served.push((gateway, closed));
         }
         let attached_listeners = if is_accepted { attach::attached_listeners(&parents) } else { Vec::new() };
-        Self { status: Some(Arc::new(status)), served, attached_listeners, notes, ..Self::default() }
+        Self { status: Some(Arc::new(status)), served, failed, attached_listeners, notes, ..Self::default() }
     }
 
     /// Returns the route as it wants to be served by a Gateway.

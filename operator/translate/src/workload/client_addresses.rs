@@ -81,7 +81,7 @@ impl HiddenClients {
         };
         let is_default = match peer {
             Peer::LoadBalancer => existing.is_none() && preserves.is_none(),
-            Peer::Nodes => kind == "NodePort" && spec.external_traffic_policy.is_none(),
+            Peer::Nodes => spec.external_traffic_policy.is_none(),
             _ => false,
         };
         hides.then(|| Self {
@@ -139,7 +139,8 @@ impl HiddenClients {
         if matches!(self.peer, Peer::TrustedProxies | Peer::ProxiesOfIngresses) {
             return !is_layer4 && self.affects_connections(port);
         }
-        let reads_header = client_address(&self.data_plane)
+        // The default source does not count: trusted proxies, such as a CDN, need not include the nodes.
+        let reads_header = (self.data_plane.client_address.as_ref())
             .is_some_and(|address| address.from != ClientAddressSource::Connection);
         self.affects_connections(port) && (is_layer4 || !reads_header)
     }

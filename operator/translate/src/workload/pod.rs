@@ -145,19 +145,25 @@ fn pod(
         "priorityClassName": of_pod.priority_class_name,
     });
     if parameters.data_plane.as_ref().is_some_and(|it| it.ingress_headers.is_some()) {
-        add_spool(&mut pod);
+        add_spool(&mut pod, of_pod.resources.as_ref());
     }
     pod
 }
 
-/// Adds the volume for the large uploads of Ingresses. The data plane stays below its limit, at which the kubelet evicts the pod.
-fn add_spool(pod: &mut Value) {
+/// Adds the volume for the large uploads of Ingresses. The data plane stays below its limit and below that of the container,
+/// at which the kubelet evicts the pod.
+fn add_spool(pod: &mut Value, resources: Option<&Resources>) {
     let limit = format!("{}Gi", ((2 * MAX_SPOOLED_BODY) >> 30) + 1);
     if let Some(volumes) = pod["volumes"].as_array_mut() {
         volumes.push(json!({ "name": "uploads", "emptyDir": { "sizeLimit": limit } }));
     }
     if let Some(mounts) = pod["containers"][0]["volumeMounts"].as_array_mut() {
         mounts.push(json!({ "name": "uploads", "mountPath": "/tmp" }));
+    }
+    if let Some(bytes) = resources.and_then(|it| it.limits.get("ephemeral-storage")?.rounded_up())
+        && let Some(variables) = pod["containers"][0]["env"].as_array_mut()
+    {
+        variables.push(json!({ "name": "POSTERN_STORAGE_LIMIT", "value": bytes.to_string() }));
     }
 }
 

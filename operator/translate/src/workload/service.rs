@@ -48,7 +48,11 @@ pub(super) fn service(
     });
     match kind {
         ServiceType::Headless => spec["clusterIP"] = "None".into(),
-        ServiceType::ClusterIp => spec["clusterIP"] = json!(address),
+        ServiceType::ClusterIp => {
+            spec["clusterIP"] = json!(address);
+            let is_external = parameters.external_ips.iter().flatten().next().is_some();
+            spec["externalTrafficPolicy"] = json!(parameters.external_traffic_policy.filter(|_| is_external));
+        }
         ServiceType::LoadBalancer => {
             spec["loadBalancerIP"] =
                 json!(address.filter(|_| parameters.omit_load_balancer_ip != Some(true)));

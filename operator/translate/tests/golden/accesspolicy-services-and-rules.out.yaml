@@ -5,6 +5,7 @@ configs:
         authentication:
         - method:
             jwt:
+              audiences: []
               clockSkew: 60000
               from:
               - header:
@@ -20,18 +21,20 @@ configs:
           allow:
           - claims:
             - anyOf:
-              - shop.test
+              - "@shop.test"
+              - .shop.test
               comparison: suffix
               name: email
           deny:
           - claims:
             - anyOf:
               - "*@guests.test"
+              comparison: wildcard
               name: email
           - headers:
             - anyOf:
-              - type: Exact
-                value: bot*
+              - type: RegularExpression
+                value: bot(?s:.*)
               name: user-agent
       shop/everyone:
         fault:
@@ -107,7 +110,7 @@ policies:
   AccessPolicy shop/doubtful:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is valid. Warning: `authorization.allow[0].claims[0].anyOf` has `shop.test`, which also matches `other-shop.test`: begin the suffix with `@`; `authorization.deny[0].claims[0].anyOf[0]` matches a value only literally, because `*` is no wildcard: use the `type` Prefix or Suffix without it; `authorization.deny[1].headers[0].anyOf[0]` matches a value only literally, because `*` is no wildcard: use the `type` RegularExpression"
+      Accepted: "True/Accepted: The policy is valid. Warning: `authorization.allow[0].claims[0].anyOf` has `shop.test`, which admits that domain and those below it, but not `other-shop.test`: begin the suffix with `@`; as written, `authorization.deny[0].claims[0].anyOf[0]` matches a value only literally, because `*` is no wildcard, so it also covers the requests that it seems to mean: use the `type` Prefix or Suffix without it; as written, `authorization.deny[1].headers[0].anyOf[0]` matches a value only literally, because `*` is no wildcard, so it also covers the requests that it seems to mean: use the `type` RegularExpression"
       Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
   AccessPolicy shop/everyone:

@@ -12,6 +12,7 @@ configs:
         authentication:
         - method:
             jwt:
+              audiences: []
               clockSkew: 60000
               from:
               - header:

@@ -5,10 +5,6 @@ configs:
         endpoints: []
       "infra/s:2":
         endpoints: []
-      "infra/s:3":
-        endpoints: []
-      "infra/s:4":
-        endpoints: []
       "infra/s:5":
         endpoints: []
       "infra/s:6":
@@ -38,11 +34,15 @@ configs:
               weight: 1
             - protocol: http1
               target:
-                backend: infra/s:3
+                invalid:
+                  message: "Port 3 of Service `infra/s` has appProtocol `https`, which requires TLS: create a BackendTLSPolicy for it"
+                  reason: UnsupportedProtocol
               weight: 1
             - protocol: http1
               target:
-                backend: infra/s:4
+                invalid:
+                  message: "Port 4 of Service `infra/s` has appProtocol `HTTPS`, which requires TLS: create a BackendTLSPolicy for it"
+                  reason: UnsupportedProtocol
               weight: 1
             - protocol: h2c
               target:
@@ -95,5 +95,5 @@ httpRoutes:
   infra/app:
   - conditions:
       Accepted: "True/Accepted: The route is attached"
-      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, which requires TLS: create a BackendTLSPolicy for it; rule 0: Port 8 of Service `infra/s` has the unsupported appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
+      ResolvedRefs: "False/UnsupportedProtocol: Rule 0: Port 3 of Service `infra/s` has appProtocol `https`, which requires TLS: create a BackendTLSPolicy for it; rule 0: Port 4 of Service `infra/s` has appProtocol `HTTPS`, which requires TLS: create a BackendTLSPolicy for it; rule 0: Port 7 of Service `infra/s` has appProtocol `kubernetes.io/wss`, which requires TLS: create a BackendTLSPolicy for it; rule 0: Port 8 of Service `infra/s` has the unsupported appProtocol `example.com/magic`: use http, kubernetes.io/ws, kubernetes.io/h2c or postern.dev/proxy-v2"
     parent: Gateway infra/web

@@ -8,6 +8,32 @@ configs:
         endpoints: []
       "other/auth:9000":
         endpoints: []
+    identityHeaders:
+      HTTPRoute/infra/app:
+      - listener: http
+        names:
+        - expect
+        - host
+        rule: 0
+      - listener: http
+        names:
+        - expect
+        - host
+        - x-user
+        rule: 1
+      HTTPRoute/infra/warned:
+      - listener: http
+        names:
+        - expect
+        - host
+        - x-user
+        rule: 0
+      - listener: http
+        names:
+        - expect
+        - host
+        - x-user
+        rule: 1
     listeners:
       http:
         port: 80

@@ -60,7 +60,7 @@ workloads:
         annotations:
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -181,7 +181,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -269,6 +269,7 @@ workloads:
           name: web
           uid: 7c9a0a5e-0000-4000-8000-000000000001
       spec:
+        externalTrafficPolicy: Local
         loadBalancerIP: "192.0.2.9"
         ports:
         - name: tcp-80

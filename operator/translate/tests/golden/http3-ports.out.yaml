@@ -200,7 +200,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: b65b4bd2c1bd8221
+          postern.dev/revision: b65e87d2c1c01dec
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: behind-shared
@@ -327,7 +327,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: behind-shared
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -510,7 +510,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: dd3cc472d65e609e
+          postern.dev/revision: dd398072d65bb73b
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-nodes
@@ -561,6 +561,8 @@ workloads:
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
                 value: "3"
+              - name: POSTERN_DRAIN
+                value: "10"
               image: example.com/postern:1
               livenessProbe:
                 failureThreshold: 6

@@ -12,6 +12,11 @@ configs:
           authorities:
           - Secret/shop/ca
           hostname: app.shop.svc
+      "shop/secure@shop.unverified:443":
+        endpoints: []
+        tls:
+          hostname: secure.shop.svc
+          verify: none
       "shop/vault@shop.unverified:443":
         endpoints: []
         tls:
@@ -107,6 +112,25 @@ configs:
           - path:
               type: PathPrefix
               value: /
+        - action:
+            backends:
+            - protocol: http1
+              target:
+                backend: shop/secure@shop.unverified:443
+              weight: 1
+            - protocol: http1
+              target:
+                invalid:
+                  message: "Port 443 of Service `shop/secure` has appProtocol `https`, which requires TLS: create a BackendTLSPolicy for it"
+                  reason: UnsupportedProtocol
+              weight: 1
+            timeouts: {}
+            type: forward
+          index: 7
+          matches:
+          - path:
+              type: PathPrefix
+              value: /https
 gatewayClasses:
   postern:
     Accepted: "True/Accepted: The class is served by this controller"
@@ -131,7 +155,7 @@ httpRoutes:
   - conditions:
       Accepted: "True/Accepted: The route is attached. Warning: rule 6 sets the header `Connection`, which is ignored because it belongs to one connection: remove it"
       PartiallyInvalid: "True/UnsupportedValue: Dropped Rules 4, 5, and requests that match them get status 500: rule 4: HTTPFilter `shop/verified` has the type Backend: name it in the filters of a backendRef, as the only one of that type; rule 5: HTTPFilter `shop/verified` has the type Backend: name it in the filters of a backendRef, as the only one of that type"
-      ResolvedRefs: "False/ReferenceUnresolved: Rule 2: HTTPFilter `shop/foreign`: There is no usable CA certificate: Secret `other/ca` is in another namespace: create a ReferenceGrant in namespace `other` that allows HTTPFilters in namespace `shop` to reference it; rule 3: HTTPFilter `shop/without-ca`: `backend.tls.verify` needs a CA: add `secretRef`"
+      ResolvedRefs: "False/ReferenceUnresolved: Rule 2: HTTPFilter `shop/foreign`: There is no usable CA certificate: Secret `other/ca` is in another namespace: create a ReferenceGrant in namespace `other` that allows HTTPFilters in namespace `shop` to reference it; rule 3: HTTPFilter `shop/without-ca`: `backend.tls.verify` needs a CA: add `secretRef`; rule 7: Port 443 of Service `shop/secure` has appProtocol `https`, which requires TLS: create a BackendTLSPolicy for it"
     parent: Gateway shop/web
 policies:
   BackendTLSPolicy shop/vault:

@@ -52,6 +52,7 @@ configs:
             filters:
             - forwardsCredential: true
               jwt:
+                audiences: []
                 clockSkew: 60000
                 from:
                 - cookie: job

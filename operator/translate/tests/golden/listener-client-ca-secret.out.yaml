@@ -314,6 +314,6 @@ policies:
   AccessPolicy shop/partners:
   - ancestor: Gateway shop/web
     conditions:
-      Accepted: "True/Accepted: The policy is valid. Warning: the policy covers TCP, TLS or UDP listeners of Gateway `shop/web`, whose traffic is not subject to `authentication`: only `addresses` applies there"
+      Accepted: "True/Accepted: The policy is valid. Warning: the policy covers TCP, TLS or UDP listeners of Gateway `shop/web`, whose traffic is not subject to `authentication`: only `addresses`, and rules that have only addresses, apply there"
       Programmed: "True/Programmed: The data plane applies the policy"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"

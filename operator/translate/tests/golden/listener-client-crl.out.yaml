@@ -21,6 +21,25 @@ configs:
         protocol:
           certificates: []
           type: https
+      broken-by-default:
+        hostname: d.example
+        port: 445
+        protocol:
+          certificates: []
+          type: https
+      by-default:
+        hostname: c.example
+        port: 443
+        protocol:
+          certificates:
+          - shop/a
+          clientValidation:
+            authorities:
+            - ConfigMap/shop/listed
+            - ConfigMap/shop/plain
+            revocationLists:
+            - ConfigMap/shop/listed/ca.crl
+          type: https
       checked:
         hostname: a.example
         port: 443
@@ -77,6 +96,16 @@ configs:
             - ConfigMap/shop/listed
             - ConfigMap/shop/plain
           type: https
+      without-lists:
+        hostname: a.example
+        port: 444
+        protocol:
+          certificates:
+          - shop/a
+          clientValidation:
+            authorities:
+            - ConfigMap/shop/plain
+          type: https
 expiries:
   shop/a: 2082758400
 gateways:
@@ -84,9 +113,9 @@ gateways:
     addresses: "127.0.0.1"
     attachedListenerSets: 0
     conditions:
-      Accepted: "True/ListenersNotValid: Listeners `missing`, `broken`, `no-pem`, `no-validation`, `bad-value` are not valid: see their conditions"
+      Accepted: "True/ListenersNotValid: Listeners `missing`, `broken`, `broken-by-default`, `no-pem`, `no-validation`, `bad-value` are not valid: see their conditions"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
-      ResolvedRefs: "False/ListenersNotResolved: Listeners `missing`, `broken`, `no-pem` have unresolved references: see their conditions"
+      ResolvedRefs: "False/ListenersNotResolved: Listeners `missing`, `broken`, `broken-by-default`, `no-pem` have unresolved references: see their conditions"
     listeners:
       bad-value:
         attachedRoutes: 0
@@ -104,6 +133,24 @@ gateways:
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `shop/broken` has a list in ca.crl (number 1) that is malformed or has no `nextUpdate`: issue it again"
+        supportedKinds: GRPCRoute, HTTPRoute
+      broken-by-default:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "False/NoValidCACertificate: ConfigMap `shop/broken` has a list in ca.crl (number 1) that is malformed or has no `nextUpdate`: issue it again"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
+          ResolvedRefs: "False/InvalidCACertificateRef: ConfigMap `shop/broken` has a list in ca.crl (number 1) that is malformed or has no `nextUpdate`: issue it again"
+        supportedKinds: GRPCRoute, HTTPRoute
+      by-default:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute
       checked:
         attachedRoutes: 0
@@ -128,6 +175,7 @@ gateways:
         conditions:
           Accepted: "False/NoValidCACertificate: No ConfigMap in `caCertificateRefs` has the entry ca.crl: add the revocation lists in PEM format"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `without-lists`, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "False/Invalid: The listener is not accepted: see the condition Accepted"
           ResolvedRefs: "False/InvalidCACertificateRef: No ConfigMap in `caCertificateRefs` has the entry ca.crl: add the revocation lists in PEM format"
         supportedKinds: GRPCRoute, HTTPRoute
@@ -153,6 +201,15 @@ gateways:
           Accepted: "True/Accepted: The listener is valid"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
+          Programmed: "True/Programmed: The data plane is serving the listener"
+          ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
+        supportedKinds: GRPCRoute, HTTPRoute
+      without-lists:
+        attachedRoutes: 0
+        conditions:
+          Accepted: "True/Accepted: The listener is valid"
+          Conflicted: "False/NoConflicts: No conflict with other listeners"
+          OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `missing`, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/a` is valid until 2036-01-01T00:00:00Z"
         supportedKinds: GRPCRoute, HTTPRoute

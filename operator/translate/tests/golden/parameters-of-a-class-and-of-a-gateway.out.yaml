@@ -89,7 +89,7 @@ workloads:
           container.apparmor.security.beta.kubernetes.io/postern: unconfined
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 218a3d91e3df3f6c
+          postern.dev/revision: 21870191e3dca3a1
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: plain-postern
@@ -216,7 +216,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: plain-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             tolerations:
             - key: edge
               operator: Exists
@@ -355,7 +355,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 218a3d91e3df3f6c
+          postern.dev/revision: 21870191e3dca3a1
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: special-postern

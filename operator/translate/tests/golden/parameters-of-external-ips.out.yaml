@@ -145,7 +145,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 1773996161892b43
+          postern.dev/revision: 17775d61618cae26
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: own-postern
@@ -264,7 +264,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: own-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 65
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -387,7 +387,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 1773996161892b43
+          postern.dev/revision: 17775d61618cae26
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: private-postern
@@ -506,7 +506,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: private-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 65
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -627,7 +627,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 1773996161892b43
+          postern.dev/revision: 17775d61618cae26
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: inherits-postern
@@ -746,7 +746,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: inherits-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 65
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -106,7 +106,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: fixed-postern
@@ -226,7 +226,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: fixed-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -279,6 +279,7 @@ workloads:
           uid: ""
       spec:
         allocateLoadBalancerNodePorts: false
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-53
           port: 53

@@ -124,7 +124,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: inside-postern
@@ -243,7 +243,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: inside-postern
-            terminationGracePeriodSeconds: 15
+            terminationGracePeriodSeconds: 65
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -364,7 +364,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: recreated-postern
@@ -429,6 +429,8 @@ workloads:
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
                 value: "0"
+              - name: POSTERN_DRAIN
+                value: "10"
               image: example.com/postern:1
               livenessProbe:
                 failureThreshold: 6
@@ -532,6 +534,7 @@ workloads:
           name: recreated
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-80
           port: 80
@@ -601,7 +604,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: slow-postern
@@ -620,7 +623,7 @@ workloads:
           uid: ""
       spec:
         minReadySeconds: 240
-        progressDeadlineSeconds: 1032
+        progressDeadlineSeconds: 1082
         selector:
           matchLabels:
             app.kubernetes.io/instance: slow-postern
@@ -722,7 +725,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: slow-postern
-            terminationGracePeriodSeconds: 192
+            terminationGracePeriodSeconds: 242
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -774,6 +777,7 @@ workloads:
           name: slow
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-80
           port: 80

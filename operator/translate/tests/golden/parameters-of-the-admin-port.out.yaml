@@ -89,7 +89,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: in-conflict-postern
@@ -209,7 +209,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: in-conflict-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -299,6 +299,7 @@ workloads:
           name: in-conflict
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-80
           port: 80
@@ -368,7 +369,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: moved-postern
@@ -495,7 +496,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: moved-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -587,6 +588,7 @@ workloads:
           name: moved
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-15021
           port: 15021

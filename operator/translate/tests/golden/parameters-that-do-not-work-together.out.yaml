@@ -56,7 +56,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: c428d32f9a09a42f
+          postern.dev/revision: c42c172f9a0c4d92
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: without-postern
@@ -176,7 +176,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: without-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -101,7 +101,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 3c1d3517953f4de3
+          postern.dev/revision: 3c2079179541f746
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-listed
@@ -153,6 +153,8 @@ workloads:
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
                 value: "45"
+              - name: POSTERN_DRAIN
+                value: "10"
               image: example.com/postern:1
               livenessProbe:
                 failureThreshold: 6
@@ -324,7 +326,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 22e5f2df221a3d44
+          postern.dev/revision: 22e2f6df22180e39
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-unlisted
@@ -433,7 +435,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-unlisted
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             volumes:
             - configMap:
                 items:

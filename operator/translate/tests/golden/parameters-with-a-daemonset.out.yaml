@@ -116,7 +116,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 7e7b6ac50e4784d2
+          postern.dev/revision: 7e7826c50e44db6f
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: private-postern
@@ -167,6 +167,8 @@ workloads:
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
                 value: "3"
+              - name: POSTERN_DRAIN
+                value: "10"
               image: example.com/postern:1
               livenessProbe:
                 failureThreshold: 6
@@ -327,7 +329,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 7e7b6ac50e4784d2
+          postern.dev/revision: 7e7826c50e44db6f
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -378,6 +380,8 @@ workloads:
                 value: /var/lib/postern/config.json
               - name: POSTERN_LEAVE
                 value: "3"
+              - name: POSTERN_DRAIN
+                value: "10"
               image: example.com/postern:1
               livenessProbe:
                 failureThreshold: 6

@@ -128,7 +128,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 637c0eaba0e82e3b
+          postern.dev/revision: 637f52aba0ead79e
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-shared
@@ -254,7 +254,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-shared
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -408,7 +408,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 637c0eaba0e82e3b
+          postern.dev/revision: 637f52aba0ead79e
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-shared
@@ -528,7 +528,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-shared
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -613,6 +613,7 @@ workloads:
           name: web
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-80
           port: 80

@@ -60,7 +60,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -179,7 +179,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -231,6 +231,7 @@ workloads:
           name: web
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - name: tcp-80
           port: 80

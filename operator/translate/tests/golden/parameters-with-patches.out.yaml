@@ -62,7 +62,7 @@ workloads:
         annotations:
           example.com/owner: edge
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 13690a74d6562b4b
+          postern.dev/revision: 136d0e74d65a1aee
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -187,7 +187,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints: []
             volumes:
             - configMap:
@@ -230,6 +230,7 @@ workloads:
           name: web
           uid: ""
       spec:
+        externalTrafficPolicy: Local
         ports:
         - appProtocol: http
           name: tcp-80

@@ -126,7 +126,7 @@ workloads:
         annotations:
           example.com/budget: "7"
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: web-postern
@@ -249,7 +249,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: web-postern
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:
@@ -303,6 +303,7 @@ workloads:
           name: web
           uid: 7c9a0a5e-0000-4000-8000-000000000001
       spec:
+        externalTrafficPolicy: Local
         loadBalancerIP: "192.0.2.9"
         ports:
         - name: tcp-80
@@ -379,7 +380,7 @@ workloads:
       metadata:
         annotations:
           postern.dev/controller: postern.dev/gateway-controller
-          postern.dev/revision: 880d4e93d694e470
+          postern.dev/revision: 88095293d6910265
         labels:
           app.kubernetes.io/component: data-plane
           app.kubernetes.io/instance: without-ports-postern-38f9ec9e
@@ -499,7 +500,7 @@ workloads:
               - name: net.ipv4.ip_unprivileged_port_start
                 value: "0"
             serviceAccountName: without-ports-postern-38f9ec9e
-            terminationGracePeriodSeconds: 57
+            terminationGracePeriodSeconds: 107
             topologySpreadConstraints:
             - labelSelector:
                 matchLabels:

@@ -117,6 +117,8 @@ fn cases() -> Vec<(String, &'static str)> {
             format!("targetRef: {{kind: Service, name: admin, sectionName: {port}}}, default: {{iap: {{}}}}");
         policy("networking.gke.io/GCPBackendPolicy", "shop", &spec)
     };
+    let of_tokens =
+        |principal: &str| format!("jwt: {{}}, authorization: {{rules: [{{principal: {{{principal}}}}}]}}");
     let istio = |spec: &str| policy("security.istio.io/AuthorizationPolicy", "shop", spec);
     let (plugins, ingress) = ("konghq.com/plugins: key-auth", format!("{SHOP}{INGRESS}"));
     vec![
@@ -136,6 +138,22 @@ fn cases() -> Vec<(String, &'static str)> {
         (with(security("shop", "kind: TCPRoute, name: db", ADDRESSES)), "db"),
         (with(security("shop", "kind: Gateway, name: web", LOGIN)), "http shop/more/extra"),
         (with(security("shop", "kind: Gateway, name: web", ADDRESSES)), "http tcp shop/more/extra"),
+        (
+            with(security("shop", "kind: Gateway, name: web", &of_tokens("jwt: {scopes: [a]}"))),
+            "http shop/more/extra",
+        ),
+        (
+            with(security("shop", "kind: Gateway, name: web", &of_tokens("clientCIDRs: [10.0.0.0/8]"))),
+            "http tcp shop/more/extra",
+        ),
+        (
+            with(policy(
+                "kuadrant.io/AuthPolicy",
+                "shop",
+                "targetRef: {kind: Gateway, name: web}, rules: {}",
+            )),
+            "http shop/more/extra",
+        ),
         (with(security("shop", "kind: Gateway, name: web, sectionName: http", ADDRESSES)), "http"),
         (with(security("shop", "kind: Gateway, name: web, sectionName: tcp", LOGIN)), "tcp"),
         (with(security("shop", "kind: ListenerSet, name: more", LOGIN)), "shop/more/extra"),

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::{AccessPolicy, order};
-use crate::access::Obstacle;
 use crate::{Config, PolicyLevel, PolicyName};
 
 /// The AccessPolicies that a listener, a rule or a route of layer 4 names.
@@ -48,6 +47,25 @@ pub struct Guard<'c> {
     pub identity_from: Option<&'c PolicyName>,
     /// Why its checks cannot run here. Only [`Config::guards_of_rule`] knows the listener, and sets this.
     pub obstacle: Option<Obstacle<'c>>,
+}
+
+/// Why the checks of a policy cannot run.
+#[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
+pub enum Obstacle<'c> {
+    /// The policy refuses by address, and the listener sees only nodes or proxies.
+    #[error("the policy decides by the client's address, which the listener does not see")]
+    HiddenClients,
+    /// The policy names a TCP, TLS or UDP listener, and has checks that need HTTP.
+    #[error("the policy has checks for HTTP requests, and names a listener that carries none")]
+    NoRequests,
+    /// A rule of the policy would read the client's value, or none, of a header that looks verified.
+    #[error("a rule reads the header `{header}` before AccessPolicy {writer} has verified and written it")]
+    UnwrittenHeader {
+        /// The policy that comes later, or that this one replaces.
+        writer: &'c PolicyName,
+        /// The name of the header, in lower case.
+        header: &'c str,
+    },
 }
 
 /// Why all requests of a rule get 500.

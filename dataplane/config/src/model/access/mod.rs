@@ -15,7 +15,7 @@ use std::time::Duration;
 pub use authentication::{ApiKeys, Authentication, BasicUsers, CertificateRules, CredentialSource, Method};
 pub use exposure::{HiddenClients, IdentityHeaders};
 pub use external::{AdmissionCache, AuthCache, AuthRequest, ExternalCheck, ForwardAuth, SignIn};
-pub use guards::{Guard, Guards, Unmet};
+pub use guards::{Guard, Guards, Obstacle, Unmet};
 use serde::{Deserialize, Serialize};
 pub use tokens::{
     Audiences, ClaimHeader, DomainLogin, ForwardedToken, Jwt, KeySource, LoginEndpoints, LoginSession, Oidc,

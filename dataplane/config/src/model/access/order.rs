@@ -14,7 +14,7 @@ pub(super) fn of_level(mut policies: Vec<Named<'_>>) -> Vec<Named<'_>> {
         return policies;
     }
     // A policy removes the credential that it has checked.
-    let credentials = Vec::from_iter(policies.iter().flat_map(|&(_, policy)| credential_headers(policy)));
+    let credentials = Vec::from_iter(policies.iter().flat_map(|&(_, policy)| policy.credential_headers()));
     policies.sort_by_key(|(_, policy)| {
         let has_only_rules =
             policy.authentication.is_empty() && policy.external.is_none() && !policy.inherits_identity;
@@ -39,20 +39,23 @@ pub(super) fn of_level(mut policies: Vec<Named<'_>>) -> Vec<Named<'_>> {
     policies
 }
 
-fn credential_headers(policy: &AccessPolicy) -> Vec<&str> {
-    fn header(source: &CredentialSource) -> &str {
-        match source {
-            CredentialSource::Header { name, .. } => name,
-            CredentialSource::Cookie(_) => "cookie",
+impl AccessPolicy {
+    /// Returns the headers from which its methods read credentials, in lower case.
+    pub fn credential_headers(&self) -> Vec<&str> {
+        fn header(source: &CredentialSource) -> &str {
+            match source {
+                CredentialSource::Header { name, .. } => name,
+                CredentialSource::Cookie(_) => "cookie",
+            }
         }
+        let of_methods = self.authentication.iter().flat_map(|entry| match &entry.method {
+            Method::ApiKey(keys) => keys.from.iter().map(header).collect(),
+            Method::Basic(_) => vec!["authorization"],
+            Method::Jwt(jwt) => jwt.from.iter().map(header).collect(),
+            _ => Vec::new(),
+        });
+        of_methods.collect()
     }
-    let of_methods = policy.authentication.iter().flat_map(|entry| match &entry.method {
-        Method::ApiKey(keys) => keys.from.iter().map(header).collect(),
-        Method::Basic(_) => vec!["authorization"],
-        Method::Jwt(jwt) => jwt.from.iter().map(header).collect(),
-        _ => Vec::new(),
-    });
-    of_methods.collect()
 }
 
 fn waits_for((name, reader): Named<'_>, (other, writer): Named<'_>) -> bool {

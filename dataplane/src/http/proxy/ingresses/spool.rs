@@ -13,7 +13,7 @@ use tokio::time::Instant;
 use crate::codec::deadlines::Deadlines;
 use crate::codec::downstream::Downstream;
 use crate::codec::fault::Fault;
-use crate::net::{BodyBudget, Claim, LogLimits, Owner, UNCOUNTED};
+use crate::net::{BodyBudget, Claim, LogLimits, Owner, UNCOUNTED, Volume};
 
 /// The largest body that stays in memory although it could be spooled, in bytes. It is the default of `proxy-body-size`.
 pub(in crate::http::proxy) const MAX_UNSPOOLED: usize = 1024 * 1024;
@@ -21,6 +21,8 @@ pub(in crate::http::proxy) const MAX_UNSPOOLED: usize = 1024 * 1024;
 const BLOCK: usize = 128 * 1024;
 /// The least bytes by which a claim grows.
 const STEP: usize = 1024 * 1024;
+/// The variable in which the operator passes the `ephemeral-storage` limit of a pod, in bytes.
+const STORAGE_LIMIT: &str = "POSTERN_STORAGE_LIMIT";
 
 /// A body in a file without a name, which not even a crash leaves behind. Sizes are in bytes.
 pub(in crate::http::proxy) struct Spool {
@@ -47,12 +49,17 @@ impl Spool {
         owner: Owner,
         limit: usize,
     ) -> Option<Self> {
-        let (file, free) = finished(&mut spawn_blocking(create)).await.ok()?;
+        let (file, volume) = finished(&mut spawn_blocking(create)).await.ok()?;
+        let largest = budget.fit_spool_to(volume);
+        if largest <= MAX_UNSPOOLED {
+            refuse("the volume has too little free space", None);
+            return None;
+        }
         Some(Self {
             file: Arc::new(file),
             budget: Arc::clone(budget),
             owner,
-            most: budget.fit_spool_to(free).min(limit),
+            most: largest.min(limit),
             claim: None,
             claimed: 0,
             length: 0,
@@ -158,13 +165,16 @@ impl Drop for Spool {
     }
 }
 
-/// Returns a new file, and the free bytes of its file system.
-fn create() -> io::Result<(File, u64)> {
+/// Returns a new file, and its volume.
+fn create() -> io::Result<(File, Volume)> {
     let path = std::env::temp_dir().join(format!("postern-body-{:032x}", fastrand::u128(..)));
     let file = File::options().read(true).write(true).create_new(true).mode(0o600).open(&path)?;
     fs::remove_file(&path)?;
     let system = rustix::fs::fstatvfs(&file)?;
-    Ok((file, system.f_bavail.saturating_mul(system.f_frsize)))
+    let [size, free] =
+        [system.f_blocks, system.f_bavail].map(|blocks| blocks.saturating_mul(system.f_frsize));
+    let limit = std::env::var(STORAGE_LIMIT).ok().and_then(|bytes| bytes.parse().ok());
+    Ok((file, Volume { size, free, limit }))
 }
 
 async fn finished<T>(task: &mut JoinHandle<io::Result<T>>) -> Result<T, Fault> {
@@ -172,6 +182,11 @@ async fn finished<T>(task: &mut JoinHandle<io::Result<T>>) -> Result<T, Fault> {
     outcome.map_err(|error| {
         refuse("the folder for temporary files (TMPDIR, or /tmp) cannot be used", Some(&error))
     })
+}
+
+/// Logs that a body has lost its room to others, and returns the fault for that.
+pub(in crate::http::proxy) fn displaced() -> Fault {
+    refuse("other bodies need its room on the volume", None)
 }
 
 /// Logs why a body cannot be spooled, and returns the fault for that.

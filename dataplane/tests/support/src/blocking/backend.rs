@@ -171,8 +171,10 @@ impl Peer {
     /// Reads the next request; `None` if the gateway has closed.
     pub fn request(&mut self) -> Option<ReceivedRequest> {
         let head = self.head()?;
+        // With `preserveHeaderCase`, the names are not in lower case.
+        let framing = ReceivedRequest { head: head.to_ascii_lowercase(), body: Vec::new() };
         let mut received = ReceivedRequest { head, body: Vec::new() };
-        if received.header("transfer-encoding") == ["chunked"] {
+        if framing.header("transfer-encoding") == ["chunked"] {
             loop {
                 let size = usize::from_str_radix(&self.line()?, 16).expect("a chunk size");
                 let mut chunk = self.bytes(size + 2)?;
@@ -182,7 +184,7 @@ impl Peer {
                 }
                 received.body.extend(chunk);
             }
-        } else if let [length] = received.header("content-length")[..] {
+        } else if let [length] = framing.header("content-length")[..] {
             received.body = self.bytes(length.parse().expect("a length"))?;
         }
         self.log.requests.lock().expect("no panic").push(received.clone());

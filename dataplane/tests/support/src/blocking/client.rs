@@ -54,12 +54,14 @@ impl Client {
             return answer;
         }
         let mut body = Vec::new();
-        if let Some(length) = answer.header("content-length") {
+        // With `preserveHeaderCase`, the names are spelled as the backend sent them.
+        let framing = Answer { head: answer.head.to_ascii_lowercase(), ..Answer::default() };
+        if let Some(length) = framing.header("content-length") {
             let length = length.parse().expect("a length");
             while self.buffer.len() < length && self.more() {}
             answer.whole = self.buffer.len() >= length;
             body.extend(self.buffer.drain(..length.min(self.buffer.len())));
-        } else if answer.header("transfer-encoding") == Some("chunked") {
+        } else if framing.header("transfer-encoding") == Some("chunked") {
             answer.whole = self.chunks(&mut body);
         } else {
             answer.whole = self.until_end();

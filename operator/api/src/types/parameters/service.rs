@@ -12,7 +12,7 @@ use crate::pattern;
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(extend("x-kubernetes-validations" = [
-    { "rule": "!has(self.externalTrafficPolicy) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']", "message": "externalTrafficPolicy needs the type LoadBalancer or NodePort" },
+    { "rule": "!has(self.externalTrafficPolicy) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort'] || has(self.externalIPs)", "message": "externalTrafficPolicy needs the type LoadBalancer or NodePort, or externalIPs" },
     { "rule": "!has(self.loadBalancerClass) || !has(self.type) || self.type == 'LoadBalancer'", "message": "loadBalancerClass needs the type LoadBalancer" },
     { "rule": "!has(self.loadBalancerSourceRanges) || !has(self.type) || self.type == 'LoadBalancer'", "message": "loadBalancerSourceRanges needs the type LoadBalancer" },
     { "rule": "!has(self.nodePorts) || !has(self.type) || self.type in ['LoadBalancer', 'NodePort']", "message": "nodePorts needs the type LoadBalancer or NodePort" },
@@ -136,8 +136,8 @@ pub enum ServiceKind {
 }
 
 /// With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which
-/// preserves client addresses. It applies to the types LoadBalancer and NodePort. Policies that refuse by address are invalid
-/// behind a NodePort without this field. Default: `Local` for a LoadBalancer, and `Cluster` for a NodePort.
+/// preserves client addresses. It applies to the types LoadBalancer and NodePort, and to `externalIPs`. Behind the last two,
+/// policies that refuse by address are invalid without this field. Default: `Local` for a LoadBalancer, otherwise `Cluster`.
 #[derive(Clone, Copy, Debug, Deserialize, Eq, JsonSchema, PartialEq, Serialize)]
 pub enum ExternalTrafficPolicy {
     /// To pods on all nodes

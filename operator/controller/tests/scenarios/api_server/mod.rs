@@ -112,9 +112,10 @@ pub fn too_many_requests(seconds: u64) -> Answer {
     answer
 }
 
-/// Returns whether a path, or a line that ends with one, asks for the kinds of an API version.
+/// Returns whether a path, or a line that ends with one, asks for the API groups or for the kinds of an API version.
 pub fn is_discovery(path: &str) -> bool {
     path.ends_with("/api/v1")
+        || path.ends_with("/apis")
         || path.split_once("/apis/").is_some_and(|(_, rest)| rest.split('/').count() == 2)
 }
 

@@ -125,12 +125,17 @@ fn compression(draft: &mut Draft<'_>) -> Option<Value> {
     let known = [("br", "enable-brotli", "brotli"), ("gzip", "use-gzip", "gzip")];
     let used: Vec<_> = known.into_iter().filter(|(_, key, _)| options.is_on(key, false)).collect();
     let (_, _, family) = used.last()?;
-    let types = options.setting(&format!("{family}-types")).unwrap_or(COMPRESSED_TYPES);
+    let (types, min_bytes) = if *family == "brotli" && options.mode.copies_details {
+        (format!("application/xml+rss {COMPRESSED_TYPES}"), "20")
+    } else {
+        (COMPRESSED_TYPES.to_owned(), "256")
+    };
+    let types = options.setting(&format!("{family}-types")).unwrap_or(&types);
     let types = media_types(types.split_whitespace());
     let min_bytes = options
         .setting(&format!("{family}-min-length"))
         .and_then(size)
-        .map_or_else(|| "256".into(), |size| size.quantity);
+        .map_or_else(|| min_bytes.into(), |size| size.quantity);
     let encodings: Vec<&str> = used.iter().map(|(encoding, _, _)| *encoding).collect();
     let mut settings = json!({ "encodings": encodings, "types": types, "minBytes": min_bytes });
     match options.setting("gzip-disable").filter(|_| *family == "gzip").map(without_gzip) {

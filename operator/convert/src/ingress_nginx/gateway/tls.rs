@@ -10,7 +10,7 @@ use crate::ingress_nginx::snippet::{Level, Reader};
 
 const PROTOCOLS: &str = "ssl-protocols";
 const CIPHERS: &str = "ssl-ciphers";
-/// The default of that key, without the suites that Postern lacks.
+/// The default of that key, without its DHE suites. For each kind of key, Postern offers the same ones in the same order.
 const DEFAULT_CIPHERS: &str = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:\
     ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 const CURVES: &str = "ssl-ecdh-curve";
@@ -33,7 +33,9 @@ impl TlsSettings {
     /// Reads the ConfigMap. Its `server-snippet` is part of every server, and so overrides the keys.
     pub(super) fn of_config_map(keys: &mut Keys<'_>) -> Self {
         let has_http2 = Self::read(keys).has_http2;
-        Self { has_http2, ..Self::read(&mut Keys::new(&of_all_hosts(keys.data))) }
+        let all = Self::read(&mut Keys::new(&of_all_hosts(keys.data)));
+        // Spelled out, the default would make `diff` and `replay` report a change that no client can see.
+        Self { has_http2, ciphers: all.ciphers.filter(|list| !is_default(list)), ..all }
     }
 
     /// Returns the `tls.options` of a host that has its `own` values for some keys of the ConfigMap.
@@ -83,7 +85,6 @@ impl TlsSettings {
 fn of_all_hosts(data: &BTreeMap<String, String>) -> BTreeMap<String, String> {
     let entry = |key: &str| Some((key.to_owned(), data.get(key)?.trim().to_owned()));
     let mut all = BTreeMap::from_iter([PROTOCOLS, CIPHERS, CURVES].into_iter().filter_map(entry));
-    all.entry(CIPHERS.into()).or_insert_with(|| DEFAULT_CIPHERS.into());
     if let Some(text) = data.get("server-snippet") {
         let snippet = Reader::new(&BTreeSet::new()).read_convertible(&[text.as_str()], Level::Server);
         all.extend(snippet.unwrap_or_default().tls);
@@ -129,4 +130,9 @@ fn ciphers(keys: &mut Keys<'_>, list: &str) -> String {
         keys.changed(CIPHERS, "only its suites with ECDHE and AES-GCM or ChaCha20 are accepted");
     }
     entries.join(":")
+}
+
+/// Returns whether the result of [`ciphers`] selects what listeners offer without a list.
+fn is_default(list: &str) -> bool {
+    list.split(':').filter(|entry| !entry.starts_with("DHE-")).eq(DEFAULT_CIPHERS.split(':'))
 }

@@ -2,8 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::access::Obstacle;
-use postern_config::{AccessPolicy, ExternalCheck, Guard, ObjectKey};
+use postern_config::{AccessPolicy, ExternalCheck, Guard, ObjectKey, Obstacle};
 use postern_translate::api::{AccessPolicySpec, Kind};
 
 use crate::describe::access::Place;
@@ -18,6 +17,8 @@ enum Clash<'c> {
     LateWriter(&'c str),
     /// They would write this header for its rules, but it replaces them.
     ReplacedWriter(&'c str),
+    /// They only audit, and so write this header after its rules have read it.
+    AuditingWriter(&'c str),
     /// They write this header before it denies any value of it, which may have been meant for the client's own.
     DeniedWriter(&'c str),
     /// They are at its level, and replace this credential. A rule can be meant for either value.
@@ -51,6 +52,12 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
                 format!("a rule reads `{header}`, but this policy replaces {others}, which would write it, so requests get 500"),
                 "set `additive: true`, which keeps a login in force, or remove `replaceable` from that policy",
             ),
+            Clash::AuditingWriter(header) => (
+                FindingKind::AuditedHeader,
+                "spec.authorization",
+                format!("a rule reads `{header}` before {others}, which only audits, has verified and written it"),
+                "give both policies the same `mode`",
+            ),
             Clash::DeniedWriter(header) => (
                 FindingKind::DeniedIdentity,
                 "spec.authorization",
@@ -71,7 +78,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
             ),
         };
         let finding = linted.finding(about, AccessPolicySpec::KIND, &name.parse().ok()?, path, fact, hint);
-        Some((finding, matches!(about, FindingKind::UnwrittenHeader | FindingKind::DeniedIdentity)))
+        Some((finding, matches!(about, FindingKind::UnwrittenHeader | FindingKind::AuditedHeader | FindingKind::DeniedIdentity)))
     }))
 }
 
@@ -105,6 +112,11 @@ fn of_headers<'c>(place: &Place<'c>, reader: &Guard<'c>) -> Vec<(Clash<'c>, &'c 
         if reader.policy.refuses_senders(header) {
             let earlier = checked().take(position).filter(writes);
             found.extend(earlier.map(|writer| (Clash::DeniedWriter(name), writer.name.as_str())));
+        } else if !checked().any(|guard| writes(&guard) && !guard.policy.audits)
+            && !place.listener.filters.iter().any(|filter| filter.replaces_header(name))
+        {
+            let later = checked().skip(position).filter(writes);
+            found.extend(later.map(|writer| (Clash::AuditingWriter(name), writer.name.as_str())));
         }
     }
     found

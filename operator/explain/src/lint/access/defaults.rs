@@ -101,7 +101,9 @@ fn revocation(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option<R
 /// Finds `authorization` that reaches TCP, TLS or UDP listeners through a policy for all listeners.
 fn connection_rules(config: &Config) -> Option<Reliance> {
     let mut policies = BTreeSet::new();
-    for (_, _, place) in Place::all(config).filter(|(_, _, place)| place.listener.protocol.is_layer4()) {
+    for (_, _, place) in
+        Place::all(config).into_iter().filter(|(_, _, place)| place.listener.protocol.is_layer4())
+    {
         let running = place.enforced().filter(|guard| guard.obstacle.is_none());
         policies.extend(
             running.filter(|guard| guard.policy.connection_rules().is_some()).map(|guard| guard.name),

@@ -74,6 +74,7 @@ fn of_finding(kind: FindingKind) -> Vec<Verdict> {
         FindingKind::WideExemption | FindingKind::ExemptHost => Asked("`exempt` or `trustedAddresses`"),
         FindingKind::CleartextCredentials => Asked("a login on an HTTP listener"),
         FindingKind::ReplacedCredential => Asked("a rule and a service for one header, at one level"),
+        FindingKind::AuditedHeader => Asked("`mode: Audit`"),
         FindingKind::LiftedLogin => Asked("`replaceable`"),
         FindingKind::OverruledDenial => Asked("a narrower network in `allow`"),
         FindingKind::UncheckedBody => Asked("`onLarger: SendPrefix`"),
@@ -105,7 +106,9 @@ fn every_kind_of_risk_and_finding_refuses_its_request_or_has_a_ground() {
             for verdict in of_finding(*kind) {
                 match verdict {
                     Refuses(sample) => _ = scope.spawn(sample),
-                    Asked(ground) | GatewayApi(ground) => println!("{kind:?} is served: {ground}"),
+                    Asked(ground) | GatewayApi(ground) => {
+                        assert!(!ground.is_empty(), "{kind:?} needs a ground")
+                    }
                     AdmitsNothing => {}
                 }
             }

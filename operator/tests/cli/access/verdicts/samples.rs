@@ -50,7 +50,8 @@ pub(super) fn rules_on_each_others_headers() {
 
 pub(super) fn patterns_that_deny() {
     let rules = "authorization: {deny: [{paths: [{value: /admin/*}, {type: Exact, value: '/*.bak'}, \
-                 {type: RegularExpression, value: ^/internal}]}, {headers: [{name: user-agent, anyOf: [curl*]}]}]}";
+                 {type: RegularExpression, value: ^/internal}, \
+                 {type: RegularExpression, value: '/a/*|/api/*/admin/*'}]}, {headers: [{name: user-agent, anyOf: [curl*]}]}]}";
     let site =
         Site::serve("also covers the requests that it seems to mean", &[], &[&policy("rules", APP, rules)]);
     for (path, status) in [
@@ -58,6 +59,10 @@ pub(super) fn patterns_that_deny() {
         ("/admin/*", 403),
         ("/old/site.bak", 403),
         ("/internal/metrics", 403),
+        ("/a/b", 403),
+        ("/api/v1/admin/users", 403),
+        ("/api/v1/users", 200),
+        ("/b/a/b", 200),
         ("/administration", 200),
         ("/site.bak/page", 200),
         ("/not/internal", 200),
@@ -139,7 +144,7 @@ pub(super) fn variable_in_a_key() {
 }
 
 pub(super) fn policy_without_a_check() {
-    let site = Site::serve("the policy has no check", &[], &[&policy("empty", ADMIN, "")]);
+    let site = Site::serve("policy has no check", &[], &[&policy("empty", ADMIN, "")]);
     assert_eq!(["/admin", "/"].map(|path| site.status(path, &[])), [500, 200]);
 }
 

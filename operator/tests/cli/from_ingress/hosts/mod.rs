@@ -25,6 +25,8 @@ const FLAGS: &str = "--ingress-config-map shop/settings --ingress-gateway shop/e
 struct Site {
     authority: CertificateAuthority,
     manifests: String,
+    /// The environment variables of the process.
+    variables: Vec<(&'static str, String)>,
 }
 
 struct Running {
@@ -56,7 +58,7 @@ metadata: {{name: edge, namespace: shop}}
 spec: {{dataPlane: {{{data_plane}}}}}
 {SERVICE}"
         );
-        let mut site = Self { authority: CertificateAuthority::new(), manifests };
+        let mut site = Self { authority: CertificateAuthority::new(), manifests, variables: Vec::new() };
         site.secret("default", "default.test");
         site
     }
@@ -101,6 +103,7 @@ spec: {{dataPlane: {{{data_plane}}}}}
         );
         let mut command = postern();
         command.current_dir(&folder.0).env("TMPDIR", folder.0.join("tmp")).arg("serve").args(words(&line));
+        command.envs(self.variables.iter().cloned());
         let mut server = Server::start(command);
         let http = server.listener("shop/edge");
         let https = std::iter::repeat_with(|| server.listener("shop/edge")).find(|address| *address != http);

@@ -120,6 +120,22 @@ fn redirect_passes_the_guards_of_its_target() {
 }
 
 #[test]
+fn each_limit_counts_a_redirected_request_once() {
+    let target = json!({ "group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "edge" });
+    let files = json!([{ "path": { "type": "PathPrefix", "value": "/files" } }]);
+    let limits = json!([
+        { "name": "all", "requests": 3, "per": "1h" },
+        { "name": "files", "match": files, "requests": 1, "per": "1h" },
+    ]);
+    let policy = json!({ "apiVersion": "postern.dev/v1alpha1", "kind": "RateLimitPolicy",
+        "metadata": { "name": "limits", "namespace": "shop" }, "spec": { "targetRefs": [target], "limits": limits } });
+    let (running, _backend) = serve("accel-limited", "", &[ingress("app", &[]), policy]);
+    let statuses = ["/files", "/files", "/other", "/other"]
+        .map(|to| get(running.http, "app.test", "/download", &[&format!("x-to: {to}")]).status);
+    assert_eq!(statuses, [200, 429, 200, 429]);
+}
+
+#[test]
 fn cache_of_the_gateway_keeps_no_response_that_redirects() {
     let target = json!({ "group": "gateway.networking.k8s.io", "kind": "Gateway", "name": "edge" });
     let cache = json!({ "apiVersion": "postern.dev/v1alpha1", "kind": "TrafficPolicy",

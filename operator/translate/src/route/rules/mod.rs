@@ -1,5 +1,6 @@
 //! Translates the rules of a route: their matches, their actions, and why a rule is rejected.
 
+pub(crate) mod failed;
 mod grpc;
 mod http;
 mod layer4;
@@ -14,6 +15,7 @@ use postern_config::{
     ObjectKey, Retry, Route, RouteKind, RouteMatch, RouteRule, RuleAction, Target, Timeouts, WeightedTarget,
 };
 
+use self::failed::FailedRule;
 use crate::backend::session_persistence;
 use crate::filters::own::backend::BackendFilter;
 use crate::filters::own::{self, Extensions, OwnFilters};
@@ -29,6 +31,8 @@ pub(crate) struct Rules {
     pub(crate) served: ServedRules,
     /// Those that cannot be honored, by index. They are served all the same, and answer 500.
     pub(crate) rejected: Vec<(usize, Refusal)>,
+    /// What those that fail would give their backends.
+    pub(crate) failed: Vec<FailedRule>,
     /// References that cannot or may not be followed, by index of the rule.
     pub(crate) unresolved: Vec<(usize, Refusal)>,
     /// The indexes of the served rules that have an ExternalAuth without `allowedResponseHeaders`.
@@ -98,6 +102,7 @@ impl Rules {
         Self {
             served,
             rejected: Vec::new(),
+            failed: Vec::new(),
             unresolved: Vec::new(),
             without_response_headers: Vec::new(),
             idle_part: None,
@@ -285,7 +290,14 @@ impl RuleDraft<'_> {
         self.refusals.extend(matches_own_identity(&self.matches, &rule_filters, &backends));
         rules.note_warnings(&self);
         let action = match self.refusals.first() {
-            Some(refusal) => RuleAction::Fail(refusal.into()),
+            Some(refusal) => {
+                let written =
+                    wanted_filters.iter().chain(wanted_backends.iter().flat_map(|backend| &backend.filters));
+                rules
+                    .failed
+                    .push(FailedRule::new(self.index, &rule_filters, &backends).with_written(written));
+                RuleAction::Fail(refusal.into())
+            }
             None => RuleAction::Forward {
                 filters: rule_filters,
                 backends,

@@ -8,10 +8,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use postern_compare::protection::{self, Place, can_refuse, is_check, requires_token};
-use postern_config::access::Obstacle;
 use postern_config::routing::{HostnameRank, PathRank, Rank};
 use postern_config::{
-    AccessPolicy, BackendKey, BackendRef, Config, Filter, Hostname, Listener, ObjectKey, PathMatch,
+    AccessPolicy, BackendKey, BackendRef, Config, Filter, Hostname, Listener, ObjectKey, Obstacle, PathMatch,
     PolicyName, Protocol, Route, RouteMatch, RouteName, RouteRule, RuleAction, Unmet, acme,
 };
 

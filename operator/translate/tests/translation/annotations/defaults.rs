@@ -80,8 +80,8 @@ fn missing_key_means_the_default_of_ingress_nginx() {
     }
 }
 
-/// Returns the drain of the pods and their grace period, without the delay and the spare time.
-fn drain(data: Option<&Value>, parameters: Value) -> (Option<i64>, i64) {
+/// Returns the pod of a Gateway with these parameters, which replaces ingress-nginx if there is the `data` of a ConfigMap.
+fn pod_with(data: Option<&Value>, parameters: Value) -> Value {
     let mut snapshot = data.map_or_else(|| cluster(&[]), |data| replaced(data, &[]));
     snapshot.settings.infrastructure = Some(Infrastructure::default());
     let reference =
@@ -96,13 +96,19 @@ fn drain(data: Option<&Value>, parameters: Value) -> (Option<i64>, i64) {
         &mut snapshot,
         &named("postern.dev/v1alpha1", "PosternParameters", "infra/all", json!({ "spec": parameters })),
     );
-    let pod = pod(&snapshot);
-    let variable = |name: &str| {
-        let entry = pod["containers"][0]["env"].as_array()?.iter().find(|entry| entry["name"] == name)?;
-        entry["value"].as_str()?.parse::<i64>().ok()
-    };
+    pod(&snapshot)
+}
+
+fn variable(pod: &Value, name: &str) -> Option<i64> {
+    let entry = pod["containers"][0]["env"].as_array()?.iter().find(|entry| entry["name"] == name)?;
+    entry["value"].as_str()?.parse().ok()
+}
+
+/// Returns the drain of the pods and their grace period, without the delay and the spare time.
+fn drain(data: Option<&Value>, parameters: Value) -> (Option<i64>, i64) {
+    let pod = pod_with(data, parameters);
     let grace = pod["terminationGracePeriodSeconds"].as_i64().expect("seconds");
-    (variable("POSTERN_DRAIN"), grace - variable("POSTERN_LEAVE").expect("a delay") - 2)
+    (variable(&pod, "POSTERN_DRAIN"), grace - variable(&pod, "POSTERN_LEAVE").expect("a delay") - 2)
 }
 
 fn pod(snapshot: &Snapshot) -> Value {
@@ -132,6 +138,28 @@ fn drain_is_long_unless_the_next_pod_has_to_wait() {
     ] {
         assert_eq!(drain(data, parameters.clone()), expected, "{data:?} {parameters}");
     }
+}
+
+#[test]
+fn replacement_without_pods_has_the_same_drain() {
+    for (data, expected) in
+        [(json!({}), Some("240")), (json!({ "worker-shutdown-timeout": "100s" }), Some("100"))]
+    {
+        let mut snapshot = replaced(&data, &[]);
+        (snapshot.settings.infrastructure, snapshot.settings.all_parameters) = (None, true);
+        let variables = translate(&snapshot).plans[&key("infra/web")].variables.clone();
+        let drain = variables.iter().find(|(name, _)| *name == "POSTERN_DRAIN");
+        assert_eq!(drain.map(|(_, seconds)| seconds.as_str()), expected);
+    }
+}
+
+#[test]
+fn pods_with_a_volume_for_uploads_know_their_limit_on_storage() {
+    let limited = json!({ "pod": { "resources": { "limits": { "ephemeral-storage": "1Gi" } } } });
+    let limit = |data, parameters| variable(&pod_with(data, parameters), "POSTERN_STORAGE_LIMIT");
+    let empty = json!({});
+    assert_eq!(limit(Some(&empty), limited.clone()), Some(1 << 30));
+    assert_eq!([limit(Some(&empty), json!({})), limit(None, limited)], [None; 2]);
 }
 
 #[test]

@@ -293,16 +293,16 @@ fn resource_backend_is_served_with_the_annotations() {
 }
 
 #[test]
-fn guard_of_another_controller_is_refused_with_annotations_and_reported_without() {
+fn guard_of_another_controller_closes_its_ingress_with_and_without_annotations() {
     let mut shop = ingress("a/shop", "shop.test/", "web", &[]);
     shop["metadata"]["annotations"]["haproxy.org/allow-list"] = "192.0.2.0/24".into();
     let mut snapshot = cluster(&[shop]);
-    for expected in ["500", "a/web"] {
+    for annotations in [snapshot.settings.annotations.clone(), None] {
+        snapshot.settings.annotations = annotations;
         let translation = translate(&snapshot);
-        assert_eq!(answer(&translation, 80, "shop.test/"), expected);
+        assert_eq!(answer(&translation, 80, "shop.test/"), "500");
         let warnings = &translation.statuses.ingresses[&key("a/shop")].warnings;
         assert!(warnings.iter().any(|it| it.message.contains("haproxy.org/allow-list")), "{warnings:?}");
-        snapshot.settings.annotations = None;
     }
 }
 

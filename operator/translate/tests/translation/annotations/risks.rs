@@ -2,19 +2,35 @@
 
 use postern_translate::snapshot::Infrastructure;
 use postern_translate::translate;
+use serde_json::json;
 
-use super::{cluster, ingress, key, problems, route, translated};
+use super::{cluster, ingress, key, named, put, route, translated};
 
 const OFFICE: [(&str, &str); 1] = [("whitelist-source-range", "10.0.0.0/8")];
 
 #[test]
-fn list_of_networks_behind_nodes_is_a_warning_of_its_ingress() {
+fn list_of_networks_behind_nodes_is_reported_for_its_ingress() {
     let mut snapshot = cluster(&[ingress("a/app", "x.test/", "web", &OFFICE)]);
     snapshot.settings.infrastructure = Some(Infrastructure::default());
-    let translation = translate(&snapshot);
-    let warnings = &translation.statuses.ingresses[&key("a/app")].warnings;
-    assert!(warnings.iter().any(|warning| warning.message.contains("addresses of nodes")), "{warnings:?}");
-    assert_eq!(problems(&translation, "a/app"), [""; 0]);
+    assert_eq!(translate(&snapshot).risks.iter().count(), 0);
+    let reference =
+        json!({ "group": "postern.dev", "kind": "PosternParameters", "name": "all", "namespace": "infra" });
+    let spec = json!({ "controllerName": snapshot.settings.controller_name, "parametersRef": reference });
+    let class = json!({
+        "apiVersion": "gateway.networking.k8s.io/v1", "kind": "GatewayClass", "metadata": { "name": "postern" }, "spec": spec,
+    });
+    put(&mut snapshot, &class);
+    for (service, text) in [
+        (json!({ "externalTrafficPolicy": "Cluster" }), "may take every client"),
+        (json!({ "type": "NodePort" }), "is refused"),
+    ] {
+        let parameters = json!({ "spec": { "service": service } });
+        put(&mut snapshot, &named("postern.dev/v1alpha1", "PosternParameters", "infra/all", parameters));
+        let translation = translate(&snapshot);
+        let warnings = &translation.statuses.ingresses[&key("a/app")].warnings;
+        let is_said = |message: &str| message.contains("addresses of nodes") && message.contains(text);
+        assert!(warnings.iter().any(|warning| is_said(&warning.message)), "{warnings:?}");
+    }
 }
 
 #[test]

@@ -107,13 +107,117 @@ fn open_rule_is_a_risk_where_it_undermines_a_protected_one() {
 }
 
 #[test]
-fn written_header_is_a_risk_until_the_open_rule_removes_it() {
-    let removal =
-        json!([{ "type": "RequestHeaderModifier", "requestHeaderModifier": { "remove": ["X-User"] } }]);
-    for (filters, text) in [(json!([]), "passes a client's own `x-user`"), (removal, "")] {
-        let open = hosted("other", "a.test", &[with(rule("/", "app"), "", "filters", filters)]);
-        assert_warns(&world(&[open, guard("p", "HTTPRoute/app", tokens("https://login.test"))]), text);
+fn written_header_is_removed_only_on_the_way_to_the_backend_that_trusts_it() {
+    let mut snapshot = world(&[guard("p", "HTTPRoute/app", tokens("https://login.test"))]);
+    let mut translator = Translator::default();
+    for (service, expected) in [("app", vec!["x-user"]), ("canary", vec![]), ("app", vec!["x-user"])] {
+        add(&mut snapshot, hosted("other", "a.test", &[rule("/", service)]));
+        let translation = translate(&snapshot);
+        let removals =
+            config(&translation, "web").identity_headers.values().flat_map(|entries| entries.iter());
+        assert_eq!(Vec::from_iter(removals.flat_map(|entry| &entry.names)), expected);
+        assert_eq!(translator.translate(&snapshot), translation);
+        assert_warns(&snapshot, "");
     }
+}
+
+/// Returns the headers that the rules of a route remove.
+fn removed_by(translator: &mut Translator, snapshot: &Snapshot, route: &str) -> Vec<String> {
+    let translation = translator.translate(snapshot);
+    assert_eq!(translation, translate(snapshot));
+    let removals =
+        config(&translation, "web").identity_headers.iter().filter(|(name, _)| name.key.name == route);
+    removals.flat_map(|(_, entries)| entries.iter()).flat_map(|entry| entry.names.clone()).collect()
+}
+
+#[test]
+fn written_header_stays_removed_while_its_guard_is_broken() {
+    let http = json!({ "allowedResponseHeaders": ["X-Group", "Content-Type"] });
+    let asks = |service| {
+        let settings =
+            json!({ "protocol": "HTTP", "backendRef": { "name": service, "port": 80 }, "http": http });
+        json!({ "type": "ExternalAuth", "externalAuth": settings })
+    };
+    let missing = json!({ "type": "ExtensionRef", "extensionRef": { "group": "postern.dev", "kind": "HTTPFilter", "name": "gone" } });
+    let open = hosted("other", "b.test", &[rule("/", "app")]);
+    let mut snapshot = world(&[open, guard("p", "HTTPRoute/app", tokens("https://login.test"))]);
+    let mut translator = Translator::default();
+    for (filter, service, expected) in [
+        (asks("canary"), "app", &["x-group", "x-user"][..]),
+        (asks("gone"), "app", &["x-group", "x-user"]),
+        (missing.clone(), "app", &["x-user"]),
+        (missing.clone(), "canary", &[]),
+        (missing, "app", &["x-user"]),
+    ] {
+        add(
+            &mut snapshot,
+            hosted("app", "a.test", &[with(rule("/", service), "", "filters", json!([filter]))]),
+        );
+        assert_eq!(removed_by(&mut translator, &snapshot, "other"), expected, "{filter} {service}");
+    }
+}
+
+#[test]
+fn written_header_is_removed_for_mirrors_but_not_from_credentials_or_for_another_tenant() {
+    let mut snapshot = world(&[guard("p", "HTTPRoute/app", tokens("https://login.test"))]);
+    let mut translator = Translator::default();
+    let mirror = json!([{ "type": "RequestMirror", "requestMirror": { "backendRef": { "name": "app", "port": 80 } } }]);
+    add(&mut snapshot, hosted("other", "b.test", &[with(rule("/", "canary"), "", "filters", mirror)]));
+    assert_eq!(removed_by(&mut translator, &snapshot, "other"), ["x-user"]);
+    for (header, expected) in [("X-Token", &["x-user"][..]), ("X-User", &[])] {
+        let jwt = json!({ "issuer": "https://login.test", "from": [{ "header": header }] });
+        add(
+            &mut snapshot,
+            guard("own", "HTTPRoute/other", json!({ "authentication": { "anyOf": [{ "jwt": jwt }] } })),
+        );
+        assert_eq!(removed_by(&mut translator, &snapshot, "other"), expected, "{header}");
+    }
+
+    let of_tenant = |object| with(object, "/metadata", "namespace", json!("tenant"));
+    let borrowing =
+        hosted("app", "c.test", &[with(rule("/", "app"), "/backendRefs/0", "namespace", json!("shop"))]);
+    let grant = json!({
+        "from": [{ "group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "namespace": "tenant" }],
+        "to": [{ "group": "", "kind": "Service" }],
+    });
+    let snapshot = world(&[
+        resource("gateway.networking.k8s.io/v1beta1", "ReferenceGrant", "tenant", grant),
+        of_tenant(gateway("web")),
+        of_tenant(borrowing),
+        of_tenant(hosted(
+            "open",
+            "d.test",
+            &[with(rule("/", "app"), "/backendRefs/0", "namespace", json!("shop"))],
+        )),
+        of_tenant(guard("p", "HTTPRoute/app", tokens("https://login.test"))),
+    ]);
+    let plans = translate(&snapshot).plans;
+    assert_eq!(Vec::from_iter(plans.values().map(|plan| plan.config.identity_headers.len())), [0, 1]);
+}
+
+#[test]
+fn guard_of_one_backend_does_not_vouch_for_another() {
+    let service = json!({ "protocol": "HTTP", "backendRef": { "name": "canary", "port": 80 }, "http": {} });
+    let guarded = json!({ "name": "app", "port": 80, "filters": [{ "type": "ExternalAuth", "externalAuth": service }] });
+    let open = json!({ "name": "app", "port": 80 });
+    for (second, text) in [(&guarded, ""), (&open, "reaches Service `shop/app`")] {
+        let protected = with(admin(), "", "backendRefs", json!([guarded]));
+        let split = with(admin(), "", "backendRefs", json!([guarded, second]));
+        assert_warns(
+            &world(&[hosted("app", "a.test", &[protected]), hosted("other", "b.test", &[split])]),
+            text,
+        );
+    }
+}
+
+/// Returns the message of a condition which says that the policy is not accepted.
+fn refusal(snapshot: &Snapshot) -> String {
+    let translation = translate(snapshot);
+    let conditions = translation.statuses.conditions().flat_map(|of| of.conditions);
+    conditions
+        .filter(|said| said.kind == "Accepted" && said.reason == "Invalid")
+        .map(|said| &*said.message)
+        .collect()
 }
 
 #[test]
@@ -144,7 +248,7 @@ fn policy_without_a_check_only_serves_to_replace_another() {
     let empty = guard("p", "HTTPRoute/app", json!({}));
     let default = with(office("all", "Gateway/web"), "/spec", "replaceable", json!(true));
     assert_warns(&world(&[empty.clone(), default, hosted("other", "b.test", &[admin()])]), "");
-    assert_warns(&world(&[empty.clone(), office("all", "Gateway/web")]), "has no check");
+    assert!(refusal(&world(&[empty.clone(), office("all", "Gateway/web")])).contains("has no check"));
     let requiring = hosted("app", "a.test", &[with(admin(), "", "filters", json!([required("p")]))]);
     let (translation, name) =
         (translate(&world(&[empty, requiring])), RouteName { key: key("app"), kind: RouteKind::Http });
@@ -153,11 +257,72 @@ fn policy_without_a_check_only_serves_to_replace_another() {
     assert!(said.starts_with("False/") && said.contains("has no check"), "{said}");
 }
 
-#[test]
-fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
+fn with_parameters() -> Value {
     let reference =
         json!({ "parametersRef": { "group": "postern.dev", "kind": "PosternParameters", "name": "own" } });
-    let web = with(gateway("web"), "/spec", "infrastructure", reference);
+    with(gateway("web"), "/spec", "infrastructure", reference)
+}
+
+fn pod_targets(attributes: &str) -> Value {
+    let name = |end| format!("service.beta.kubernetes.io/aws-load-balancer-{end}");
+    json!({ "service": { "annotations": { name("nlb-target-type"): "ip", name("target-group-attributes"): attributes } } })
+}
+
+#[test]
+fn address_list_is_invalid_where_a_default_hides_clients_and_changes_no_service() {
+    let mut snapshot = world(&[with_parameters()]);
+    snapshot.settings.infrastructure = Some(Infrastructure::default());
+    let mut translator = Translator::default();
+    let node_port = |data_plane| json!({ "service": { "type": "NodePort" }, "dataPlane": data_plane });
+    let external = json!({ "service": { "type": "ClusterIP", "externalIPs": ["192.0.2.5"] } });
+    for (spec, traffic_policy, text) in [
+        (json!({}), Some("Local"), ""),
+        (json!({ "service": { "type": "NodePort" } }), None, "addresses of nodes"),
+        (json!({ "service": { "type": "NodePort", "externalTrafficPolicy": "Local" } }), Some("Local"), ""),
+        (
+            json!({ "service": { "type": "NodePort", "externalTrafficPolicy": "Cluster" } }),
+            Some("Cluster"),
+            "",
+        ),
+        (node_port(json!({ "trustedProxies": ["198.51.100.0/24"] })), None, "addresses of nodes"),
+        (
+            node_port(
+                json!({ "trustedProxies": ["10.0.0.0/8"], "clientAddress": { "from": "TrustedProxies" } }),
+            ),
+            None,
+            "",
+        ),
+        (external.clone(), None, "addresses of nodes"),
+        (with(external.clone(), "/service", "externalTrafficPolicy", json!("Local")), Some("Local"), ""),
+        (pod_targets(""), Some("Local"), "of its load balancer"),
+        (pod_targets("preserve_client_ip.enabled=true"), Some("Local"), ""),
+        (
+            json!({ "dataPlane": { "trustedProxies": ["0.0.0.0/0"] } }),
+            Some("Local"),
+            "of its trusted proxies",
+        ),
+    ] {
+        add(&mut snapshot, resource("postern.dev/v1alpha1", "PosternParameters", "own", spec.clone()));
+        snapshot.objects.remove("AccessPolicy", &key("p"));
+        let before = translator.translate(&snapshot);
+        add(&mut snapshot, office("p", "HTTPRoute/app"));
+        let after = translator.translate(&snapshot);
+        assert_eq!(after, translate(&snapshot));
+
+        let workload = &after.plans[&key("web")].workload;
+        assert_eq!(*workload, before.plans[&key("web")].workload);
+        let service = workload.as_ref().and_then(|workload| workload.service.as_ref()?.spec.as_ref());
+        assert_eq!(service.expect("a Service").external_traffic_policy.as_deref(), traffic_policy, "{spec}");
+        let said = refusal(&snapshot);
+        assert!(said.contains(text) && said.is_empty() == text.is_empty(), "{spec}: {said}");
+        let served = config(&after, "web");
+        let is_hidden = served.hidden_clients.values().any(|hidden| hidden.affect(&served.listeners["http"]));
+        assert_eq!(is_hidden, !text.is_empty(), "{spec}");
+    }
+}
+
+#[test]
+fn decision_by_address_is_a_risk_where_parameters_ask_to_hide_clients() {
     let limits =
         json!({ "limits": [{ "name": "each", "key": ["client.address"], "requests": 1, "per": "1s" }] });
     let policies = [
@@ -169,27 +334,23 @@ fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
         ),
         with(policy("p", &["Gateway/web"], limits), "", "kind", json!("RateLimitPolicy")),
     ];
-    let pod_targets = json!({ "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type": "ip" });
+    let via_nodes = |spec| with(spec, "", "service", json!({ "externalTrafficPolicy": "Cluster" }));
     let proxied =
         |field: &str, value| json!({ "dataPlane": { "trustedProxies": ["10.0.0.0/8"], field: value } });
     let internal = |spec| with(spec, "", "service", json!({ "type": "ClusterIP" }));
     let mut translator = Translator::default();
     for policy in policies {
-        let mut snapshot = world(&[web.clone(), policy]);
+        let mut snapshot = world(&[with_parameters(), policy]);
         snapshot.settings.infrastructure = Some(Infrastructure::default());
         for (spec, text) in [
-            (json!({}), "addresses of nodes"),
-            (json!({ "service": { "externalTrafficPolicy": "Local" } }), ""),
-            (json!({ "service": { "type": "NodePort" } }), "addresses of nodes"),
+            (json!({}), ""),
+            (via_nodes(json!({})), "addresses of nodes"),
             (json!({ "service": { "type": "ClusterIP" } }), ""),
-            (
-                json!({ "service": { "externalTrafficPolicy": "Local", "annotations": pod_targets } }),
-                "of its load balancer",
-            ),
-            (proxied("proxyProtocol", json!({})), ""),
-            (proxied("proxyProtocol", json!({ "ports": [443] })), "addresses of nodes"),
-            (proxied("clientAddress", json!({ "from": "TrustedProxies" })), ""),
-            (internal(proxied("requestId", json!({}))), "addresses of its trusted proxies"),
+            (pod_targets("preserve_client_ip.enabled=false"), "of its load balancer"),
+            (via_nodes(proxied("proxyProtocol", json!({}))), ""),
+            (via_nodes(proxied("proxyProtocol", json!({ "ports": [443] }))), "addresses of nodes"),
+            (via_nodes(proxied("clientAddress", json!({ "from": "TrustedProxies" }))), ""),
+            (via_nodes(proxied("requestId", json!({}))), "addresses of nodes"),
             (internal(proxied("clientAddress", json!({ "from": "Connection" }))), ""),
             (internal(proxied("proxyProtocol", json!({}))), ""),
             (
@@ -205,7 +366,7 @@ fn decision_by_address_is_a_risk_where_the_service_hides_clients() {
                 )),
                 "on hosts that routes can serve",
             ),
-            (proxied("connectionsPerClient", json!(10)), "`dataPlane.connectionsPerClient`"),
+            (via_nodes(proxied("connectionsPerClient", json!(10))), "`dataPlane.connectionsPerClient`"),
         ] {
             add(&mut snapshot, resource("postern.dev/v1alpha1", "PosternParameters", "own", spec));
             assert_warns(&snapshot, text);

@@ -29,7 +29,10 @@ const COUNTERPARTS: &[(&str, Violations)] = &[
         violated(toleration.has("tolerationSeconds") && toleration.text("effect") != Some("NoExecute"))
             .within("tolerationSeconds")
     }),
-    ("externalTrafficPolicy needs the type LoadBalancer or NodePort", |service| {
+    ("externalTrafficPolicy needs the type LoadBalancer or NodePort, or externalIPs", |service| {
+        if service.has("externalIPs") {
+            return Vec::new();
+        }
         needs(service, "externalTrafficPolicy", &["LoadBalancer", "NodePort"])
     }),
     ("loadBalancerClass needs the type LoadBalancer", |service| {

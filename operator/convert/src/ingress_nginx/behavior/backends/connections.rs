@@ -193,7 +193,10 @@ fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, 
 
 fn policy_settings(draft: &mut Draft<'_>) -> Map<String, Value> {
     let mut settings = Map::new();
-    if let Some(seconds) = draft.number::<u32>("proxy-connect-timeout").filter(|seconds| *seconds > 0) {
+    // The default of ingress-nginx is ours too, so a ConfigMap that spells it out needs no policy for each Service.
+    let is_own = draft.location.source.annotations.get("proxy-connect-timeout").is_some();
+    let is_needed = |seconds: &u32| *seconds > 0 && (is_own || *seconds != 5);
+    if let Some(seconds) = draft.number("proxy-connect-timeout").filter(is_needed) {
         settings.insert("connection".into(), Value::from_iter([("connectTimeout", duration(seconds))]));
     }
     if draft.peek("upstream-hash-by").is_none()

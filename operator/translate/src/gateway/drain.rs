@@ -1,0 +1,23 @@
+//! Chooses the drain that suits the way in which the pods of a Gateway are replaced.
+
+use postern_api::types::{PosternParametersSpec, RolloutStrategy};
+use postern_config::ObjectKey;
+use postern_config::parameters::SHORT_DRAIN;
+
+use crate::workload::existing;
+
+/// Sets `dataPlane.drainSeconds` where the usual default does not suit. `of_replaced` is that of the proxy that the Gateway replaces.
+pub(super) fn choose(
+    spec: &mut PosternParametersSpec,
+    gateway: &ObjectKey,
+    has_pods: bool,
+    of_replaced: Option<i32>,
+) {
+    let has_host_ports = spec.daemon_set.is_some()
+        && (existing::of_gateway(spec, gateway).is_none() || !existing::host_ports(spec).is_empty());
+    let is_recreated = spec.rollout.as_ref().is_some_and(|it| it.strategy == Some(RolloutStrategy::Recreate));
+    let default = if has_pods && (has_host_ports || is_recreated) { Some(SHORT_DRAIN) } else { of_replaced };
+    if let Some(seconds) = default {
+        spec.data_plane.get_or_insert_default().drain_seconds.get_or_insert(seconds);
+    }
+}

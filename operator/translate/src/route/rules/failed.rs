@@ -1,0 +1,46 @@
+//! What rules that fail would give their backends. A broken guard must not let other rules pass forged identities on.
+
+use postern_api::types::HttpFilter;
+use postern_config::{BackendKey, BackendRef, Filter, RouteRule, RuleAction};
+
+/// The part of a failing rule that data planes do not get.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct FailedRule {
+    pub(crate) index: usize,
+    pub(crate) backends: Vec<BackendKey>,
+    /// The headers in which its filters would give them a verified identity, in lower case.
+    pub(crate) identity_headers: Vec<String>,
+}
+
+impl FailedRule {
+    pub(super) fn new(index: usize, filters: &[Filter], backends: &[BackendRef]) -> Self {
+        let filters = filters.iter().chain(backends.iter().flat_map(|backend| &backend.filters));
+        Self {
+            index,
+            backends: backends.iter().filter_map(|backend| backend.target.backend()).cloned().collect(),
+            identity_headers: filters.flat_map(identity_headers).cloned().collect(),
+        }
+    }
+
+    /// Describes a rule that is about to be closed; `None` if it fails already.
+    pub(crate) fn of(rule: &RouteRule) -> Option<Self> {
+        let RuleAction::Forward { filters, backends, .. } = &rule.action else { return None };
+        Some(Self::new(rule.index, filters, backends))
+    }
+
+    /// Adds the headers of ExternalAuth filters as they are written, since one whose service is missing has no translation.
+    pub(super) fn with_written<'a>(mut self, filters: impl Iterator<Item = &'a HttpFilter>) -> Self {
+        let services = filters.filter_map(|filter| filter.external_auth.as_ref()?.http.as_ref());
+        let names = services.flat_map(|service| &service.allowed_response_headers);
+        let is_name =
+            |name: &&String| http::HeaderName::from_bytes(name.as_bytes()).is_ok() && !name.contains('*');
+        self.identity_headers.extend(names.filter(is_name).map(|name| name.to_ascii_lowercase()));
+        self
+    }
+}
+
+/// Returns the headers in which a filter gives backends a verified identity.
+pub(crate) fn identity_headers(filter: &Filter) -> Vec<&String> {
+    let is_guard = matches!(filter, Filter::Claims(_) | Filter::ExternalAuth(_));
+    filter.written_request_headers().filter(|_| is_guard).unwrap_or_default()
+}
