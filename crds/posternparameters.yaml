@@ -806,7 +806,7 @@ spec:
                     maxItems: 16
                     type: array
                   externalTrafficPolicy:
-                    description: "With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which preserves client addresses. It applies to the types LoadBalancer and NodePort. Policies that refuse by address are invalid behind a NodePort without this field. Default: `Local` for a LoadBalancer, and `Cluster` for a NodePort."
+                    description: "With `Cluster`, nodes forward connections to pods on any node. With `Local`, they forward only to their own pods, which preserves client addresses. It applies to the types LoadBalancer and NodePort, and to `externalIPs`. Behind the last two, policies that refuse by address are invalid without this field. Default: `Local` for a LoadBalancer, otherwise `Cluster`."
                     enum:
                     - Cluster
                     - Local

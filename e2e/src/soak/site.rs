@@ -174,6 +174,8 @@ fn gateway_with_parameters() -> String {
     gateway["spec"]["listeners"] = json!([listener("HTTP", 80), https]);
     let parameters = json!({
         "replicas": 2, "rollout": { "minReadySeconds": 0 },
+        // With Local, pods would have to wait for the load balancer's checks of their nodes.
+        "service": { "externalTrafficPolicy": "Cluster" },
         "dataPlane": { "http3": {}, "shutdownDelaySeconds": SHUTDOWN_DELAY.as_secs(), "drainSeconds": DRAIN.as_secs() },
         // With the default request, a data plane gets little processor time while other pods start.
         "pod": { "resources": { "requests": { "cpu": "200m", "memory": "32Mi" } } },

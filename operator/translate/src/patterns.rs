@@ -108,15 +108,20 @@ fn with_wildcards(expression: &str) -> String {
     if expression.ends_with('$') {
         return expression.into();
     }
-    let inner = ["/", "|", ")"].iter().fold(expression.to_owned(), |text, next| {
-        text.replace(&format!("/*{next}"), &format!("/{ANY}{next}"))
-    });
-    inner.strip_suffix("/*").map_or_else(|| inner.clone(), |start| format!("{start}/{ANY}"))
+    let mut pieces = expression.split("/*");
+    let mut widened = String::from_iter(pieces.next());
+    for piece in pieces {
+        let is_wildcard = piece.is_empty() || piece.starts_with(['/', '|', ')']);
+        widened += &if is_wildcard { format!("/*(?:/{ANY})?{piece}") } else { format!("/*{piece}") };
+    }
+    widened
 }
 
 /// Returns an expression that finds another one anywhere in a text. The anchors of that one still hold.
 fn searching(expression: &str) -> String {
-    format!("{ANY}(?:{expression}){ANY}")
+    // With the flag `x`, a comment would swallow the rest. This line break ends one, and is ignored otherwise.
+    let end = if expression.contains('#') { "(?x)\n" } else { "" };
+    format!("{ANY}(?:{expression}{end}){ANY}")
 }
 
 /// Splits an expression into leading flags, such as `(?i)`, and the rest. The flag `x` changes the syntax, and so stays in the rest.
@@ -220,10 +225,8 @@ impl Widened {
         *path = match &*path {
             PathMatch::RegularExpression(text) => {
                 let meant = with_wildcards(text);
-                let is_search =
-                    is_search(text, true, Purpose::Restrict) || is_search(&meant, true, Purpose::Restrict);
-                let meant = if is_search { searching(&meant) } else { meant };
-                PathMatch::RegularExpression(format!("(?:{text})|{meant}"))
+                let is_search = is_search(text, true, Purpose::Restrict);
+                PathMatch::RegularExpression(if is_search { searching(&meant) } else { meant })
             }
             PathMatch::Exact(text) | PathMatch::PathPrefix(text) => {
                 match text.trim_end_matches('*').strip_suffix('/') {

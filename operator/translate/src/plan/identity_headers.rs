@@ -237,8 +237,7 @@ impl<'c> Way<'c> {
             names.is_none_or(|names| names.iter().any(|name| covers(header, name)))
         };
         let mut filters = self.listener.1.filters.iter().chain(self.filters.into_iter().flatten());
-        let is_credential =
-            |policy: &AccessPolicy| policy.credential_headers().iter().any(|name| covers(header, name));
+        let is_credential = |policy: &AccessPolicy| policy.credential_headers().contains(&header);
         !self.policies().any(|policy| policy.writes(header) || is_credential(policy))
             && !filters.any(|filter| filter.replaces_header(header))
             && !self.listener.1.filters.iter().any(may_be_written)

@@ -51,6 +51,7 @@ pub(super) fn rules_on_each_others_headers() {
 pub(super) fn patterns_that_deny() {
     let rules = "authorization: {deny: [{paths: [{value: /admin/*}, {type: Exact, value: '/*.bak'}, \
                  {type: RegularExpression, value: ^/internal}, \
+                 {type: RegularExpression, value: '^/users/(?<id>[0-9]+)(?x) # staff'}, \
                  {type: RegularExpression, value: '/a/*|/api/*/admin/*'}]}, {headers: [{name: user-agent, anyOf: [curl*]}]}]}";
     let site =
         Site::serve("also covers the requests that it seems to mean", &[], &[&policy("rules", APP, rules)]);
@@ -59,6 +60,8 @@ pub(super) fn patterns_that_deny() {
         ("/admin/*", 403),
         ("/old/site.bak", 403),
         ("/internal/metrics", 403),
+        ("/users/1/name", 403),
+        ("/users/me", 200),
         ("/a/b", 403),
         ("/api/v1/admin/users", 403),
         ("/api/v1/users", 200),

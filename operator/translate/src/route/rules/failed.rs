@@ -1,7 +1,10 @@
 //! What rules that fail would give their backends. A broken guard must not let other rules pass forged identities on.
 
-use postern_api::types::HttpFilter;
-use postern_config::{BackendKey, BackendRef, Filter, RouteRule, RuleAction};
+use postern_api::types::{HttpFilter, OwnFilter};
+use postern_config::{BackendKey, BackendRef, Filter, ObjectKey, RouteRule, RuleAction};
+
+use crate::filters::own;
+use crate::inputs::Inputs;
 
 /// The part of a failing rule that data planes do not get.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,13 +31,27 @@ impl FailedRule {
         Some(Self::new(rule.index, filters, backends))
     }
 
-    /// Adds the headers of ExternalAuth filters as they are written, since one whose service is missing has no translation.
-    pub(super) fn with_written<'a>(mut self, filters: impl Iterator<Item = &'a HttpFilter>) -> Self {
-        let services = filters.filter_map(|filter| filter.external_auth.as_ref()?.http.as_ref());
-        let names = services.flat_map(|service| &service.allowed_response_headers);
+    /// Adds the headers of guards as they are written, since a filter whose service or keys are missing has no translation.
+    pub(super) fn with_written<'a>(
+        mut self,
+        inputs: &Inputs<'_>,
+        namespace: &str,
+        filters: impl Iterator<Item = &'a HttpFilter>,
+    ) -> Self {
+        let mut names = Vec::new();
+        for filter in filters {
+            let service = filter.external_auth.as_ref().and_then(|auth| auth.http.as_ref());
+            names.extend(service.iter().flat_map(|service| &service.allowed_response_headers));
+            let own =
+                own::named(filter).and_then(|name| inputs.get::<OwnFilter>(&ObjectKey::new(namespace, name)));
+            let claims = own.and_then(|own| own.claims.as_ref());
+            names.extend(
+                claims.iter().flat_map(|claims| &claims.jwt.claims_to_headers).map(|claim| &claim.header),
+            );
+        }
         let is_name =
             |name: &&String| http::HeaderName::from_bytes(name.as_bytes()).is_ok() && !name.contains('*');
-        self.identity_headers.extend(names.filter(is_name).map(|name| name.to_ascii_lowercase()));
+        self.identity_headers.extend(names.into_iter().filter(is_name).map(|name| name.to_ascii_lowercase()));
         self
     }
 }

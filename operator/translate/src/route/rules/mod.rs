@@ -293,9 +293,11 @@ impl RuleDraft<'_> {
             Some(refusal) => {
                 let written =
                     wanted_filters.iter().chain(wanted_backends.iter().flat_map(|backend| &backend.filters));
-                rules
-                    .failed
-                    .push(FailedRule::new(self.index, &rule_filters, &backends).with_written(written));
+                rules.failed.push(FailedRule::new(self.index, &rule_filters, &backends).with_written(
+                    inputs,
+                    &route.key.namespace,
+                    written,
+                ));
                 RuleAction::Fail(refusal.into())
             }
             None => RuleAction::Forward {

@@ -140,11 +140,22 @@ fn written_header_stays_removed_while_its_guard_is_broken() {
     };
     let missing = json!({ "type": "ExtensionRef", "extensionRef": { "group": "postern.dev", "kind": "HTTPFilter", "name": "gone" } });
     let open = hosted("other", "b.test", &[rule("/", "app")]);
-    let mut snapshot = world(&[open, guard("p", "HTTPRoute/app", tokens("https://login.test"))]);
+    let jwt = json!({
+        "issuer": "https://login.test", "keys": { "secretRef": { "name": "gone" } },
+        "claimsToHeaders": [{ "claim": "plan", "header": "X-Plan" }],
+    });
+    let claims = resource(
+        "postern.dev/v1alpha1",
+        "HTTPFilter",
+        "plan",
+        json!({ "type": "Claims", "claims": { "jwt": jwt } }),
+    );
+    let mut snapshot = world(&[open, claims, guard("p", "HTTPRoute/app", tokens("https://login.test"))]);
     let mut translator = Translator::default();
     for (filter, service, expected) in [
         (asks("canary"), "app", &["x-group", "x-user"][..]),
         (asks("gone"), "app", &["x-group", "x-user"]),
+        (with(missing.clone(), "/extensionRef", "name", json!("plan")), "app", &["x-plan", "x-user"]),
         (missing.clone(), "app", &["x-user"]),
         (missing.clone(), "canary", &[]),
         (missing, "app", &["x-user"]),
