@@ -5,6 +5,12 @@ configs:
         endpoints: []
       "shop/app:80":
         endpoints: []
+    identityHeaders:
+      HTTPRoute/shop/app:
+      - listener: http
+        names:
+        - x_token
+        rule: 0
     listeners:
       broken:
         filters:
