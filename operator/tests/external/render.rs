@@ -113,7 +113,7 @@ fn flux_repository_gets_its_patches_components_and_charts() {
         &folder,
         "lint -f . --render --root cluster",
         1,
-        &["Postern serves HTTPRoute shop/orders without"],
+        &["HTTPRoute shop/orders: status: Accepted is False (ForeignGuard)"],
     );
     let seen = expect(
         &folder,
