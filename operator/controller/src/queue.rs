@@ -12,14 +12,14 @@ use crate::object::ObjectRef;
 pub const RETRY_BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(30));
 
 /// Maximum amount of work that is under way, and of one namespace: one with a slow admission webhook leaves room for others.
-const MAX_BUSY: usize = 16;
-const MAX_BUSY_IN_NAMESPACE: usize = 4;
+pub const MAX_BUSY: usize = 16;
+pub const MAX_BUSY_IN_NAMESPACE: usize = 4;
 
 /// A queue of work.
 #[derive(Debug)]
 pub struct FairQueue<T> {
     /// What waits, each with its turn in its namespace.
-    waiting: BTreeMap<ObjectRef, (u64, T)>,
+    waiting: BTreeMap<ObjectRef, (Turn, T)>,
     /// The objects whose work is under way.
     busy: BTreeSet<ObjectRef>,
     /// The namespaces in which anything waits or is under way.
@@ -29,9 +29,17 @@ pub struct FairQueue<T> {
     next_turn: u64,
 }
 
+/// A place in the queue of a namespace.
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
+enum Turn {
+    /// The status of a Gateway or a ListenerSet counts routes, and must not wait behind thousands of them.
+    OfParent(u64),
+    Other(u64),
+}
+
 #[derive(Debug, Default)]
 struct Namespace {
-    turns: BTreeMap<u64, ObjectRef>,
+    turns: BTreeMap<Turn, ObjectRef>,
     busy: usize,
 }
 
@@ -50,7 +58,8 @@ impl<T> Default for FairQueue<T> {
 impl<T> FairQueue<T> {
     /// Adds work for an object, in place of what waits for it. It begins when no other work for the object is under way.
     pub fn push(&mut self, name: ObjectRef, work: T) {
-        let turn = self.waiting.get(&name).map_or(self.next_turn, |(turn, _)| *turn);
+        let next = if matches!(name.0, "Gateway" | "ListenerSet") { Turn::OfParent } else { Turn::Other };
+        let turn = self.waiting.get(&name).map_or(next(self.next_turn), |(turn, _)| *turn);
         self.next_turn += 1;
         self.namespace(&name).turns.insert(turn, name.clone());
         self.waiting.insert(name, (turn, work));
@@ -185,6 +194,15 @@ mod tests {
         }
         assert_eq!(queue.pop(), Some((name("a", 2), 2)));
         assert_eq!(queue.pop(), Some((name("b", 0), 0)));
+    }
+
+    #[test]
+    fn gateway_does_not_wait_behind_the_routes_of_its_namespace() {
+        let mut queue = FairQueue::default();
+        (0..400).for_each(|number| queue.push(name("a", number), number));
+        let gateway = ("Gateway", ObjectKey::new("a", "web"));
+        queue.push(gateway.clone(), 400);
+        assert_eq!([queue.pop(), queue.pop()], [Some((gateway, 400)), Some((name("a", 0), 0))]);
     }
 
     #[test]

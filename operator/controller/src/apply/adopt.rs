@@ -30,18 +30,10 @@ impl Applier {
     pub(super) async fn adopt(
         &self,
         cluster: &ClusterState,
-        (kind, key): &ObjectRef,
+        name @ (kind, key): &ObjectRef,
         owner: &OwnerReference,
     ) -> Result<bool, ApplyError> {
-        let failed = |error: kube::Error| match error {
-            kube::Error::Api(status) if matches!(status.code, 400 | 403 | 422) => {
-                ApplyError::Rejected(status.message)
-            }
-            error => {
-                tracing::debug!(kind, object = %key, %error, "cannot adopt");
-                ApplyError::Transient
-            }
-        };
+        let failed = |error| ApplyError::of(name, error);
         let resources = cluster.resources.get(kind).zip(cluster.resources.get(owner.kind.as_str()));
         let Some((resource, of_owner)) = resources else { return Ok(false) };
         let api = self.api(resource, &key.namespace);

@@ -13,15 +13,12 @@ use kube::core::{Selector, SelectorExt};
 use postern_config::ObjectKey;
 use postern_translate::kinds::key;
 use postern_translate::workload::orphans::orphaned_by;
-use postern_translate::workload::{CONTROLLER_ANNOTATION, DEFAULT_BUDGET_ANNOTATION};
+use postern_translate::workload::{CONTROLLER_ANNOTATION, DEFAULT_BUDGET_ANNOTATION, Workload};
 use serde::Deserialize;
-use serde_json::json;
 
-use super::object::{DesiredObject, desired_object};
-use super::settled::Settled;
 use super::stopwatches::Stopwatches;
 use crate::translate::DesiredState;
-use crate::watch::ManagedObject;
+use crate::watch::{ClusterState, ManagedObject};
 
 /// As in `kind:`
 pub const KIND: &str = "PodDisruptionBudget";
@@ -35,14 +32,12 @@ pub struct Budgets {
     pub shortages: Stopwatches,
     /// The Deployments that may have a default budget.
     allowed: BTreeSet<ObjectKey>,
-    settled: Settled,
 }
 
 impl Budgets {
     /// Looks at a new state. Returns the default budgets that have to be deleted.
     pub fn follow(&mut self, desired: &DesiredState) -> BTreeSet<ObjectKey> {
         let cluster = &desired.cluster;
-        self.settled.follow(desired, None);
         let deployments =
             || cluster.managed_of("Deployment", None).filter(|(_, it)| has(it, CONTROLLER_ANNOTATION));
         let short = deployments().filter(|(_, it)| lacks_pods(it));
@@ -64,37 +59,18 @@ impl Budgets {
         defaults.map(|(key, _)| key).filter(|key| !self.allowed.contains(key)).cloned().collect()
     }
 
-    /// Returns the default budgets that have to be applied in the state that was followed last.
-    pub fn due(
-        &mut self,
-        desired: &DesiredState,
-        is_in_sync: impl Fn(&DesiredObject) -> bool,
-    ) -> Vec<DesiredObject> {
-        let (cluster, mut due) = (&desired.cluster, Vec::new());
+    /// Returns whether the default budget of a workload is to be applied in the state that was followed last.
+    pub fn allows(&self, cluster: &ClusterState, workload: &Workload) -> bool {
+        let Some(key) = workload.default_budget.as_ref().map(|budget| key(&budget.metadata)) else {
+            return false;
+        };
+        let may_apply = match cluster.managed.get(&(KIND, key.clone())) {
+            Some(present) => has(present, CONTROLLER_ANNOTATION),
+            None => !self.shortages.contains(&key),
+        };
         // Without a list of the other budgets, ours might collide with one.
-        if cluster.forbidden_kinds.contains(KIND) || cluster.failing_kinds.contains(KIND) {
-            return due;
-        }
-        for (gateway, plan) in &desired.translation.plans {
-            let workload = plan.workload.as_ref().filter(|it| !self.settled.contains(gateway, it));
-            let Some((workload, budget)) = workload.and_then(|it| Some((it, it.default_budget.as_ref()?)))
-            else {
-                continue;
-            };
-            let key = key(&budget.metadata);
-            let may_apply = match cluster.managed.get(&(KIND, key.clone())) {
-                Some(present) => has(present, CONTROLLER_ANNOTATION),
-                None => !self.shortages.contains(&key),
-            };
-            if may_apply && self.allowed.contains(&key) {
-                let object = desired_object(KIND, "policy/v1", json!(budget));
-                match is_in_sync(&object) {
-                    true => self.settled.insert(gateway, workload),
-                    false => due.push(object),
-                }
-            }
-        }
-        due
+        let knows_others = !cluster.forbidden_kinds.contains(KIND) && !cluster.failing_kinds.contains(KIND);
+        may_apply && knows_others && self.allowed.contains(&key)
     }
 }
 

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 
 use kube::Api;
 use kube::api::{DynamicObject, Patch, PatchParams};
-use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_translate::api::GatewayClass;
 use serde_json::json;
@@ -13,49 +12,44 @@ use tokio::time::timeout;
 use super::record::ApplyRecord;
 use super::{Applier, TIMEOUT};
 use crate::object::MANAGER;
-use crate::translate::DesiredState;
+use crate::watch::ClusterState;
 
 /// "Whenever one or more Gateways are using a GatewayClass, implementations SHOULD add the [..] finalizer on the associated
 /// GatewayClass."
 const FINALIZER: &str = "gateway-exists-finalizer.gateway.networking.k8s.io";
 
 impl Applier {
-    /// Adds the finalizer to our GatewayClasses that Gateways use, and removes it from all others. Returns whether to retry.
-    pub(super) async fn sync_finalizers(&mut self, desired: &DesiredState) -> bool {
-        let (objects, resources) = (&desired.cluster.objects, &desired.cluster.resources);
+    /// Returns our GatewayClasses that have to gain or lose the finalizer, each with whether Gateways use it.
+    pub(super) fn outdated_finalizers<'a>(&self, cluster: &'a ClusterState) -> Vec<(&'a ObjectKey, bool)> {
         // While the cluster does not serve Gateways, nobody knows which classes they use.
-        let Some(resource) = resources.get("GatewayClass").filter(|_| resources.contains_key("Gateway"))
-        else {
-            return false;
-        };
-        let gateways = objects.gateways.values();
-        let used: BTreeSet<&str> = gateways.map(|gateway| gateway.spec.gateway_class_name.as_str()).collect();
-        let mut retry = false;
-        for (key, class) in &objects.gateway_classes {
-            let is_used = used.contains(key.name.as_str());
-            if class.spec.controller_name != self.controller {
-                continue;
-            }
-            if needs_change(class, is_used) {
-                retry |= self.set_finalizer(resource, key, class, is_used).await;
-            }
+        if !cluster.resources.contains_key("Gateway") {
+            return Vec::new();
         }
-        retry
+        let gateways = cluster.objects.gateways.values();
+        let used: BTreeSet<&str> = gateways.map(|gateway| gateway.spec.gateway_class_name.as_str()).collect();
+        let ours = cluster
+            .objects
+            .gateway_classes
+            .iter()
+            .filter(|(_, class)| class.spec.controller_name == self.controller);
+        let outdated = ours.filter_map(|(key, class)| {
+            let is_used = used.contains(key.name.as_str());
+            needs_change(class, is_used).then_some((key, is_used))
+        });
+        outdated.collect()
     }
 
-    async fn set_finalizer(
-        &mut self,
-        resource: &ApiResource,
-        key: &ObjectKey,
-        class: &GatewayClass,
-        is_used: bool,
-    ) -> bool {
+    /// Adds the finalizer to a GatewayClass, or removes it. Returns whether nothing is left to do.
+    pub(super) async fn set_finalizer(&self, cluster: &ClusterState, key: &ObjectKey, is_used: bool) -> bool {
+        let found = cluster.resources.get("GatewayClass").zip(cluster.objects.gateway_classes.get(key));
+        let Some((resource, class)) = found else { return true };
         let (name, base) = (("GatewayClass", key.clone()), class.metadata.resource_version.clone());
-        let last = self.records.get(&name);
+        let last = self.last_apply(&name);
+        let last = last.as_ref();
         // Gateways that come and go are no other writer that undoes what we write.
         let state = if is_used { "used" } else { "unused" };
         if last.is_some_and(|last| last.must_wait(base.as_ref(), state)) {
-            return true;
+            return false;
         }
         let others = class.metadata.finalizers.iter().flatten().filter(|it| *it != FINALIZER);
         let finalizers: Vec<&str> = others.map(String::as_str).chain(is_used.then_some(FINALIZER)).collect();
@@ -69,15 +63,15 @@ impl Applier {
                 tracing::info!(class = %key.name, is_used, "updated the finalizer of the GatewayClass");
                 let record = ApplyRecord::new(last, base, state, &[], Vec::new());
                 self.remember(name, record);
-                true
+                false
             }
             // It has changed or is gone: the watch will say so.
-            Ok(Err(kube::Error::Api(status))) if matches!(status.code, 404 | 409) => false,
+            Ok(Err(kube::Error::Api(status))) if matches!(status.code, 404 | 409) => true,
             Ok(Err(error)) => {
                 tracing::warn!(class = %key.name, %error, "cannot update the finalizer of the GatewayClass, will retry");
-                true
+                false
             }
-            Err(_) => true,
+            Err(_) => false,
         }
     }
 }

@@ -14,10 +14,10 @@ use postern_translate::api::Gateway;
 use postern_translate::kinds::key;
 use postern_translate::workload::{REVISION_ANNOTATION, Workload, is_of};
 use serde_json::json;
-use tokio::time::{Instant, sleep_until};
+use tokio::time::Instant;
 
 use super::object::desired_object;
-use super::rollout::Queue;
+use super::rollout::{Queue, Turn};
 use crate::object::annotation;
 use crate::translate::DesiredState;
 use crate::watch::ClusterState;
@@ -37,6 +37,8 @@ struct Known {
     own: OwnInputs,
     /// The workload whose Service may be written.
     permitted: Option<Arc<Workload>>,
+    /// Whether the Service is permitted because of an edit of the Gateway itself.
+    has_own_edit: bool,
     waiting_since: Option<Instant>,
 }
 
@@ -58,6 +60,8 @@ struct Due<'a> {
     since: Instant,
     /// Whether its pods get their new revision now. They may depend on the Service, as for the PROXY protocol, so it cannot wait.
     goes_with_pods: bool,
+    /// Whether its pods wait for their new revision. It may depend on them likewise, so it gets no turn.
+    waits_for_pods: bool,
 }
 
 impl LoadBalancers {
@@ -77,6 +81,7 @@ impl LoadBalancers {
             let next = due
                 .iter()
                 .enumerate()
+                .filter(|(_, it)| !it.waits_for_pods)
                 .min_by_key(|(_, it)| (turns(it.gateway), it.since, !it.goes_with_pods));
             let Some((index, _)) = next else { break };
             let next = due.remove(index);
@@ -89,12 +94,9 @@ impl LoadBalancers {
         due.into_iter().map(|it| it.service).collect()
     }
 
-    /// Resolves when a turn ends. Cancel safe.
-    pub async fn next_turn(&self) {
-        match self.turns.values().min() {
-            Some(end) => sleep_until(*end).await,
-            None => std::future::pending().await,
-        }
+    /// Returns when the next turn ends.
+    pub fn next_turn(&self) -> Option<Instant> {
+        self.turns.values().copied().min()
     }
 
     /// Returns the Service of a Gateway if it needs a turn, and permits it otherwise.
@@ -110,7 +112,10 @@ impl LoadBalancers {
         let own = OwnInputs::of(cluster, name, gateway, plan);
         let (is_own_edit, known) = match self.known.remove(name) {
             Some(known) => (known.own != own, Known { own, ..known }),
-            None => (has_unreported_edit(gateway), Known { own, permitted: None, waiting_since: None }),
+            None => (
+                has_unreported_edit(gateway),
+                Known { own, permitted: None, has_own_edit: false, waiting_since: None },
+            ),
         };
         let known = self.known.entry(name.clone()).or_insert(known);
         let service = workload.service.as_ref()?;
@@ -118,11 +123,11 @@ impl LoadBalancers {
             .permitted
             .as_ref()
             .is_some_and(|it| Arc::ptr_eq(it, workload) || it.service == workload.service);
-        if is_own_edit
-            || is_permitted
-            || self.turns.contains_key(name)
-            || !needs_turn(cluster, gateway, service)
-        {
+        let waits_for_pods = rollouts.turn(&key(workload.pods().1)) != Turn::Now;
+        // The pods can lose their turn before they have used it, and the Service must not go ahead of them then.
+        let has_turn = (is_permitted || self.turns.contains_key(name)) && !waits_for_pods;
+        known.has_own_edit = is_own_edit || known.has_own_edit && is_permitted;
+        if known.has_own_edit || has_turn || !needs_turn(cluster, gateway, service) {
             self.permit(name, workload);
             return None;
         }
@@ -131,7 +136,8 @@ impl LoadBalancers {
             service: key(&service.metadata),
             workload,
             since: *known.waiting_since.get_or_insert(now),
-            goes_with_pods: gets_new_pods(cluster, workload, rollouts),
+            goes_with_pods: !waits_for_pods && lacks_revision(cluster, workload),
+            waits_for_pods,
         })
     }
 
@@ -181,13 +187,10 @@ fn needs_turn(cluster: &ClusterState, gateway: &Gateway, service: &Service) -> b
         && !desired_object("Service", "v1", wanted).was_applied_to(&present.metadata)
 }
 
-/// Returns whether the pods of a workload are created, or get another revision, in this round.
-fn gets_new_pods(cluster: &ClusterState, workload: &Workload, rollouts: &Queue) -> bool {
+/// Returns whether the pods of a workload are missing, or have another revision.
+fn lacks_revision(cluster: &ClusterState, workload: &Workload) -> bool {
     let (kind, wanted) = workload.pods();
-    let name = (kind, key(wanted));
-    let revision =
-        cluster.managed.get(&name).and_then(|present| annotation(&present.metadata, REVISION_ANNOTATION));
-    revision != annotation(wanted, REVISION_ANNOTATION)
-        && !rollouts.waiting.contains(&name.1)
-        && !rollouts.dry_runs.contains(&name.1)
+    let present = cluster.managed.get(&(kind, key(wanted)));
+    present.and_then(|present| annotation(&present.metadata, REVISION_ANNOTATION))
+        != annotation(wanted, REVISION_ANNOTATION)
 }

@@ -14,7 +14,7 @@ use super::adopt::is_being_deleted;
 use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
 use super::{Applier, delete_params, probe, replicas, rollout};
-use crate::object::{MANAGER, annotation, gateway_api_owner};
+use crate::object::{MANAGER, ObjectRef, annotation, gateway_api_owner};
 use crate::translate::daemon_sets::POD_KINDS;
 use crate::watch::ClusterState;
 
@@ -101,14 +101,22 @@ pub enum ApplyError {
     Transient,
 }
 
-impl Applier {
-    /// Returns whether an object exists and is as desired.
-    pub(super) fn is_in_sync(&self, cluster: &ClusterState, desired: &DesiredObject) -> bool {
-        let name = (desired.kind, desired.key.clone());
-        let present = cluster.managed.get(&name).filter(|present| desired.has_owner_of(&present.metadata));
-        present.is_some_and(|it| desired.tolerates(&drift(it, &desired.value), self.records.get(&name)))
+impl ApplyError {
+    /// Classifies the error of a write to an object.
+    pub fn of((kind, key): &ObjectRef, error: kube::Error) -> Self {
+        match error {
+            kube::Error::Api(status) if matches!(status.code, 400 | 403 | 422) => {
+                Self::Rejected(status.message)
+            }
+            error => {
+                tracing::debug!(kind, object = %key, %error, "the API server did not take a write");
+                Self::Transient
+            }
+        }
     }
+}
 
+impl Applier {
     /// Adopts an object that has the desired name and not the desired owner, if it may be. It is applied when the watch returns it.
     async fn take_over(
         &self,
@@ -146,7 +154,8 @@ impl Applier {
             return self.take_over(cluster, desired, &present.metadata).await;
         }
         let drifted = present.map(|present| drift(present, &desired.value)).unwrap_or_default();
-        let record = self.records.get(&name);
+        let record = self.last_apply(&name);
+        let record = record.as_ref();
         if present.is_some() && desired.tolerates(&drifted, record) {
             return Ok(Outcome::InSync);
         }
@@ -210,12 +219,7 @@ impl Applier {
             }
             Err(error) => {
                 self.count(desired.kind, "failed");
-                Err(match error {
-                    kube::Error::Api(status) if matches!(status.code, 400 | 403 | 422) => {
-                        ApplyError::Rejected(status.message)
-                    }
-                    error => transient(desired, &error),
-                })
+                Err(ApplyError::of(&name, error))
             }
         }
     }

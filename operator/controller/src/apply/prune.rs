@@ -5,163 +5,105 @@
 //! Both need proof. An object that the watch does not show may be missing for a moment, unreadable, or deleted by mistake, and a
 //! workload takes its address along.
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::collections::{BTreeMap, BTreeSet};
 
-use futures::FutureExt;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use postern_config::ObjectKey;
 use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
 use postern_translate::kinds::key;
 use postern_translate::workload::orphans::{INSTANCE_LABEL, is_name_for, label_of};
 use postern_translate::workload::{self, Workload};
-use tokio::sync::watch;
-use tokio::time::{Instant, timeout};
+use tokio::time::timeout;
 
 use super::adopt::is_being_deleted;
-use super::jobs::Jobs;
-use super::{Applier, TIMEOUT, budgets, delete_params};
+use super::{Applier, TIMEOUT, budgets, delete_params, owner_name};
 use crate::object::{ObjectRef, gateway_api_owner, is_made_by};
-use crate::queue::RETRY_BACKOFF;
+use crate::sync::lock;
 use crate::translate::DesiredState;
 use crate::translate::daemon_sets::{POD_KINDS, has_ready_pod};
 use crate::translate::names::gateway_of_orphan;
+use crate::watch::ClusterState;
 
-/// The deletions that are under way, and those that have failed.
-#[derive(Default)]
-pub struct Prunes {
-    /// By object, or by the owner that is missing.
-    pub jobs: Jobs<Pruned>,
-    /// When each failed last, and how often it had been retried by then.
-    failed: BTreeMap<ObjectRef, (Instant, u32)>,
+/// An object that may have to be deleted.
+#[derive(PartialEq)]
+pub struct Orphan {
+    name: ObjectRef,
+    cause: Cause,
 }
 
-/// What came of a job.
-#[derive(Default)]
-pub struct Pruned {
-    gone: Vec<ObjectRef>,
-    has_failed: bool,
-}
-
-/// Objects to delete.
-struct Orphans {
-    /// The owner that has to be gone for it.
-    owner: Option<OwnerReference>,
-    objects: Vec<ObjectRef>,
-}
-
-enum Verdict<'a> {
-    Keep,
-    Prune,
+#[derive(PartialEq)]
+enum Cause {
+    /// Its owner does not need it.
+    Unneeded,
+    /// It has no owner, and was made for this one, which does not need it.
+    Leftover(OwnerReference),
     /// The watch does not show the Gateway or XBackend that owns the object. That is no proof: the kind may be missing for a
     /// moment, or the watch may lag.
-    OwnerMissing(&'a OwnerReference),
+    OwnerMissing(OwnerReference),
 }
 
 impl Applier {
-    /// Deletes objects that nothing needs, for a round and as long as this replica `leads`. Returns those that are gone, and
-    /// whether to retry.
-    pub(super) async fn prune(
+    /// Returns what may have to be deleted, each with its owner.
+    pub(super) fn orphans(
         &self,
-        desired: &Arc<DesiredState>,
-        Prunes { jobs, failed }: &mut Prunes,
-        leads: &watch::Receiver<bool>,
-    ) -> (Vec<ObjectRef>, bool) {
-        let all = self.orphans(desired);
-        failed.retain(|name, _| all.contains_key(name));
-        // What waits was judged by an older state.
-        jobs.queue.clear();
-        // Those that hang would take all turns of their namespace.
-        let mut all = Vec::from_iter(all);
-        all.sort_by_key(|(name, _)| failed.get(name).map(|(at, _)| *at));
-        let mut retry = false;
-        for (name, orphans) in all {
-            if jobs.queue.contains(&name) {
-                // It may be about an earlier object of the name.
-                retry = true;
-            } else if failed
-                .get(&name)
-                .is_none_or(|(at, retries)| at.elapsed() >= RETRY_BACKOFF.delay(*retries))
-            {
-                let (this, desired, leads) = (self.clone(), desired.clone(), leads.clone());
-                let namespace = name.1.namespace.clone();
-                let job = async move { this.delete_all(&desired, &namespace, orphans, &leads).await };
-                jobs.queue.push(name, job.boxed());
-            }
-        }
-        let mut gone = Vec::new();
-        for (name, pruned) in jobs.results().await {
-            let retries = failed.remove(&name).map_or(0, |(_, retries)| retries.saturating_add(1));
-            if pruned.has_failed {
-                failed.insert(name, (Instant::now(), retries));
-            }
-            gone.extend(pruned.gone);
-        }
-        (gone, retry || !failed.is_empty())
-    }
-
-    /// Returns what may have to be deleted, by job.
-    fn orphans(&self, desired: &DesiredState) -> BTreeMap<ObjectRef, Orphans> {
-        let mut all = BTreeMap::<_, Orphans>::new();
-        for (name @ (kind, key), object) in &desired.cluster.managed {
-            let (job, owner) = match self.judge(desired, kind, key, &object.metadata) {
-                Verdict::Keep => continue,
-                Verdict::Prune => (name.clone(), None),
-                Verdict::OwnerMissing(owner) => {
-                    // Anybody may write these, and what is proven of one owner says nothing about another.
-                    let OwnerReference { kind, name, uid, .. } = owner;
-                    let id = ObjectKey::new(key.namespace.as_str(), format!("{kind}/{name}/{uid}"));
-                    (("OwnerReference", id), Some(owner))
+        desired: &DesiredState,
+        withdrawn_budgets: &BTreeSet<ObjectKey>,
+    ) -> Vec<(ObjectRef, Orphan)> {
+        let all = desired.cluster.managed.iter().filter_map(|(name @ (kind, key), object)| {
+            let metadata = &object.metadata;
+            let is_withdrawn = *kind == budgets::KIND && withdrawn_budgets.contains(key);
+            let (owner, cause) = match self.owner_of_leftover(desired, kind, metadata, is_withdrawn) {
+                Some(owner) => (owner, Cause::Leftover(owner.clone())),
+                None => {
+                    let owner = gateway_api_owner(metadata)?;
+                    (owner, self.judge(desired, name, metadata, owner, is_withdrawn)?)
                 }
             };
-            let new = || Orphans { owner: owner.cloned(), objects: Vec::new() };
-            all.entry(job).or_insert_with(new).objects.push(name.clone());
-        }
-        all
+            Some((owner_name(&key.namespace, owner), Orphan { name: name.clone(), cause }))
+        });
+        all.collect()
     }
 
-    async fn delete_all(
-        &self,
-        desired: &DesiredState,
-        namespace: &str,
-        Orphans { owner, objects }: Orphans,
-        leads: &watch::Receiver<bool>,
-    ) -> Pruned {
-        let mut pruned = Pruned::default();
-        if let Some(owner) = owner {
-            let is_gone = timeout(TIMEOUT, self.is_gone(desired, namespace, &owner)).await.unwrap_or(None);
-            if is_gone != Some(true) {
-                return Pruned { has_failed: is_gone.is_none(), ..pruned };
+    /// Deletes the orphans of one owner. Returns whether nothing is left to do.
+    pub(super) async fn prune(&self, cluster: &ClusterState, orphans: &[Orphan]) -> bool {
+        // By uid: anybody may write owner references, and what is proven of one owner says nothing about another.
+        let (mut is_done, mut proofs) = (true, BTreeMap::new());
+        for orphan in orphans {
+            if let Cause::OwnerMissing(owner) = &orphan.cause {
+                if !proofs.contains_key(&owner.uid) {
+                    let is_gone =
+                        timeout(TIMEOUT, self.is_gone(cluster, &orphan.name.1.namespace, owner)).await;
+                    proofs.insert(&owner.uid, is_gone.unwrap_or(None));
+                }
+                if proofs[&owner.uid] != Some(true) {
+                    is_done &= proofs[&owner.uid].is_some();
+                    continue;
+                }
             }
-        }
-        for name in objects {
-            let still_leads = *leads.borrow();
-            if still_leads && timeout(TIMEOUT, self.delete(desired, &name)).await.unwrap_or(false) {
-                pruned.gone.push(name);
+            if timeout(TIMEOUT, self.delete(cluster, orphan)).await.unwrap_or(false) {
+                // When it is needed again, nobody has undone our last apply of it.
+                lock(&self.state).records.remove(&orphan.name);
             } else {
-                pruned.has_failed = true;
+                is_done = false;
             }
         }
-        pruned
+        is_done
     }
 
-    fn judge<'a>(
+    /// Returns why an object with an owner may have to be deleted.
+    fn judge(
         &self,
         desired: &DesiredState,
-        kind: &str,
-        key: &ObjectKey,
-        metadata: &'a ObjectMeta,
-    ) -> Verdict<'a> {
-        if self.owner_of_leftover(desired, kind, metadata).is_some() {
-            return Verdict::Prune;
+        (kind, key): &ObjectRef,
+        metadata: &ObjectMeta,
+        owner: &OwnerReference,
+        is_withdrawn: bool,
+    ) -> Option<Cause> {
+        if !is_made_by(&self.controller, metadata) || metadata.deletion_timestamp.is_some() {
+            return None;
         }
-        let is_ours = is_made_by(&self.controller, metadata);
-        let owner = gateway_api_owner(metadata);
-        let Some(owner) = owner.filter(|_| is_ours && metadata.deletion_timestamp.is_none()) else {
-            return Verdict::Keep;
-        };
-        if kind == budgets::KIND && self.withdrawn_budgets.contains(key) {
-            return Verdict::Prune;
+        if is_withdrawn {
+            return Some(Cause::Unneeded);
         }
         if owner.kind == XBackendSpec::KIND {
             return judge_pod_selector(desired, key, metadata, owner);
@@ -169,7 +111,7 @@ impl Applier {
         let gateway = ObjectKey::new(key.namespace.as_str(), owner.name.as_str());
         let object = desired.cluster.objects.gateways.get(&gateway);
         let Some(object) = object.filter(|object| workload::is_of(metadata, object)) else {
-            return Verdict::OwnerMissing(owner);
+            return Some(Cause::OwnerMissing(owner.clone()));
         };
         let is_needed = match desired.translation.plans.get(&gateway) {
             Some(plan) => plan.workload.as_ref().is_none_or(|workload| {
@@ -177,7 +119,7 @@ impl Applier {
             }),
             None => !self.is_anothers(desired, &object.spec.gateway_class_name),
         };
-        if is_needed { Verdict::Keep } else { Verdict::Prune }
+        (!is_needed).then_some(Cause::Unneeded)
     }
 
     /// Returns the Gateway that an object without an owner belongs to, if its workload does not need the object. A restored
@@ -187,6 +129,7 @@ impl Applier {
         desired: &'a DesiredState,
         kind: &str,
         metadata: &ObjectMeta,
+        is_withdrawn: bool,
     ) -> Option<&'a OwnerReference> {
         let gateway = gateway_of_orphan(&desired.cluster, metadata)?;
         let plan = desired.translation.plans.get(gateway)?;
@@ -195,8 +138,7 @@ impl Applier {
         let owner = gateway_api_owner(account).filter(|owner| self.may_adopt(metadata, owner))?;
         let (key, instance) = (key(metadata), label_of(metadata, INSTANCE_LABEL)?);
         let is_leftover = if Some(instance) == account.name.as_deref() {
-            let is_default_budget = kind == budgets::KIND && workload.disruption_budget.is_none();
-            !workload.has(kind, &key.name) || is_default_budget && self.withdrawn_budgets.contains(&key)
+            !workload.has(kind, &key.name) || is_withdrawn && workload.disruption_budget.is_none()
         } else {
             // A Service may hold the published address, which could not be had back.
             kind != "Service"
@@ -214,9 +156,9 @@ impl Applier {
     }
 
     /// Asks the API server whether an owner is gone; `None` if it does not answer.
-    async fn is_gone(&self, desired: &DesiredState, namespace: &str, owner: &OwnerReference) -> Option<bool> {
+    async fn is_gone(&self, cluster: &ClusterState, namespace: &str, owner: &OwnerReference) -> Option<bool> {
         let [kind, name, uid] = [&owner.kind, &owner.name, &owner.uid].map(String::as_str);
-        let Some(resource) = desired.cluster.resources.get(kind) else { return Some(false) };
+        let Some(resource) = cluster.resources.get(kind) else { return Some(false) };
         match self.api(resource, namespace).get_metadata(name).await {
             Ok(present) => Some(present.metadata.uid.as_deref() != Some(uid)),
             // A 404 without the name of the object is about the kind.
@@ -234,12 +176,16 @@ impl Applier {
     }
 
     /// Deletes an object; returns whether it is gone or has been replaced.
-    async fn delete(&self, desired: &DesiredState, name @ (kind, key): &ObjectRef) -> bool {
-        let found = desired.cluster.resources.get(kind).zip(desired.cluster.managed.get(name));
+    async fn delete(
+        &self,
+        cluster: &ClusterState,
+        Orphan { name: name @ (kind, key), cause }: &Orphan,
+    ) -> bool {
+        let found = cluster.resources.get(kind).zip(cluster.managed.get(name));
         let Some((resource, object)) = found else { return true };
         // The admission policy lets us delete only what has an owner.
-        if let Some(owner) = self.owner_of_leftover(desired, kind, &object.metadata)
-            && !matches!(self.adopt(&desired.cluster, name, owner).await, Ok(true))
+        if let Cause::Leftover(owner) = cause
+            && !matches!(self.adopt(cluster, name, owner).await, Ok(true))
         {
             tracing::warn!(kind, object = %key, "cannot adopt an object in order to prune it, will retry");
             return false;
@@ -282,20 +228,20 @@ fn awaits_successor(desired: &DesiredState, workload: &Workload, kind: &str, key
 }
 
 /// Judges the Service that finds the pods of an XBackend.
-fn judge_pod_selector<'a>(
+fn judge_pod_selector(
     desired: &DesiredState,
     key: &ObjectKey,
     metadata: &ObjectMeta,
-    owner: &'a OwnerReference,
-) -> Verdict<'a> {
+    owner: &OwnerReference,
+) -> Option<Cause> {
     let x_backend = ObjectKey::new(key.namespace.as_str(), owner.name.as_str());
     let object = desired.cluster.objects.x_backends.get(&x_backend);
     if !object.is_some_and(|object| workload::is_of(metadata, object)) {
-        return Verdict::OwnerMissing(owner);
+        return Some(Cause::OwnerMissing(owner.clone()));
     }
     let wanted = desired.translation.pod_selectors.get(&x_backend);
     let is_needed = wanted.is_some_and(|service| service.metadata.name.as_ref() == Some(&key.name));
     // While the cluster does not serve Gateways, nobody knows what they forward to.
     let is_known = desired.cluster.resources.contains_key(GatewaySpec::KIND);
-    if is_needed || !is_known { Verdict::Keep } else { Verdict::Prune }
+    (!is_needed && is_known).then_some(Cause::Unneeded)
 }

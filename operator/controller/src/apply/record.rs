@@ -60,9 +60,9 @@ impl ApplyRecord {
         self.base.as_ref() == base && self.hash == hash && self.at.elapsed() < WATCH_LAG
     }
 
-    /// Returns how much longer the watch may take to return the object, if the apply has created it.
-    pub fn time_to_appear(&self) -> Option<Duration> {
-        WATCH_LAG.checked_sub(self.at.elapsed()).filter(|left| self.base.is_none() && !left.is_zero())
+    /// Returns when the watch should have returned the object, if the apply has created it.
+    pub fn appears_by(&self) -> Option<Instant> {
+        self.base.is_none().then(|| self.at + WATCH_LAG)
     }
 
     /// Returns whether the watch still returns the object as it was before the apply.

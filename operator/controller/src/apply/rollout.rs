@@ -8,20 +8,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use postern_config::ObjectKey;
+use postern_translate::Plan;
 use postern_translate::kinds::key;
 use postern_translate::workload::REVISION_ANNOTATION;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::drift::Drift;
-use super::record::ApplyRecord;
 use super::stopwatches::Stopwatches;
+use super::{Applier, State};
 use crate::object::{ObjectRef, annotation};
 use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
 use crate::watch::ManagedObject;
 
 /// The annotation of a Deployment that was complete when it got its revision: if its rollout fails, the revision is to blame. An
-/// apply that changes the pods for another reason removes it.
+/// apply that changes the pods for another reason takes it back.
 const WATCHED: &str = "postern.dev/watched";
 /// How long a rollout may keep its turn. Whoever edits a Deployment can postpone the deadline of Kubernetes without limit, and a
 /// DaemonSet has none.
@@ -40,7 +41,60 @@ pub struct Queue {
     pub failed: Option<ObjectKey>,
 }
 
-/// What the leader remembers of rollouts from one round to the next.
+/// Whether a Deployment may be written.
+#[derive(Clone, Copy, Default, Eq, PartialEq)]
+pub enum Turn {
+    #[default]
+    Now,
+    /// See [`Queue::waiting`].
+    Waiting,
+    /// See [`Queue::dry_runs`].
+    DryRun,
+}
+
+/// The Deployment or DaemonSet that runs a Gateway.
+pub struct Pods<'a> {
+    pub name: ObjectRef,
+    present: &'a ManagedObject,
+    /// The revision that it should have. For a Gateway that is not accepted, the image stands for that.
+    revision: Option<&'a str>,
+    is_accepted: bool,
+    pub has_revision: bool,
+}
+
+impl<'a> Pods<'a> {
+    /// Returns `None` if there is none yet, since one that is created replaces no pods.
+    pub fn of(
+        applier: &'a Applier,
+        desired: &'a DesiredState,
+        gateway: &ObjectKey,
+        plan: &'a Plan,
+    ) -> Option<Self> {
+        let Some(workload) = &plan.workload else {
+            let (name, present) = applier.running_pods(&desired.cluster, gateway)?;
+            let revision = Some(applier.infrastructure.image.as_str());
+            return Some(Self {
+                name,
+                present,
+                revision,
+                is_accepted: false,
+                has_revision: applier.has_image(present),
+            });
+        };
+        let (kind, wanted) = workload.pods();
+        let (name, revision) = ((kind, key(wanted)), annotation(wanted, REVISION_ANNOTATION));
+        let present = desired.cluster.managed.get(&name)?;
+        Some(Self {
+            name,
+            present,
+            revision,
+            is_accepted: true,
+            has_revision: annotation(&present.metadata, REVISION_ANNOTATION) == revision,
+        })
+    }
+}
+
+/// What the leader remembers of rollouts.
 #[derive(Default)]
 pub struct Turns {
     /// The Deployments that are being rolled out.
@@ -73,6 +127,7 @@ enum Progress {
 struct Due<'a> {
     key: ObjectKey,
     revision: Option<&'a str>,
+    is_accepted: bool,
     is_complete: bool,
 }
 
@@ -101,9 +156,9 @@ impl Queue {
     /// next. Deployments that are not complete come last: their pods would prove nothing about the revision.
     ///
     /// While one namespace holds all of several turns, the others share an additional one.
-    pub fn new(
-        desired: &DesiredState,
-        records: &BTreeMap<ObjectRef, ApplyRecord>,
+    pub(super) fn new<'a>(
+        all: impl Iterator<Item = &'a Pods<'a>>,
+        State { records, writing, .. }: &State,
         errors: &WorkloadErrors,
         limit: usize,
         turns: &mut Turns,
@@ -112,13 +167,8 @@ impl Queue {
         let (mut begun, mut under_way, mut due, mut paused) =
             (Begun::default(), Vec::new(), Vec::new(), Vec::new());
         let (mut dry_runs, finished) = (BTreeSet::new(), std::mem::take(&mut turns.finished));
-        for workload in desired.translation.plans.values().filter_map(|plan| plan.workload.as_ref()) {
-            let (kind, wanted) = workload.pods();
-            let name = (kind, key(wanted));
-            // One that is created replaces no pods.
-            let Some(present) = desired.cluster.managed.get(&name) else { continue };
-            let (progress, revision) = (Progress::of(present), annotation(wanted, REVISION_ANNOTATION));
-            let has_revision = annotation(&present.metadata, REVISION_ANNOTATION) == revision;
+        for &Pods { ref name, present, revision, is_accepted, has_revision } in all {
+            let (name, progress) = (name.clone(), Progress::of(present));
             let is_complete = progress == Progress::Complete;
             if has_revision && (is_complete || finished.contains(&name.1)) {
                 turns.finished.insert(name.1.clone());
@@ -127,20 +177,27 @@ impl Queue {
                 dry_runs.insert(name.1);
             } else if present.data["spec"]["paused"] == true {
                 // It replaces no pods and has no deadline, so it needs no turn.
-                paused.extend((!has_revision).then_some(Due { key: name.1, revision, is_complete }));
+                paused.extend((!has_revision).then_some(Due {
+                    key: name.1,
+                    revision,
+                    is_accepted,
+                    is_complete,
+                }));
             } else if has_revision {
                 match progress {
                     Progress::Complete => {
                         begun.revisions.entry(revision).or_default().works |= wants_pods(present);
                     }
-                    _ if annotation(&present.metadata, WATCHED).is_none() => {}
+                    _ if !is_watched(present) => {}
                     Progress::UnderWay => under_way.push((name.1, revision)),
                     Progress::Failed => begun.fail(name.1, revision),
                 }
-            } else if records.get(&name).is_some_and(|it| it.is_awaited(&present.metadata)) {
+            } else if writing.contains(&name)
+                || records.get(&name).is_some_and(|it| it.is_awaited(&present.metadata))
+            {
                 under_way.push((name.1, revision));
             } else {
-                due.push(Due { key: name.1, revision, is_complete });
+                due.push(Due { key: name.1, revision, is_accepted, is_complete });
             }
         }
         turns.under_way.follow(under_way.iter().map(|(key, _)| key.clone()), MAX_TURN);
@@ -170,6 +227,17 @@ impl Queue {
         due.extend(paused.into_iter().filter(|it| begun.obstacle(it, limit).is_some()));
         let failed = due.iter().filter_map(|it| begun.obstacle(it, limit)).min().cloned();
         Self { failed, dry_runs, waiting: due.into_iter().map(|it| it.key).collect() }
+    }
+
+    /// Returns the turn of a Deployment.
+    pub fn turn(&self, key: &ObjectKey) -> Turn {
+        if self.waiting.contains(key) {
+            Turn::Waiting
+        } else if self.dry_runs.contains(key) {
+            Turn::DryRun
+        } else {
+            Turn::Now
+        }
     }
 }
 
@@ -201,7 +269,15 @@ impl<'a> Begun<'a> {
     fn obstacle(&self, due: &Due<'a>, limit: usize) -> Option<&ObjectKey> {
         let is_used_up =
             |it: &&Evidence| !it.works && it.failures.len() + it.under_way >= limit.max(MIN_FAILURES);
-        let of_revision = || self.revisions.get(&due.revision).filter(is_used_up)?.failures.values().next();
+        // Every revision has the image that a Gateway which is not accepted is about to get.
+        let related =
+            self.revisions.iter().filter(|(revision, _)| **revision == due.revision || !due.is_accepted);
+        let of_revision = || {
+            related
+                .map(|(_, evidence)| evidence)
+                .filter(is_used_up)
+                .find_map(|it| it.failures.values().next())
+        };
         self.stopped.get(&due.key.namespace).or_else(of_revision)
     }
 }
@@ -244,21 +320,30 @@ pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
     let annotations = &mut desired["metadata"]["annotations"];
     let is_new =
         annotation(&present.metadata, REVISION_ANNOTATION) != annotations[REVISION_ANNOTATION].as_str();
-    let is_watched = if is_new {
+    let stays_watched = if is_new {
         Progress::of(present) == Progress::Complete
     } else {
         let changes_pods = drift.iter().any(|drift| drift.field.starts_with("spec.template"));
-        annotation(&present.metadata, WATCHED).is_some() && !changes_pods
+        is_watched(present) && !changes_pods
     };
-    if is_watched {
-        annotations[WATCHED] = "true".into();
+    // An apply that left the annotation out would not remove one that the patch of an image has set.
+    if stays_watched || is_watched(present) {
+        annotations[WATCHED] = stays_watched.to_string().into();
     }
+}
+
+/// Returns the annotations for a Deployment that gets only a new image. It needs a turn again for its next real revision.
+pub fn marks(present: &ManagedObject, image: &str) -> Value {
+    json!({ REVISION_ANNOTATION: image, WATCHED: (Progress::of(present) == Progress::Complete).then_some("true") })
+}
+
+fn is_watched(present: &ManagedObject) -> bool {
+    annotation(&present.metadata, WATCHED) == Some("true")
 }
 
 #[cfg(test)]
 mod tests {
     use kube::api::DynamicObject;
-    use serde_json::json;
 
     use super::*;
 

@@ -35,11 +35,8 @@ impl Stopwatches {
         self.deadlines.get(key).is_some_and(|deadline| Some(*deadline) <= self.now)
     }
 
-    /// Resolves when another Deployment becomes overdue. Cancel safe.
-    pub async fn next_deadline(&self) {
-        match self.deadlines.values().filter(|deadline| Some(**deadline) > self.now).min() {
-            Some(deadline) => tokio::time::sleep_until(*deadline).await,
-            None => std::future::pending().await,
-        }
+    /// Returns when another Deployment becomes overdue.
+    pub fn next_deadline(&self) -> Option<Instant> {
+        self.deadlines.values().copied().filter(|deadline| Some(*deadline) > self.now).min()
     }
 }

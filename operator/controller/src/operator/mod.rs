@@ -117,10 +117,11 @@ impl Operator {
         tokio::spawn(refusals::run(acknowledged.clone(), desired.clone(), leads.clone(), events.clone()));
         let annotations = settings.annotations.clone().unwrap_or_default();
         tokio::spawn(waiting::run(desired.clone(), leads.clone(), events.clone(), annotations));
+        let applier =
+            Applier::new(client.clone(), &settings, concurrent_rollouts, errors_to, telemetry.clone());
         let inputs = Inputs { settings, cluster, acknowledged, workload_errors };
         tokio::spawn(translate::run(inputs, desired_to, CpuShare::default(), telemetry.clone()));
-        let applier = Applier::new(client.clone(), &controller, concurrent_rollouts, telemetry.clone());
-        tokio::spawn(applier.run(desired.clone(), leads.clone(), ca, errors_to));
+        tokio::spawn(applier.run(desired.clone(), leads.clone(), ca));
         let writer = StatusWriter::new(client, &controller, events.clone(), telemetry.clone());
         let (shadowed_to, shadowed) = watch::channel(None);
         tokio::spawn(shadows::run(desired.clone(), leads.clone(), shadowed_to));

@@ -6,12 +6,14 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use http::Request;
+use http_body_util::BodyExt;
+use hyper::body::{Bytes, Frame};
 use kube::Client;
 use kube::client::Body;
 use tokio::time::Instant;
 use tower::service_fn;
 
-use super::source::Source;
+use super::source::{Source, version_number};
 use crate::client::target::{Target, Verb};
 use crate::sync::lock;
 use crate::telemetry::WatchAge;
@@ -25,10 +27,19 @@ pub const WATCH_SECONDS: u32 = 30;
 pub struct Liveness {
     /// When the objects were last known to be current.
     pub age: WatchAge,
-    /// When the API server accepted the request that is open, unless that has failed since.
-    opened: Arc<Mutex<Option<Instant>>>,
+    /// The request that is open, unless it has failed.
+    opened: Arc<Mutex<Option<Opened>>>,
     /// What the watch reads.
     pub source: Arc<Source>,
+}
+
+/// A watch request that the API server has accepted.
+struct Opened {
+    at: Instant,
+    /// The resource version after which it has asked for changes.
+    version: u64,
+    /// Whether it has got neither an event nor a bookmark.
+    is_silent: bool,
 }
 
 impl Liveness {
@@ -43,12 +54,22 @@ impl Liveness {
         let service = service_fn(move |request: Request<Body>| {
             let (this, client) = (this.clone(), client.clone());
             let is_watch = Target::of(request.method(), request.uri()).verb == Verb::Watch;
-            this.ended();
+            let mut fields = request.uri().query().unwrap_or_default().split('&');
+            let version = version_number(fields.find_map(|field| field.strip_prefix("resourceVersion=")));
             async move {
+                this.ended().await;
                 let response = client.send(request).await?;
-                *lock(&this.opened) = (is_watch && response.status().is_success()).then(Instant::now);
-                this.source.is_failing.fetch_and(!(is_watch && response.status().is_success()), Relaxed);
-                Ok::<_, kube::Error>(response)
+                let is_open = is_watch && response.status().is_success();
+                *lock(&this.opened) =
+                    is_open.then(|| Opened { at: Instant::now(), version, is_silent: true });
+                this.source.is_failing.fetch_and(!is_open, Relaxed);
+                let hear = move |frame: Frame<Bytes>| {
+                    // Our client ends every watch with a line break.
+                    let is_empty = frame.data_ref().is_none_or(|data| data.trim_ascii().is_empty());
+                    lock(&this.opened).iter_mut().for_each(|opened| opened.is_silent &= is_empty);
+                    frame
+                };
+                Ok::<_, kube::Error>(response.map(|body| body.map_frame(hear)))
             }
             .boxed()
         });
@@ -62,10 +83,19 @@ impl Liveness {
     }
 
     /// A watch that the API server has ended has delivered all changes. One that ends at once, or by kube's limit on silence, has not.
-    fn ended(&self) {
+    ///
+    /// Nor has one that waits for a version which a restore of etcd has taken back. It stays silent, and only a list tells why.
+    async fn ended(&self) {
         let regular = Duration::from_secs(1)..Duration::from_secs((WATCH_SECONDS + 5).into());
-        if lock(&self.opened).take().is_some_and(|opened| regular.contains(&opened.elapsed())) {
-            self.age.reset();
+        let Some(opened) = lock(&self.opened).take() else { return };
+        if !regular.contains(&opened.at.elapsed()) {
+            return;
+        }
+        let newest = if opened.is_silent { self.source.newest_version().await } else { Some(opened.version) };
+        match newest {
+            Some(newest) if newest < opened.version => self.source.restart(),
+            Some(_) => self.age.reset(),
+            None => {}
         }
     }
 }

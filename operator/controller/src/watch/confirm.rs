@@ -2,6 +2,7 @@
 //! that a kind exists, never that it is gone.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::api::{DynamicObject, ListParams};
@@ -9,7 +10,9 @@ use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use postern_translate::kinds::KindInfo;
+use tokio::sync::Notify;
 
+use super::source::Listed;
 use super::{MANAGED_KINDS, ManagedKind, WatchTarget};
 
 /// The resource of everything that is to be watched.
@@ -61,6 +64,26 @@ pub async fn complete(
         }
     }
     Ok(unconfirmed)
+}
+
+/// Stands in for the watch of a kind of guard that is not installed. A route that comes right after its policy's CRD must wait for
+/// that policy.
+#[derive(Clone)]
+pub struct MissingKind {
+    pub client: Client,
+    /// Makes discovery look for new kinds at once; `None` if it has found this one.
+    pub discovery: Option<Arc<Notify>>,
+}
+
+impl MissingKind {
+    /// Returns an empty list while the kind has no CRD, and `None` if it may have objects.
+    pub async fn list(self, kind: &'static str) -> Option<Listed> {
+        if matches!(by_crd(&self.client, KindInfo::find(kind)?, false).await.ok()?, Presence::Served(_)) {
+            self.discovery.inspect(|discovery| discovery.notify_one());
+            return None;
+        }
+        Some(Listed::default())
+    }
 }
 
 /// Asks for the CRD of a kind, which the API server reads from its storage.

@@ -1,6 +1,7 @@
 //! Discovers which of the kinds that we read the cluster serves, in which version, and with which fields.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -14,7 +15,7 @@ use postern_translate::api::{
 use postern_translate::kinds::{KINDS, KindInfo};
 use postern_translate::minor_version;
 use postern_translate::snapshot::Channel;
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::time::Instant;
 
 use super::confirm::{self, Resources};
@@ -46,8 +47,13 @@ fn kinds(has_ingresses: bool) -> impl Iterator<Item = &'static KindInfo> {
     KINDS.iter().filter(move |info| has_ingresses || !info.is_of_ingresses())
 }
 
-/// Polls the API server in the background, and sends each result that differs from the one before.
-pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc::Receiver<Discovered> {
+/// Polls the API server in the background, and sends each result that differs from the one before. `wake` cuts a pause short.
+pub fn start(
+    client: Client,
+    has_ingresses: bool,
+    wake: Arc<Notify>,
+    telemetry: Telemetry,
+) -> mpsc::Receiver<Discovered> {
     let (sender, receiver) = mpsc::channel(1);
     tokio::spawn(async move {
         let mut last = None;
@@ -98,7 +104,7 @@ pub fn start(client: Client, has_ingresses: bool, telemetry: Telemetry) -> mpsc:
                     RETRY_INTERVAL
                 }
             };
-            tokio::time::sleep(pause).await;
+            let _ = tokio::time::timeout(pause, wake.notified()).await;
         }
     });
     receiver

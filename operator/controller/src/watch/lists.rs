@@ -10,6 +10,7 @@ use postern_common::Backoff;
 use postern_config::ObjectKey;
 use tokio::time::Instant;
 
+use super::confirm::MissingKind;
 use super::references::Collection;
 use super::source::{Listed, Source, Versions};
 use crate::object::ObjectRef;
@@ -40,11 +41,13 @@ pub enum Verdict {
 /// What the watches have delivered, and the lists that it is compared with.
 #[derive(Default)]
 pub struct Lists {
-    /// The watches of the kinds that have been listed once. Nothing waits for any other kind.
+    /// The watches of the kinds that have been listed once. Nothing waits for any other kind, except the `missing`.
     pub sources: BTreeMap<&'static str, Vec<Arc<Source>>>,
+    /// The kinds of guards whose objects could not be served yet, if there were any.
+    pub missing: BTreeMap<&'static str, MissingKind>,
     delivered: BTreeMap<Collection, Versions>,
     checks: BTreeMap<Collection, Check>,
-    requests: FuturesUnordered<BoxFuture<'static, (Vec<Collection>, kube::Result<Listed>)>>,
+    requests: FuturesUnordered<BoxFuture<'static, (Vec<Collection>, Option<Listed>)>>,
     running: BTreeMap<&'static str, usize>,
     tick: Tick,
 }
@@ -132,7 +135,7 @@ impl Lists {
     /// Returns whether a collection is known as of a tick. If not, the next [`Self::start`] lists it.
     pub fn verdict(&mut self, collection: &Collection, tick: Tick) -> Verdict {
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
-        if sources.is_empty() {
+        if sources.is_empty() && !self.missing.contains_key(collection.kind) {
             return Verdict::Current;
         }
         let check = self.checks.entry(collection.clone()).or_default();
@@ -173,7 +176,9 @@ impl Lists {
         });
         for (kind, oldest_first) in due {
             let all = Vec::from_iter(oldest_first.into_iter().map(|(_, collection)| collection));
-            let is_whole = all.len() > LISTS_PER_KIND && self.sources[kind].iter().all(|it| it.covers(""));
+            let missing = self.missing.get(kind).cloned();
+            let is_whole = missing.is_some()
+                || all.len() > LISTS_PER_KIND && self.sources[kind].iter().all(|it| it.covers(""));
             let free = LISTS_PER_KIND - self.running.get(kind).unwrap_or(&0);
             for collections in all.chunks(if is_whole { all.len() } else { 1 }).take(free) {
                 let (began, until) = (self.tick(), Some(Instant::now() + SLOW_LIST));
@@ -187,7 +192,11 @@ impl Lists {
                 let sources = Vec::from_iter(self.sources_of(&collections[0]).cloned());
                 let namespace = if is_whole { String::new() } else { collections[0].namespace.clone() };
                 let collections = collections.to_vec();
-                self.requests.push(Source::list(sources, namespace).map(|it| (collections, it)).boxed());
+                let list = match missing.clone() {
+                    Some(missing) => missing.list(kind).boxed(),
+                    None => Source::list(sources, namespace).map(Result::ok).boxed(),
+                };
+                self.requests.push(list.map(|it| (collections, it)).boxed());
             }
         }
         deadlines.into_iter().min()
@@ -202,11 +211,11 @@ impl Lists {
         for collection in collections {
             let check = self.checks.entry(collection.clone()).or_default();
             match &mut listed {
-                Ok(listed) => {
+                Some(listed) => {
                     check.phase = Phase::CatchingUp(listed.take(&collection));
                     check.until = Some(Instant::now() + MAX_SILENCE);
                 }
-                Err(_) => check.fail(),
+                None => check.fail(),
             }
         }
         self.requests.is_empty()

@@ -40,7 +40,7 @@ use references::Index;
 use reflector::{Parsed, WatchEvent};
 use source::Source;
 pub use state::ClusterState;
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 use view::View;
@@ -98,10 +98,13 @@ pub async fn run(
     telemetry: Telemetry,
 ) {
     let (events_to, mut events) = mpsc::channel(1024);
-    let mut discovered = discover::start(client.clone(), settings.hosts.ingresses, telemetry.clone());
+    let discovery = Arc::new(Notify::new());
+    let mut discovered =
+        discover::start(client.clone(), settings.hosts.ingresses, Arc::clone(&discovery), telemetry.clone());
     let mut store = Store {
         contents: Contents::new(client.clone(), &settings, telemetry.clone()),
         client,
+        discovery,
         has_annotations: settings.annotations.is_some(),
         view: View { index: Index::new(&settings), ..View::default() },
         settings,
@@ -150,6 +153,8 @@ pub async fn run(
 /// Applies the events of all watches to one state.
 struct Store {
     client: Client,
+    /// Makes discovery look for new kinds at once.
+    discovery: Arc<Notify>,
     settings: Settings,
     /// Whether the annotations of Ingresses are applied.
     has_annotations: bool,
@@ -197,6 +202,8 @@ impl Store {
             (self.has_started, self.view.telemetry) = (true, Some(self.telemetry.clone()));
             self.order.begin(&mut self.view);
         }
+        self.release_batches();
+        self.note_missing_guards();
         self.order.release(&mut self.view, &self.contents);
         if self.contents.has_unused() {
             self.contents.drop_unused(&self.order.contents_in_use(&self.view), &mut self.view.latest);
@@ -204,7 +211,6 @@ impl Store {
             self.order.release(&mut self.view, &self.contents);
         }
         self.order.export(&self.view.latest, &self.telemetry);
-        self.release_batches();
         self.view.served.add_arrival(arrived);
         self.order.is_serving.then(|| self.publishable(self.view.served.clone()))
     }

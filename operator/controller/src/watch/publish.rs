@@ -1,6 +1,7 @@
 //! Decides when the objects of kinds are published, so that no state has routes without the policies that belong to them.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 use std::time::Duration;
 
 use postern_translate::kinds::KindInfo;
@@ -8,7 +9,9 @@ use postern_translate::snapshot::Absence;
 use postern_translate::{ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, LIMITS_AFFECTED};
 use tokio::time::Instant;
 
+use super::confirm::MissingKind;
 use super::guarded::{has_closed_objects, has_marked_objects};
+use super::order::GUARD_KINDS;
 use super::view::View;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
@@ -40,6 +43,24 @@ impl Store {
                 self.view.served.revision += 1;
             }
         }
+    }
+
+    /// Lets changes wait for the kinds of guards that are not installed, or are held back by a first list. A kind that cannot be read
+    /// may stay so for long, and stops no change.
+    pub(super) fn note_missing_guards(&mut self) {
+        let listing = self.watches.values().filter(|watch| !watch.is_synced && watch.unread.is_none());
+        let mut batches = BTreeSet::from_iter(listing.filter_map(|watch| watch.batch));
+        // Routes that arrive with the Gateway API itself are held back together with its guards.
+        let of_routes = self.watches.get(&WatchTarget { kind: "HTTPRoute", managed: false });
+        batches.retain(|batch| of_routes.is_none_or(|routes| routes.batch != Some(*batch)));
+        let missing = GUARD_KINDS.into_iter().filter(|_| self.order.is_serving).filter_map(|kind| {
+            let watch = self.watches.get(&WatchTarget { kind, managed: false });
+            let discovery = watch.is_none().then(|| Arc::clone(&self.discovery));
+            let is_missing =
+                watch.is_none_or(|watch| watch.batch.is_some_and(|batch| batches.contains(&batch)));
+            is_missing.then(|| (kind, MissingKind { client: self.client.clone(), discovery }))
+        });
+        self.view.lists.missing = missing.collect();
     }
 
     /// Returns the state without the kinds that are held back.

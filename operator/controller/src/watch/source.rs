@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::time::Duration;
 
 use kube::Client;
 use kube::api::{ApiResource, DynamicObject, ListMeta, ListParams};
@@ -10,9 +11,13 @@ use kube::core::{Request, Resource};
 use postern_config::ObjectKey;
 use serde::Deserialize;
 use tokio::sync::Notify;
+use tokio::time::timeout;
 
 use super::contents::CONTENT_KINDS;
 use super::references::Collection;
+
+/// How long the next watch waits for [`Source::newest_version`].
+const VERSION_WAIT: Duration = Duration::from_secs(2);
 
 /// The objects of one watch.
 pub struct Source {
@@ -102,6 +107,15 @@ impl Source {
             })?;
         }
         Ok(listed)
+    }
+
+    /// Returns the resource version that the API server has reached; `None` if it does not say so in time.
+    pub async fn newest_version(&self) -> Option<u64> {
+        let params =
+            ListParams { field_selector: self.field_selector.clone(), ..ListParams::default().limit(1) };
+        let request = Request::new(DynamicObject::url_path(&self.resource, self.namespace.as_deref()));
+        let page = self.client.request::<Page>(request.list_metadata(&params).ok()?);
+        timeout(VERSION_WAIT, page).await.ok()?.ok()?.metadata.resource_version?.parse().ok()
     }
 
     async fn add_to(&self, listed: &mut Listed, namespace: &str) -> kube::Result<()> {

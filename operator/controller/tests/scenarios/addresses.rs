@@ -3,7 +3,7 @@
 use postern_controller_support::Cluster;
 use serde_json::{Value, json};
 
-use super::{SHOP, condition, gateway_is, shop, start};
+use super::{SHOP, condition, gateway_is, has_workload, shop, start};
 
 /// The CRD of Gateways with experimental fields.
 pub(super) const EXPERIMENTAL: &str = r#"
@@ -37,6 +37,7 @@ fn claims_routability(cluster: &Cluster) -> bool {
 #[tokio::test]
 async fn routability_is_neither_claimed_nor_written_with_the_standard_channel() {
     let (cluster, running) = shop().await;
+    running.until("its workload exists", has_workload).await;
     balance(&cluster);
     running
         .until("it has the address", |it| gateway_is(it, "AddressesAssigned", "True/AddressesAssigned"))

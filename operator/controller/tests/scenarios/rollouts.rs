@@ -150,3 +150,27 @@ async fn rejected_deployments_hold_no_turn_and_need_one_when_they_are_admitted()
     assert_eq!(upgraded(&cluster), ["b", "c"]);
     assert_eq!(GATEWAYS.map(is_rejected), [true, false, false, false, false]);
 }
+
+#[tokio::test(start_paused = true)]
+async fn gateways_that_are_not_accepted_get_a_new_image_in_turns_and_nothing_else() {
+    let cluster = Cluster::default();
+    run_first_release(&cluster, &GATEWAYS).await;
+    let missing =
+        json!({ "parametersRef": { "group": "postern.dev", "kind": "PosternParameters", "name": "gone" } });
+    for gateway in ["a", "b", "d"] {
+        cluster.change("gateways", "shop", gateway, |it| it["spec"]["infrastructure"] = missing.clone());
+    }
+    let mut expected = deployment(&cluster, "a")["spec"].take();
+    expected["template"]["spec"]["containers"][0]["image"] = "example.com/postern:2".into();
+
+    let running = start_release(&cluster, "example.com/postern:2");
+    running.until("two are upgraded", |it| upgraded(it) == ["a", "b"]).await;
+    running.at_rest().await;
+    assert_eq!(upgraded(&cluster), ["a", "b"], "the others wait for them");
+    assert_eq!(deployment(&cluster, "a")["spec"], expected);
+    let all = |it: &Cluster| {
+        upgraded(it).into_iter().for_each(|gateway| complete(it, gateway));
+        upgraded(it) == GATEWAYS
+    };
+    running.until("all are upgraded", all).await;
+}

@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use batch::{Batch, Change};
 use grace::Grace;
+pub use needs::GUARD_KINDS;
 use needs::guards;
 pub use overdue::Overdue;
 use postern_translate::Referred;

@@ -122,6 +122,8 @@ pub fn needs(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> B
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
     let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
+    // A grant opens the backends of its own namespace.
+    all.extend(guards(&own.with("Service")).filter(|_| *kind == "ReferenceGrant" && new.is_some()));
     let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
     all.extend(peers.map(|peer| own.with(peer)));
     // An Ingress replaces a route only once its class exists.

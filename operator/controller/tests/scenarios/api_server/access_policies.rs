@@ -94,3 +94,42 @@ async fn field_of_a_newer_version_closes_the_target() {
     let status = server.cluster.get(PLURAL, "shop", "office")["status"].to_string();
     assert!(status.contains("spec.addresses.countries"), "{status}");
 }
+
+#[tokio::test(start_paused = true)]
+async fn route_waits_for_a_policy_whose_crd_was_installed_just_before() {
+    let server = Unreliable::new();
+    let route = server.cluster.get("httproutes", "shop", "app");
+    server.cluster.remove("httproutes", "shop", "app");
+    server.cluster.uninstall(PLURAL, true);
+    let mut running = server.start();
+    pass(61).await;
+
+    server.cluster.uninstall(PLURAL, false);
+    server.cluster.put(POLICY);
+    server.cluster.put_object(route);
+    let has_route = running
+        .desired
+        .wait_for(|it| it.as_ref().is_some_and(|it| !it.cluster.objects.http_routes.is_empty()));
+    let is_served = tokio::time::timeout(std::time::Duration::from_secs(5), has_route).await.is_ok();
+    assert_eq!((is_served, protection(&running)), (true, "guarded"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn policy_arrives_within_a_minute_after_a_restore_to_a_much_older_revision() {
+    let server = Unreliable::new();
+    let running = started(&server).await;
+    let backup = server.cluster.save();
+    for number in 0..1000 {
+        server.cluster.change("services", "shop", "app", |it| {
+            it["metadata"]["labels"] = json!({ "edit": number.to_string() })
+        });
+    }
+    server.cluster.bookmark();
+    pass(5).await;
+
+    server.cluster.restore(backup);
+    server.cluster.close_watches();
+    server.cluster.put(POLICY);
+    pass(60).await;
+    assert_eq!(protection(&running), "guarded");
+}

@@ -150,7 +150,7 @@ async fn source_ranges_and_services_without_a_load_balancer_do_not_wait() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn service_changes_no_later_than_its_pods() {
+async fn service_changes_together_with_its_pods() {
     let (cluster, _running) = fleet(json!({})).await;
     let complete = |gateway: &str| {
         cluster.change("deployments", &gateway[..1], &format!("{gateway}-postern"), |it| {
@@ -169,5 +169,14 @@ async fn service_changes_no_later_than_its_pods() {
     sleep(MOMENT).await;
     assert_eq!(changed(&cluster), ["a1", "b1", "c1"]);
     sleep(2 * TURN).await;
-    assert_eq!(changed(&cluster), GATEWAYS, "stuck rollouts keep no Service waiting");
+    assert_eq!(
+        changed(&cluster),
+        ["a1", "b1", "c1"],
+        "a Service that expects the PROXY protocol needs pods that do"
+    );
+    for _ in GATEWAYS {
+        changed(&cluster).into_iter().for_each(complete);
+        sleep(MOMENT).await;
+    }
+    assert_eq!(changed(&cluster), GATEWAYS);
 }

@@ -382,3 +382,18 @@ async fn namespace_that_never_pauses_gets_its_changes_served_with_slow_lists() {
     assert!((25..=60).any(|number| served == Some(admin(number).key)), "/admin goes to {served:?}");
     world.finish().await;
 }
+
+#[tokio::test(start_paused = true)]
+async fn grant_does_not_overtake_the_tls_of_its_backend() {
+    let settings = "validation: {hostname: app.test, wellKnownCACertificates: System}";
+    let target = "to: [{group: '', kind: Service}], from: [{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: a}]";
+    let world = serving(ALL, 20, &[route("a", "home", "a.test", &[rule("/", &app("b"))])]).await;
+    world.fail("backendtlspolicies", "", Effect::Silence, 20);
+    let objects = [
+        policy("BackendTLSPolicy", "tls", &[&app("b")], settings),
+        Object::with_spec("ReferenceGrant", "b", "a", target),
+    ];
+    world.release(&objects, &[]).await;
+    world.finish().await;
+    world.assert_serves(Probe(HOME.0, Client::Cleartext), Outcome::Refused("encrypted"));
+}

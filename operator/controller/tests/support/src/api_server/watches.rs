@@ -38,6 +38,8 @@ pub struct Change {
 
 struct Watch {
     number: u64,
+    /// The version after which it has asked for changes. It gets no bookmark before that.
+    since: u64,
     plural: String,
     namespace: String,
     /// Whether only objects with our label are sent.
@@ -68,6 +70,7 @@ impl Watches {
         let (connection, events) = mpsc::unbounded_channel();
         let mut watch = Watch {
             number: self.opened,
+            since,
             plural: plural.into(),
             namespace: namespace.into(),
             managed_only,
@@ -88,7 +91,7 @@ impl Watches {
     /// Ends one watch. As in the real API server, a bookmark comes first, so that the watch can be resumed at this version.
     pub fn expire(&mut self, number: u64, version: u64) {
         for mut watch in self.open.extract_if(.., |watch| watch.number == number) {
-            if !self.is_held {
+            if !self.is_held && watch.since <= version {
                 watch.waiting.push(bookmark(version));
                 watch.flush();
             }
@@ -104,7 +107,10 @@ impl Watches {
     pub fn notify(&mut self, change: Change) {
         let is_held = self.is_held;
         self.open.retain_mut(|watch| {
-            if watch.plural == change.key[0] && is_in(&watch.namespace, &change.key) {
+            if change.version > watch.since
+                && watch.plural == change.key[0]
+                && is_in(&watch.namespace, &change.key)
+            {
                 watch.waiting.extend(change.event(watch.managed_only));
             }
             is_held || watch.flush()

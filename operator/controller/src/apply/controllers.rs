@@ -1,0 +1,79 @@
+//! One kube-runtime `Controller` for each kind of owner. They watch nothing themselves, and their stores have only names.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use futures::channel::mpsc::{UnboundedSender, unbounded};
+use futures::future::join_all;
+use futures::{FutureExt, StreamExt};
+use kube::api::{ApiResource, DynamicObject, GroupVersionKind};
+use kube::runtime::Controller;
+use kube::runtime::reflector::store::Writer;
+use kube::runtime::watcher::Event;
+use postern_config::ObjectKey;
+use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, XBackendSpec};
+
+use super::Applier;
+use crate::object::ObjectRef;
+
+/// Feeds the controllers, by kind.
+pub struct Controllers(BTreeMap<&'static str, Feed>);
+
+struct Feed {
+    resource: ApiResource,
+    store: Writer<DynamicObject>,
+    triggers: UnboundedSender<DynamicObject>,
+}
+
+impl Controllers {
+    /// Returns the feeds, and the future that runs the controllers.
+    pub fn start(applier: &Arc<Applier>) -> (Self, impl Future<Output = ()> + use<>) {
+        let (mut feeds, mut running) = (BTreeMap::new(), Vec::new());
+        for kind in [GatewaySpec::KIND, XBackendSpec::KIND, GatewayClassSpec::KIND] {
+            let resource = ApiResource::from_gvk(&GroupVersionKind::gvk("", "", kind));
+            let (mut store, (triggers, triggered)) = (Writer::new(resource.clone()), unbounded());
+            store.apply_watcher_event(&Event::InitDone);
+            let owner = move |object: &DynamicObject| {
+                let [namespace, name] = [&object.metadata.namespace, &object.metadata.name];
+                (
+                    kind,
+                    ObjectKey::new(
+                        namespace.as_deref().unwrap_or_default(),
+                        name.as_deref().unwrap_or_default(),
+                    ),
+                )
+            };
+            // A limit on concurrency here would let one namespace take all places, so `Slots` has the limits.
+            let controller =
+                Controller::for_stream_with(triggered.map(Ok), store.as_reader(), resource.clone()).run(
+                    move |object, applier| applier.reconcile(owner(&object)),
+                    move |object, _, applier| applier.retry(owner(&object)),
+                    Arc::clone(applier),
+                );
+            running.push(controller.for_each(|_| async {}).boxed());
+            feeds.insert(kind, Feed { resource, store, triggers });
+        }
+        (Self(feeds), join_all(running).map(drop))
+    }
+
+    /// Has an owner reconciled as soon as no reconciliation of it is under way.
+    pub fn trigger(&mut self, (kind, key): &ObjectRef) {
+        let Some(feed) = self.0.get_mut(kind) else { return };
+        let object = feed.name(key);
+        feed.store.apply_watcher_event(&Event::Apply(object.clone()));
+        // The controller lives as long as its feed is used.
+        let _ = feed.triggers.unbounded_send(object);
+    }
+
+    /// Ends the retries of an owner.
+    pub fn forget(&mut self, (kind, key): &ObjectRef) {
+        let Some(feed) = self.0.get_mut(kind) else { return };
+        feed.store.apply_watcher_event(&Event::Delete(feed.name(key)));
+    }
+}
+
+impl Feed {
+    fn name(&self, key: &ObjectKey) -> DynamicObject {
+        DynamicObject::new(&key.name, &self.resource).within(&key.namespace)
+    }
+}

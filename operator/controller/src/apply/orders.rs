@@ -1,0 +1,246 @@
+//! Decides what no single reconciliation can, and finds the owners that have to be reconciled.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use postern_config::ObjectKey;
+use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, XBackendSpec};
+use postern_translate::kinds::key;
+use tokio::time::Instant;
+
+use super::budgets::Budgets;
+use super::controllers::Controllers;
+use super::load_balancers::LoadBalancers;
+use super::prune::Orphan;
+use super::rollout::{Pods, Queue, Turn, Turns};
+use super::{Applier, State};
+use crate::object::{ObjectRef, gateway_api_owner};
+use crate::sync::lock;
+use crate::translate::DesiredState;
+
+/// The inputs of all reconciliations.
+pub struct Orders {
+    /// The state to apply.
+    pub desired: Arc<DesiredState>,
+    /// The bundle that data planes trust.
+    pub ca: Option<String>,
+    /// Has every owner that is to be reconciled.
+    pub by_owner: Arc<BTreeMap<ObjectRef, Order>>,
+}
+
+/// What the reconciliation of one owner may do.
+#[derive(Default, PartialEq)]
+pub struct Order {
+    /// Whether the Deployment or DaemonSet may be written.
+    pub turn: Turn,
+    /// The Deployment or DaemonSet, if it gets a new revision now.
+    pub rollout: Option<ObjectRef>,
+    /// The Service whose load balancer waits for a turn.
+    pub waiting_service: Option<ObjectKey>,
+    pub has_default_budget: bool,
+    pub orphans: Vec<Orphan>,
+    /// Whether a GatewayClass is to gain the finalizer, or to lose it.
+    pub finalizer: Option<bool>,
+}
+
+/// What the leader remembers between its decisions.
+#[derive(Default)]
+pub struct Planner {
+    budgets: Budgets,
+    turns: Turns,
+    load_balancers: LoadBalancers,
+    /// The Deployment whose rollout keeps others waiting.
+    failed_rollout: Option<ObjectKey>,
+}
+
+impl Planner {
+    /// Publishes the orders for a state, and triggers the owners that they concern. Unless `is_forced`, only another workload or
+    /// object leads to new decisions.
+    pub fn follow(
+        &mut self,
+        applier: &Applier,
+        desired: Arc<DesiredState>,
+        ca: Option<String>,
+        is_forced: bool,
+        controllers: &mut Controllers,
+    ) {
+        let mut state = lock(&applier.state);
+        let before = state.orders.take();
+        let same = before
+            .as_ref()
+            .filter(|it| !is_forced && it.ca == ca && has_same_workloads(&it.desired, &desired));
+        if let Some(same) = same {
+            // The older state would keep objects in memory that are gone.
+            state.orders = Some(Arc::new(Orders { desired, ca, by_owner: Arc::clone(&same.by_owner) }));
+            return;
+        }
+        let by_owner = Arc::new(self.decide(applier, &desired, &state));
+        let orders = Arc::new(Orders { desired, ca, by_owner });
+        let is_known = |owner: &ObjectRef| orders.by_owner.contains_key(owner);
+        let changed = before.as_ref().and_then(|before| changed_owners(before, &orders));
+        for (owner, order) in orders.by_owner.iter() {
+            let last = before.as_ref().and_then(|before| before.by_owner.get(owner));
+            // After a rejection, the dry run waits for the backoff. If it passed at once, the two would alternate without a pause.
+            let is_rejected = last.is_some_and(|last| (last.turn, order.turn) == (Turn::Now, Turn::DryRun));
+            if last != Some(order) && !is_rejected
+                || changed.as_ref().is_none_or(|changed| changed.contains(owner))
+            {
+                controllers.trigger(owner);
+            }
+        }
+        let gone = before.iter().flat_map(|before| before.by_owner.keys()).filter(|owner| !is_known(owner));
+        gone.for_each(|owner| controllers.forget(owner));
+        applier.errors.send_if_modified(|errors| {
+            let count = errors.len();
+            errors.retain(|owner, _| is_known(owner));
+            errors.len() != count
+        });
+        state.attempts.retain(|owner, _| is_known(owner));
+        state
+            .records
+            .retain(|name, record| !record.is_obsolete(orders.desired.cluster.managed.contains_key(name)));
+        state.orders = Some(orders);
+    }
+
+    /// Returns when time alone changes a decision.
+    pub fn next_deadline(&self) -> Option<Instant> {
+        let all = [
+            self.budgets.shortages.next_deadline(),
+            self.turns.under_way.next_deadline(),
+            self.load_balancers.next_turn(),
+        ];
+        all.into_iter().flatten().min()
+    }
+
+    fn decide(
+        &mut self,
+        applier: &Applier,
+        desired: &DesiredState,
+        state: &State,
+    ) -> BTreeMap<ObjectRef, Order> {
+        let limit = applier.concurrent_rollouts;
+        let withdrawn_budgets = self.budgets.follow(desired);
+        let plans = &desired.translation.plans;
+        let pods = BTreeMap::from_iter(
+            plans.iter().filter_map(|(key, plan)| Some((key, Pods::of(applier, desired, key, plan)?))),
+        );
+        let rollouts = Queue::new(pods.values(), state, &applier.errors.borrow(), limit, &mut self.turns);
+        let waiting_services = self.load_balancers.follow(desired, &rollouts, limit);
+        self.report(applier, &rollouts, &waiting_services);
+
+        let mut orders = BTreeMap::<ObjectRef, Order>::new();
+        for (gateway, plan) in plans {
+            let (pods, workload) = (pods.get(gateway), plan.workload.as_deref());
+            let turn = pods.map(|pods| rollouts.turn(&pods.name.1)).unwrap_or_default();
+            let service = workload.and_then(|workload| Some(key(&workload.service.as_ref()?.metadata)));
+            let order = Order {
+                turn,
+                rollout: pods
+                    .filter(|pods| turn == Turn::Now && !pods.has_revision)
+                    .map(|pods| pods.name.clone()),
+                waiting_service: service.filter(|service| waiting_services.contains(service)),
+                has_default_budget: workload
+                    .is_some_and(|workload| self.budgets.allows(&desired.cluster, workload)),
+                ..Order::default()
+            };
+            orders.insert((GatewaySpec::KIND, gateway.clone()), order);
+        }
+        orders.extend(
+            desired
+                .translation
+                .pod_selectors
+                .keys()
+                .map(|key| ((XBackendSpec::KIND, key.clone()), Order::default())),
+        );
+        for (owner, orphan) in applier.orphans(desired, &withdrawn_budgets) {
+            orders.entry(owner).or_default().orphans.push(orphan);
+        }
+        for (class, is_used) in applier.outdated_finalizers(&desired.cluster) {
+            orders.insert(
+                (GatewayClassSpec::KIND, class.clone()),
+                Order { finalizer: Some(is_used), ..Order::default() },
+            );
+        }
+        orders
+    }
+
+    /// Says how many Gateways wait for a turn, and once which Deployment has stopped them.
+    fn report(&mut self, applier: &Applier, rollouts: &Queue, waiting_services: &BTreeSet<ObjectKey>) {
+        // The pods and the Service of a Gateway have the same name.
+        let waiting = i64::try_from(rollouts.waiting.union(waiting_services).count()).unwrap_or(i64::MAX);
+        applier.telemetry.waiting_rollouts.set(waiting);
+        if let Some(failed) =
+            rollouts.failed.as_ref().filter(|failed| self.failed_rollout.as_ref() != Some(*failed))
+        {
+            tracing::warn!(
+                deployment = %failed,
+                waiting,
+                "a rollout has failed or is stuck: further rollouts are paused until it succeeds, or until the image or the \
+                 class parameters change"
+            );
+        }
+        self.failed_rollout.clone_from(&rollouts.failed);
+    }
+}
+
+/// Returns the owners that have changed, themselves or in their plans or objects; `None` if the change concerns all.
+fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>> {
+    let (old, new) = (&before.desired, &after.desired);
+    if before.ca != after.ca || !has_same_kinds(old, new) {
+        return None;
+    }
+    let mut changed = BTreeSet::new();
+    let plans = old.translation.plans.changes(&new.translation.plans);
+    let plans = plans.filter(|change| change.differs_in(|plan| &plan.workload)).map(|change| change.key);
+    changed.extend(plans.chain(changed_gateways(old, new)).map(|key| (GatewaySpec::KIND, key.clone())));
+    let classes = old.cluster.objects.gateway_classes.changed_keys(&new.cluster.objects.gateway_classes);
+    changed.extend(classes.map(|key| (GatewayClassSpec::KIND, key.clone())));
+    let selectors = new.translation.pod_selectors.iter();
+    let selectors =
+        selectors.filter(|(key, service)| old.translation.pod_selectors.get(*key) != Some(service));
+    changed.extend(selectors.map(|(key, _)| (XBackendSpec::KIND, key.clone())));
+    for change in old.cluster.managed.changes(&new.cluster.managed) {
+        let owners = change.values().filter_map(|object| gateway_api_owner(&object.metadata));
+        changed.extend(owners.map(|owner| super::owner_name(&change.key.1.namespace, owner)));
+    }
+    Some(changed)
+}
+
+/// Returns whether workloads and all that they are compared with are the same. Most changes are of routes.
+///
+/// Each edit of a Gateway or of parameters counts, or [`LoadBalancers`] would attribute a later change of the class to it.
+fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {
+    let (old, new) = (&before.cluster, &after.cluster);
+    let mut plans = before.translation.plans.changes(&after.translation.plans);
+    has_same_kinds(before, after)
+        && old.managed.is_identical(&new.managed)
+        && old.objects.gateway_classes.is_identical(&new.objects.gateway_classes)
+        && old.objects.parameters.is_identical(&new.objects.parameters)
+        && is_same(&before.translation.pod_selectors, &after.translation.pod_selectors)
+        && changed_gateways(before, after).next().is_none()
+        && !plans.any(|change| change.differs_in(|plan| &plan.workload))
+}
+
+fn has_same_kinds(before: &DesiredState, after: &DesiredState) -> bool {
+    let (old, new) = (&before.cluster, &after.cluster);
+    old.resources == new.resources
+        && old.forbidden_kinds == new.forbidden_kinds
+        && old.failing_kinds == new.failing_kinds
+}
+
+/// Returns the Gateways that were created, edited or deleted. A new status is no edit.
+fn changed_gateways<'a>(
+    before: &'a DesiredState,
+    after: &'a DesiredState,
+) -> impl Iterator<Item = &'a ObjectKey> {
+    let changes = before.cluster.objects.gateways.changes(&after.cluster.objects.gateways);
+    let edits = changes.filter(|change| {
+        change.differs_in(|it| (&it.metadata.uid, &it.metadata.generation, &it.spec.gateway_class_name))
+    });
+    edits.map(|change| change.key)
+}
+
+fn is_same<K: PartialEq, V>(one: &BTreeMap<K, Arc<V>>, other: &BTreeMap<K, Arc<V>>) -> bool {
+    let mut pairs = one.iter().zip(other);
+    one.len() == other.len() && pairs.all(|((a, old), (b, new))| a == b && Arc::ptr_eq(old, new))
+}

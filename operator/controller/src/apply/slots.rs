@@ -1,0 +1,39 @@
+//! Limits the reconciliations that write at the same time, so that a namespace with a slow admission webhook delays no other.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, Weak};
+
+use tokio::sync::Semaphore;
+
+use crate::queue::{MAX_BUSY, MAX_BUSY_IN_NAMESPACE};
+use crate::sync::lock;
+
+/// Semaphores admit in order, so a namespace has only a few places in the queue of all.
+pub struct Slots {
+    all: Semaphore,
+    namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,
+}
+
+impl Default for Slots {
+    fn default() -> Self {
+        Self { all: Semaphore::new(MAX_BUSY), namespaces: Mutex::default() }
+    }
+}
+
+impl Slots {
+    /// Waits for a slot, which is taken until the result is dropped.
+    pub async fn take(&self, namespace: &str) -> impl Sized + use<'_> {
+        let own = self.of(namespace).acquire_owned().await;
+        (own, self.all.acquire().await)
+    }
+
+    fn of(&self, namespace: &str) -> Arc<Semaphore> {
+        let mut namespaces = lock(&self.namespaces);
+        namespaces.get(namespace).and_then(Weak::upgrade).unwrap_or_else(|| {
+            let new = Arc::new(Semaphore::new(MAX_BUSY_IN_NAMESPACE));
+            namespaces.retain(|_, slots| slots.strong_count() > 0);
+            namespaces.insert(namespace.into(), Arc::downgrade(&new));
+            new
+        })
+    }
+}
