@@ -138,7 +138,7 @@ const ENDPOINTS: &[[&str; 3]] = &[
     [
         "serve",
         "/status",
-        "The objects with their statuses, as a JSON `List`. Its `heldBack` names the changes that errors hold back.",
+        "The objects with their statuses, as a JSON `List`. Its `heldBack` names the errors for which a reload waits.",
     ],
     ["serve", "/config", "The configuration of each Gateway as JSON, with private keys redacted."],
     ["serve", "/metrics", "The metrics of all data planes, each with the label `gateway`."],

@@ -26,7 +26,7 @@ use crate::standalone::last_valid::LastValid;
 use crate::standalone::reload::{DevMode, Reloaded, Reloader};
 use crate::standalone::state::StateFolder;
 use crate::standalone::state::sessions::SessionKeys;
-use crate::standalone::watch::{Demand, Trigger};
+use crate::standalone::watch::{Demand, POLL_INTERVAL, Trigger};
 use crate::standalone::{sources, systemd};
 
 const HELP: &str = "\
@@ -180,7 +180,8 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
     reloader.last_valid = state.as_deref().map(LastValid::read).transpose()?.unwrap_or_default();
     let first = reloader.reload(first).await?;
     require_service(&first, args.production).map_err(Failure::Failed)?;
-    state.iter().for_each(|folder| reloader.save(&first, folder));
+    let save = |reloader: &mut Reloader| state.as_ref().is_some_and(|folder| reloader.save(folder));
+    let mut is_unsaved = save(&mut reloader);
     let mut is_ready = !first.fails_everywhere;
     // Without a page, this drops the objects, which would take memory until the end.
     let page = match prepared.zip(Some(first)) {
@@ -205,7 +206,7 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
         tokio::select! {
             Some(Ok(changed)) = changes.recv() => {
                 let Ok(reloaded) = reloader.reload(changed).await.map_err(|failure| failure.report()) else { continue };
-                state.iter().for_each(|folder| reloader.save(&reloaded, folder));
+                is_unsaved = save(&mut reloader);
                 if !reloaded.fails_everywhere && !std::mem::replace(&mut is_ready, true) {
                     systemd::notify("READY=1");
                 }
@@ -213,9 +214,11 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
                     page.show(reloaded.served);
                 }
             },
+            () = tokio::time::sleep(POLL_INTERVAL), if is_unsaved => is_unsaved = save(&mut reloader),
             () = stop.recv() => break,
         }
     }
+    save(&mut reloader);
     // The next process may need the folder while this one drains.
     drop((reloader.acme.take(), state));
     systemd::notify("STOPPING=1");

@@ -11,6 +11,8 @@ use super::program;
 use super::source::{InputFile, io_message, read_regular};
 use crate::output::failure::Message;
 
+/// What follows the folder in the name of a build.
+pub const BUILT: &str = " (built)";
 /// The programs that are tried, in order, each with its command.
 const BUILDERS: [[&str; 2]; 2] = [["kustomize", "build"], ["kubectl", "kustomize"]];
 /// The names that a kustomization can have.
@@ -35,7 +37,7 @@ pub fn build(folder: &Path) -> Result<InputFile, Message> {
         let hint = format!("install one of them, or read the folder without its patches: `-f {shown}`");
         return Err(Message::new(format!("cannot build `{shown}`: {NOT_INSTALLED}")).hint(hint));
     };
-    let path = format!("{shown} (built)").into();
+    let path = format!("{shown}{BUILT}").into();
     text.map(|text| InputFile { path, text: Ok(text) }).map_err(|error| {
         let hint = format!(
             "for options such as --enable-helm, run it yourself and pipe its output to `-f -`. `-f {shown}` needs no build"

@@ -245,7 +245,7 @@ pub fn translate_with(
     let translation = progress::during(&step, || ingresses::translate_with(translator, &mut snapshot));
     lines.extend(note_messages(&translation.notes));
     let exposure = ingresses::exposure::find(&snapshot.objects, &translation.plans);
-    lines.extend(exposure.iter().map(|fact| Notice::warning(format!("{fact}: `serve` does not start"))));
+    lines.extend(exposure.iter().map(|(_, fact)| Notice::warning(format!("{fact}: `serve` does not start"))));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
     let input = Input {
         snapshot,

@@ -41,7 +41,7 @@ pub fn x_backends_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
 }
 
 /// Returns the kind, namespace and name of the Service and of the ServiceImport that a slice belongs to.
-fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, &str, &str)> {
+pub fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, &str, &str)> {
     let namespace = slice.metadata.namespace.as_deref().unwrap_or_default();
     let labels = slice.metadata.labels.as_ref();
     SLICE_LABELS

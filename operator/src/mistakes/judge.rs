@@ -15,7 +15,7 @@ use postern_translate::{Plan, Translator};
 
 use crate::input::options::Options;
 use crate::input::{self, Input};
-use crate::standalone::last_valid::Errors;
+use crate::standalone::last_valid::Findings;
 use crate::status::conditions;
 
 /// The reasons for a reference that is understood and names something that is not there. The Gateway API requires it to have no
@@ -47,17 +47,21 @@ impl Served {
         Self(Input { has_errors: true, ..self.0 })
     }
 
-    pub(super) fn errors(&self) -> Errors {
-        Errors::of(&self.0.snapshot.objects, &self.0.translation)
+    pub(super) fn findings(&self) -> Findings {
+        Findings::of(&self.0.snapshot.objects, &self.0.translation)
     }
 
     pub(super) fn has_invalid_documents(&self) -> bool {
         self.0.has_errors
     }
 
-    /// Returns whether `changed` has all of its objects.
-    pub(super) fn is_whole_in(&self, changed: &Self) -> bool {
-        self.0.origins.keys().all(|name| changed.0.origins.contains_key(name))
+    /// Returns whether `changed` has all of its Secrets.
+    pub(super) fn has_secrets_in(&self, changed: &Self) -> bool {
+        self.0
+            .origins
+            .keys()
+            .filter(|name| name.0 == "Secret")
+            .all(|name| changed.0.origins.contains_key(name))
     }
 
     /// Fails unless all Gateways have the same configuration.

@@ -1,8 +1,8 @@
 //! Applies one mistake at a time to manifests that use every protecting field.
 //!
 //! If Postern rejects any part of the result, every request keeps all of its protection or is refused, and no backend loses its
-//! TLS. The hosts of `bystanders.yaml` keep their responses, and with an earlier input, an error changes nothing at all. If the result
-//! is valid and protects less, `diff` reports a change.
+//! TLS. The hosts of `bystanders.yaml` keep their responses, and with an earlier input, an error changes nothing but Secrets. If the
+//! result is valid, a reload applies it, and `diff` reports a change if it protects less.
 //!
 //! `MISTAKES_SEED` chooses the misspellings, and the share
 //! of the mistakes that the quick test tries. `MISTAKES_KIND=split` tries only those in files whose description begins like that.
@@ -22,6 +22,7 @@ use self::edits::{Edit, Random};
 use self::judge::Served;
 use self::samples::Sample;
 use self::server::{Server, first_start};
+use crate::standalone::last_valid::Choice;
 
 /// The quick test tries one in this many mistakes at its full size.
 const QUICK_SHARE: usize = 24;
@@ -101,19 +102,33 @@ impl<'s> Site<'s> {
     fn try_in_files(&mut self, edit: &Edit, report: &mut Report) {
         let what = format!("{}:{} {}", self.sample.name, edit.line, edit.what);
         let fresh = self.start_with(&edit.text);
-        let has_error = fresh.as_ref().is_none_or(|it| it.has_invalid_documents() || !it.errors().is_empty());
-        // A valid file may delete an object or revoke a credential, even if that gives another object an error.
+        let has_error =
+            fresh.as_ref().is_none_or(|it| it.has_invalid_documents() || it.findings().has_errors());
+        // A valid file may revoke a credential, even if that gives another object an error.
         let may_apply = fresh.as_ref().is_some_and(|it| {
             !it.has_invalid_documents()
                 && edit.line > 0
-                && (edit.is_of_secret || !self.with.served.is_whole_in(it))
+                && (edit.is_of_secret || !self.with.served.has_secrets_in(it))
         });
-        report.add("start", &what, fresh.map_or(Ok("exits"), |fresh| self.judge(edit, &fresh, None)));
-        if !has_error && !edit.text.is_empty() {
-            return;
-        }
+        report.add("start", &what, fresh.as_ref().map_or(Ok("exits"), |fresh| self.judge(edit, fresh, None)));
         self.folder.write(FILE, &edit.text);
-        for (when, served) in [("reload", self.with.reload()), ("restart", self.with.restart(&self.folder))] {
+        let Choice { translated: reloaded, held, .. } = self.with.reload();
+        // These errors are in no single object.
+        let spans_objects = held.iter().any(|it| {
+            ["has lost its target", "has different definitions", "is empty", "is not a manifest"]
+                .iter()
+                .any(|part| it.message.contains(part))
+        });
+        if let Some(fresh) = fresh.filter(|_| !has_error && !spans_objects && !edit.text.is_empty()) {
+            let verdict = fresh.is_same_as(&reloaded).ok().filter(|_| held.is_empty());
+            report.add(
+                "reload",
+                &what,
+                verdict.map(|_| "applied").ok_or(format!("it does not apply: {held:?}")),
+            );
+            return self.restore();
+        }
+        for (when, served) in [("reload", reloaded), ("restart", self.with.restart(&self.folder))] {
             let verdict = if may_apply {
                 self.judge(edit, &served, None)
             } else {
@@ -123,9 +138,13 @@ impl<'s> Site<'s> {
         }
         self.folder.write(FILE, &edit.text);
         if edit.line > 0 && has_error {
-            let added = self.without.reload().rejecting();
+            let added = self.without.reload().translated.rejecting();
             report.add("new file", &what, self.judge(edit, &added, Some(&self.without.served)));
         }
+        self.restore();
+    }
+
+    fn restore(&mut self) {
         self.folder.write(FILE, &self.sample.text);
         self.with.reset();
     }

@@ -37,11 +37,9 @@ impl Server {
     }
 
     /// Returns what its first reload serves of the current files.
-    pub(super) fn reload(&mut self) -> Served {
+    pub(super) fn reload(&mut self) -> Choice<Served> {
         self.follower.reread();
-        choose(&mut self.running.clone(), &self.follower.candidate())
-            .expect("a reload never fails")
-            .translated
+        choose(&mut self.running.clone(), &self.follower.candidate()).expect("a reload never fails")
     }
 
     /// Lets it see the good files again.
@@ -69,8 +67,8 @@ fn follow(folder: &Folder) -> Follower {
 fn choose(last: &mut LastValid, candidate: &Candidate) -> Option<Choice<Served>> {
     let translate = async |loaded| {
         let served = Served::new(loaded);
-        let errors = served.errors();
-        (served, errors)
+        let findings = served.findings();
+        (served, findings)
     };
     block_on(last.choose(candidate, translate)).ok()
 }

@@ -15,7 +15,7 @@ pub fn held_back(held: &[Held]) -> String {
     let mut text = String::new();
     for (kind, name) in BTreeSet::from_iter(held.iter().take(MAX_HELD_SERIES).map(|it| (it.kind, &it.name))) {
         if text.is_empty() {
-            text += "# HELP postern_held_back A file or object whose change is not served.\n# TYPE postern_held_back gauge\n";
+            text += "# HELP postern_held_back A file or object with an error for which a reload waits.\n# TYPE postern_held_back gauge\n";
         }
         let name = escaped(name);
         let _ = writeln!(text, "postern_held_back{{kind=\"{kind}\",name=\"{name}\"}} 1");

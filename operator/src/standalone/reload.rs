@@ -25,7 +25,7 @@ use super::backends::Backends;
 use super::certificate::SelfSigned;
 use super::data_planes::{AppliedPlans, DataPlanes};
 use super::endpoints::{ServiceEndpoints, remove_policy_tls};
-use super::last_valid::{Candidate, Choice, Errors, Held, LastValid};
+use super::last_valid::{Candidate, Choice, Findings, Held, LastValid};
 use super::listeners::listeners;
 use super::reach::Reach;
 use super::renewals::Renewals;
@@ -40,11 +40,14 @@ use crate::output::notice::Notice;
 use crate::status::conditions::{self, Finding};
 use crate::status::stamp;
 
+/// How many of the errors for which reloads wait are named again at each of them.
+const REPEATED_ERRORS: usize = 10;
+
 /// The state of `serve` between reloads.
 pub struct Reloader {
     /// Provides missing Secrets, with `--acme`.
     pub acme: Option<Acme>,
-    /// What takes the place of changes with errors.
+    /// What stays in force while a reload waits.
     pub last_valid: LastValid,
     backends: Backends,
     renewals: Renewals,
@@ -65,6 +68,9 @@ pub struct Reloader {
     /// What the last reload has observed, so that statuses are not recomputed twice. Plans must not depend on earlier files, so no
     /// Gateway has a workload here.
     observed: Observed,
+    /// With `--state`: the objects that are served and not saved yet.
+    unsaved: Option<Loaded>,
+    has_failed_to_save: bool,
     listeners: String,
     /// Messages of the last reload, so that a reload prints only new ones.
     last_messages: Vec<Notice>,
@@ -102,8 +108,6 @@ pub struct Reloaded {
     pub without_address: usize,
     /// Whether errors make every rule fail.
     pub fails_everywhere: bool,
-    /// The objects of the files that are served.
-    loaded: Loaded,
 }
 
 /// Objects that are ready to be served.
@@ -120,7 +124,7 @@ pub struct Served {
     pub input: Input,
     /// The messages that are not conditions of objects.
     pub lines: Vec<Notice>,
-    /// The warnings among them about what is held back.
+    /// The warnings among them about the errors for which the reload waits.
     pub outdated: Vec<String>,
     /// The local addresses of each Gateway.
     pub bound: BTreeMap<ObjectKey, BoundPorts>,
@@ -152,6 +156,8 @@ impl Reloader {
             translator: Translator::default(),
             objects: ObjectSet::default(),
             observed: Observed::Assumed,
+            unsaved: None,
+            has_failed_to_save: false,
             listeners: String::new(),
             last_messages: Vec::new(),
         }
@@ -170,9 +176,12 @@ impl Reloader {
         let Choice { loaded, translated, held } =
             choice.inspect_err(|_| files.lines.iter().for_each(Notice::print))?;
         let Prepared { mut snapshot, plans, mut lines, has_errors } = translated;
-        let outdated = Vec::from_iter(held.iter().map(|it| it.message.clone()));
+        let outdated = Vec::from_iter(held.iter().map(|it| format!("the reload waits: {}", it.message)));
+        let repeated = Vec::from_iter(outdated.iter().take(REPEATED_ERRORS).map(Notice::warning));
+        self.last_messages.retain(|line| !repeated.contains(line));
         lines.splice(0..0, files.lines.into_iter().chain(outdated.iter().map(Notice::warning)));
         let (origins, errors) = (loaded.origins.clone(), files.loaded.errors);
+        self.unsaved = files.options.has_state.then_some(loaded);
         if files.options.has_state && !self.last_valid.is_good() {
             lines.push(Notice::warning(
                 "--state has no last good input until the errors that refuse requests are fixed",
@@ -235,19 +244,30 @@ impl Reloader {
             failed: count(|applied| applied.failed.len()),
             without_address: served.without_address,
             fails_everywhere,
-            loaded,
         })
     }
 
-    /// Saves the input of a reload for the next start, or warns that it cannot.
-    pub fn save(&self, reloaded: &Reloaded, folder: &StateFolder) {
-        if let Err(error) = self.last_valid.save(&reloaded.loaded, folder) {
-            Notice::warning(format!("a restart will have no last good input: {error}")).print();
+    /// Saves the served input for the next start, if that is still to do. Returns whether it has to be tried again.
+    pub fn save(&mut self, folder: &StateFolder) -> bool {
+        let Some(loaded) = &self.unsaved else { return false };
+        match (self.last_valid.save(loaded, folder), self.has_failed_to_save) {
+            (Ok(()), has_failed) => {
+                self.unsaved = None;
+                if has_failed {
+                    Notice::note("the last good input is saved").print();
+                }
+            }
+            (Err(error), false) => {
+                Notice::warning(format!("the last good input is not saved yet: {error}")).print()
+            }
+            (Err(_), true) => {}
         }
+        self.has_failed_to_save = self.unsaved.is_some();
+        self.has_failed_to_save
     }
 
     /// Adds what the options provide, and translates the objects.
-    async fn prepare(&mut self, mut loaded: Loaded, options: &Options) -> (Prepared, Errors) {
+    async fn prepare(&mut self, mut loaded: Loaded, options: &Options) -> (Prepared, Findings) {
         let mut lines =
             Vec::from_iter(repository::apply_options(&mut loaded, options).iter().map(Notice::warning));
         lines.extend(self.ingresses.follow(&loaded));
@@ -264,8 +284,8 @@ impl Reloader {
         lines.extend(missing::unused_address_sources(&snapshot));
         snapshot.objects.share_with(&self.objects);
         let translation = self.translate(&snapshot);
-        let errors = Errors::of(&snapshot.objects, &translation);
-        (Prepared { snapshot, plans: translation.plans, lines, has_errors: !errors.is_empty() }, errors)
+        let findings = Findings::of(&snapshot.objects, &translation);
+        (Prepared { snapshot, plans: translation.plans, lines, has_errors: findings.has_errors() }, findings)
     }
 
     /// Returns who may reach each Gateway.

@@ -12,7 +12,7 @@ use postern_explain::gaps::Gap;
 use postern_translate::manifest::{self, Cache, Loaded, ManifestError};
 use tokio::sync::mpsc::{Receiver, channel};
 
-use super::last_valid::{Candidate, Held};
+use super::last_valid::{Candidate, Held, copies};
 use super::platform::{REPORTS_CLOSES, written_files};
 use super::polled::{Build, OptionFiles};
 use super::texts::{Chosen, LastTexts, fallback_message};
@@ -241,7 +241,8 @@ impl Follower {
         };
         let mut lines = input::messages::without_effects(&loaded, self.options.show_ignored);
         lines.extend(self.watcher.problem().map(Notice::warning));
-        Candidate { texts, loaded, outdated, options: self.options.clone(), lines }
+        let copies = copies::find(&version.arguments, &loaded);
+        Candidate { texts, loaded, copies, outdated, options: self.options.clone(), lines }
     }
 
     /// Loads each version for analysis, with the last good text of a file that has a problem.
@@ -361,7 +362,6 @@ impl Sources {
     fn choose(&self, is_open: impl Fn(&Path) -> bool) -> Chosen {
         let mut chosen = self.last.choose(self.input_files(), is_open);
         chosen.outdated.files.splice(0..0, self.missing.iter().cloned());
-        chosen.outdated.may_have_guards |= !self.missing.is_empty();
         chosen
     }
 

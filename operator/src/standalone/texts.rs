@@ -22,12 +22,8 @@ pub struct Chosen {
 pub struct Outdated {
     /// Each with its problem.
     pub files: Vec<Held>,
-    /// The names of those whose earlier text it gets.
-    pub sources: BTreeSet<String>,
-    /// The problem of one that cannot be read.
-    pub unreadable: Option<String>,
-    /// Whether one of them may have guards that are not known yet.
-    pub may_have_guards: bool,
+    /// One of them that cannot be read.
+    pub unreadable: Option<Held>,
 }
 
 /// The texts of the last load.
@@ -50,13 +46,13 @@ impl LastTexts {
         for InputFile { path, text } in files {
             let name = path.display().to_string();
             let last = self.texts.get(&name);
-            let (problem, may_have_more) = match text {
-                Err(reason) => (format!("cannot read `{name}`: {reason}"), true),
+            let problem = match text {
+                Err(reason) => format!("cannot read `{name}`: {reason}"),
                 Ok(text) if last.is_none_or(|last| !ends_like(text, last)) && is_open(path) => {
-                    (format!("`{name}` is still open for writing"), true)
+                    format!("`{name}` is still open for writing")
                 }
                 Ok(text) if last.is_some_and(|last| is_emptied(text, last)) => {
-                    (format!("`{name}` is empty (delete it to remove its objects)"), false)
+                    format!("`{name}` is empty (delete it to remove its objects)")
                 }
                 Ok(text) => {
                     chosen.sources.push(Source { name, text: text.clone() });
@@ -68,13 +64,11 @@ impl LastTexts {
             let kept = Vec::from_iter(known.filter(|(other, _)| Path::new(other).starts_with(path)));
             chosen.outdated.files.push(Held::file(&name, fallback_message(&problem, !kept.is_empty())));
             if text.is_err() {
-                chosen.outdated.unreadable.get_or_insert(problem);
+                chosen.outdated.unreadable.get_or_insert(Held::file(&name, problem));
             }
-            chosen.outdated.sources.extend(kept.iter().map(|(name, _)| String::clone(name)));
             chosen.sources.extend(
                 kept.into_iter().map(|(name, text)| Source { name: name.clone(), text: text.clone() }),
             );
-            chosen.outdated.may_have_guards |= may_have_more;
         }
         chosen
     }

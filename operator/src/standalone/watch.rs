@@ -17,7 +17,7 @@ const DEBOUNCE: Duration = Duration::from_millis(50);
 /// The longest that a steady stream of events can delay a reload.
 const MAX_DELAY: Duration = Duration::from_secs(1);
 /// How often to look for changes if the system refuses a watch.
-const POLL_INTERVAL: Duration = Duration::from_secs(5);
+pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How often to look for changes that cause no event.
 const IDENTITY_INTERVAL: Duration = Duration::from_secs(1);
 

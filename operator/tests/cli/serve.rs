@@ -122,7 +122,7 @@ fn reload_keeps_the_last_valid_version_of_an_invalid_object() {
     edit(&folder, "value: /broken", "value: broken");
     server.says("HTTPRoute shop/broken");
     server.says("shop.yaml:");
-    server.says("still using its last valid version");
+    server.says("the reload waits");
     assert_eq!(get(web, APP, "/broken", &[]).header("x-postern-route"), "shop/broken rule 0");
     assert_eq!(get(web, APP, "/api/health", &[]).backend(), "green");
 }
@@ -133,7 +133,7 @@ fn reload_keeps_the_last_good_version_of_a_broken_file() {
     let (mut server, web) = serve_folder(&folder);
     let good = fs::read_to_string(folder.file()).expect("readable");
     write_by_rename(&folder.file(), "kind: [");
-    server.says("still using its last good version");
+    server.says("the reload waits");
     assert_eq!(get(web, APP, "/api/health", &[]).backend(), "green");
     write_by_rename(&folder.file(), &good.replace("value: /canary", "value: /again"));
     eventually("the file is read again", || get(web, APP, "/again", &[]).status, |status| *status == 200);
@@ -247,6 +247,10 @@ fn reload_is_not_held_up_by_unreadable_files() {
     folder.add_unreadable_files();
     server.says("pipe.yaml`: not a regular file");
     edit(&folder, "value: /canary", "value: /new");
+    assert_eq!(get(web, APP, "/canary", &[]).status, 200);
+    for name in ["pipe", "socket", "huge", "binary", "device", "dangling", "itself"] {
+        fs::remove_file(folder.0.join(name).with_extension("yaml")).expect("removable");
+    }
     eventually("the new path", || get(web, APP, "/new", &[]).status, |status| *status == 200);
     server.terminate();
     assert_eq!(server.wait().code(), Some(0));

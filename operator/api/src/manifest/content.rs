@@ -45,6 +45,13 @@ pub(super) fn names_routing_kind(text: &str) -> bool {
     })
 }
 
+/// Returns whether a text has an `apiVersion`, and a line for one of our kinds that may have a wrong indentation or punctuation.
+pub(super) fn has_kind_line(text: &str) -> bool {
+    let mut kinds = text.lines().filter_map(|line| line.trim_start().strip_prefix("kind"));
+    text.lines().any(|line| line.starts_with("apiVersion:"))
+        && kinds.any(|rest| is_known_kind(value(rest.trim_start_matches(|c: char| !c.is_alphanumeric()))))
+}
+
 /// Returns whether a text, valid or not, has an object of Envoy Gateway, or a policy of any vendor for a routing kind.
 pub(super) fn declares_foreign_kind(text: &str) -> bool {
     let versions = || text.lines().filter_map(|line| line.strip_prefix("apiVersion:"));

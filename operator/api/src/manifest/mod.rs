@@ -17,6 +17,7 @@ mod rejected;
 mod report;
 mod scalar;
 mod schema;
+mod service;
 mod template;
 mod tree;
 mod variables;
@@ -265,6 +266,7 @@ impl<'a> Loading<'a> {
             !is_lenient
                 || content::names_routing_kind(text)
                 || content::declares_foreign_kind(text)
+                || content::has_kind_line(text)
                 || name.contains("kustomization.")
         });
         let mut neighbors = rejected::Neighbors::new(text);

@@ -7,7 +7,7 @@ use super::identity::{Kind, identify};
 use super::schema::check;
 use super::schema::metadata::{FIELD_NAMES, metadata_of};
 use super::tree::{Content, Entry, Finding, Node, push_key};
-use super::{base64, generated, ingress, schema};
+use super::{base64, generated, ingress, schema, service};
 use crate::kinds::{AnyObject, KINDS, KindInfo, Scope};
 use crate::types;
 use crate::types::own::never_empty;
@@ -173,10 +173,11 @@ fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
 }
 
 /// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
-/// release of Kubernetes. In an Ingress or an IngressClass, they are errors.
+/// release of Kubernetes. In an Ingress or an IngressClass, they are errors, and in a Service if they are near misses.
 fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
     let typos = match info.kind {
         "IngressClass" => ingress::check_class(node),
+        "Service" => service::check(node),
         _ if ingress::is_ingress(node) => ingress::check(node),
         _ => Vec::new(),
     };

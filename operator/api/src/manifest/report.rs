@@ -168,6 +168,17 @@ pub struct Duplicate {
     pub lost: Option<AnyObject>,
 }
 
+impl Duplicate {
+    /// Returns whether two definitions of a Secret differ, and may have what a guard accepts. Those of a certificate admit nobody.
+    pub fn has_credentials(&self) -> bool {
+        let Some(AnyObject::Secret(secret)) = &self.lost else { return false };
+        let binary = secret.data.iter().flat_map(|entries| entries.keys());
+        !binary
+            .chain(secret.string_data.iter().flat_map(|entries| entries.keys()))
+            .any(|name| name == "tls.key")
+    }
+}
+
 impl fmt::Display for Duplicate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { kind, key, kept, replaced, .. } = self;

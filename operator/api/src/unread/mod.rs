@@ -109,6 +109,17 @@ pub fn untranslatable(
     unread.stand_in().filter(|_| info.role == Role::Descendant || Protected::new(objects).depends_on(&unread))
 }
 
+/// Returns the stand-in for one of several definitions of a policy. With a `number`, it gets a name that no other object has.
+pub fn ambiguous(kind: &str, policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
+    let value = serde_json::to_value(policy).ok()?;
+    let mut stand_in =
+        Unread { kind: KindInfo::find(kind), value, why: why.into(), ..Unread::default() }.stand_in()?;
+    if let Some(number) = number {
+        stand_in.metadata_mut().name = Some(format!("{}{UNREADABLE}copy{number}", policy.key().name));
+    }
+    Some(stand_in)
+}
+
 /// What is known of a document or an object that is not understood.
 #[derive(Default)]
 pub(crate) struct Unread {

@@ -8,8 +8,8 @@ use postern_compare::protection::{Check, FilterChecks, Place, Protection, requir
 use postern_compare::{self as compare, Connections};
 use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
-    AccessPolicy, Backend, ClientValidation, Config, Filter, LeafCheck, Limit, PolicyName, Port, Provenance,
-    RouteName,
+    AccessPolicy, Backend, ClientValidation, Config, Filter, LeafCheck, Limit, ObjectKey, PolicyName, Port,
+    Provenance, RouteName,
 };
 use postern_translate::Plan;
 
@@ -104,7 +104,7 @@ impl Shields {
     }
 
     /// Returns the shields that a `newer` version has in no form.
-    fn lost_in(&self, newer: &Self) -> Vec<String> {
+    fn lost_in(&self, newer: &Self) -> Vec<Shield> {
         let is_kept = |old: &Shield| {
             newer.all.iter().any(|new| match (old, new) {
                 (Shield::Policy(old_name, old), Shield::Policy(name, new)) => old_name == name || old == new,
@@ -115,11 +115,11 @@ impl Shields {
         // A stand-in for broken input goes away when the error is fixed.
         let is_stand_in = |old: &Shield| matches!(old, Shield::Policy(name, _) if postern_translate::unread::is_made_up(name));
         let lost = self.all.iter().filter(|old| !newer.is_closed && !is_kept(old) && !is_stand_in(old));
-        let mut lost = Vec::from_iter(lost.map(ToString::to_string));
+        let mut lost = Vec::from_iter(lost.cloned());
         if !newer.is_closed {
             let bypassed =
                 self.filters.lost_in(&newer.filters, |old, new| requires_token(old) == requires_token(new));
-            lost.extend(bypassed.into_iter().map(|filter| Shield::from(Check::Filter(filter)).to_string()));
+            lost.extend(bypassed.into_iter().map(|filter| Shield::from(Check::Filter(filter))));
         }
         lost
     }
@@ -151,10 +151,18 @@ impl fmt::Display for Shield {
 /// Returns a sentence for each protection that requests or backends lose from one plan of a served Gateway to the next.
 pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
     let (old, new) = (&*old_plan.config, &*new_plan.config);
-    let mut lines = match super::affected::narrowed(old, new) {
-        Some([old, new]) => of_requests(&old, &new),
-        None => of_requests(old, new),
-    };
+    let mut examples: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    let is_complete = each_loss(old, new, |shield, example| {
+        _ = examples.entry(shield.to_string()).or_default().insert(example)
+    });
+    let mut lines = Vec::from_iter(
+        examples.iter().map(|(shield, all)| format!("{shield} no longer protects {}", super::first_few(all))),
+    );
+    if !is_complete {
+        lines.push(
+            "some hosts have too many rules or expressions to tell whether they lost protection".into(),
+        );
+    }
     for (name, before) in
         old.access_policies.changes(&new.access_policies).filter_map(|change| Some((change.key, change.old?)))
     {
@@ -176,6 +184,21 @@ pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
     }
     lines.extend(of_address_sources(old_plan, new_plan));
     lines
+}
+
+/// Returns a test of whether a policy, given by its kind and name, may protect requests in `old` that `new` serves without it.
+pub fn lifted_guards(old: &Config, new: &Config) -> impl Fn(&str, &ObjectKey) -> bool + use<> {
+    let mut lifted = BTreeSet::new();
+    let is_complete = each_loss(old, new, |shield, _| match shield {
+        Shield::Policy(name, _) => _ = lifted.insert(("AccessPolicy", name)),
+        Shield::Limit(name, _) => _ = lifted.insert(("RateLimitPolicy", name)),
+        Shield::Filter(_) | Shield::Certificate(_) | Shield::Redirect => {}
+    });
+    if !is_complete {
+        lifted.extend(old.access_policies.keys().map(|name| ("AccessPolicy", name.clone())));
+        lifted.extend(old.rate_limit_policies.keys().map(|name| ("RateLimitPolicy", name.clone())));
+    }
+    move |kind, key| lifted.contains(&(kind, key.to_string()))
 }
 
 fn of_address_sources(old: &Plan, new: &Plan) -> Option<String> {
@@ -212,17 +235,19 @@ fn has_shields(config: &Config) -> bool {
         || Place::all(config).iter().any(|(_, _, place)| !Shields::new(place).all.is_empty())
 }
 
-fn of_requests(old: &Config, new: &Config) -> Vec<String> {
+/// Calls `visit` with each shield that requests lose, and an example of them. Returns whether all hosts could be compared.
+fn each_loss(old: &Config, new: &Config, mut visit: impl FnMut(Shield, String)) -> bool {
+    let narrowed = super::affected::narrowed(old, new);
+    let [old, new] = narrowed.as_ref().map_or([old, new], <[_; 2]>::each_ref);
     // Comparing tables takes long, and many configurations have nothing to lose.
     if old == new || !has_shields(old) {
-        return Vec::new();
+        return true;
     }
     let [before, after] = [old, new].map(ShieldTables::new);
-    let mut examples: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let mut note = |[old, new]: [&ByListener; 2], port, host: &str, example: String| {
         let both = before.at(old, port, host).zip(after.at(new, port, host));
         for shield in both.into_iter().flat_map(|(old, new)| old.lost_in(new)) {
-            examples.entry(shield).or_default().insert(example.clone());
+            visit(shield, example.clone());
         }
     };
     let comparison = compare::compare(&before.rules, &after.rules);
@@ -243,8 +268,5 @@ fn of_requests(old: &Config, new: &Config) -> Vec<String> {
         let example = format!("{}:{}", super::hostname(old.hostname()), changed.port);
         note([&old.action, &new.action], changed.port, &changed.server_name, example);
     }
-    let lines =
-        examples.iter().map(|(shield, all)| format!("{shield} no longer protects {}", super::first_few(all)));
-    let undecided = "some hosts have too many rules or expressions to tell whether they lost protection";
-    lines.chain((!comparison.undecided.is_empty()).then(|| undecided.into())).collect()
+    comparison.undecided.is_empty()
 }

@@ -8,8 +8,9 @@ use postern_translate::ingress::fields::{self, gateway_of, is_below};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::{Plan, unread};
 
-/// Returns a sentence about the first such Ingress. No stand-in can refuse its requests, since it is not known where they arrive.
-pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<String> {
+/// Returns the first such Ingress, and a sentence about it. No stand-in can refuse its requests, since it is not known where
+/// they arrive.
+pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<(ObjectKey, String)> {
     let classes = &objects.ingress_classes;
     let (key, _) = objects.ingresses.iter().find(|(key, ingress)| {
         let class = match fields::class(ingress) {
@@ -24,9 +25,10 @@ pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<S
                 .values()
                 .any(|plan| plan.config.routes.values().any(|route| forwards(&plan.config, route, ingress)))
     })?;
-    Some(format!(
+    let sentence = format!(
         "the class of Ingress {key} names no Gateway of the files, and other routes would get its protected requests"
-    ))
+    );
+    Some((key.clone(), sentence))
 }
 
 /// Returns whether a route may forward requests for a host of an Ingress.

@@ -4,6 +4,7 @@ mod names;
 
 use std::net::SocketAddr;
 
+use k8s_openapi::api::core::v1::Service;
 use postern_config::{BackendKind, ObjectKey, destination};
 pub use postern_explain::describe::destination::SERVE_AT;
 use postern_explain::describe::destination::{serve_at, served_port};
@@ -87,18 +88,23 @@ fn unused(ServiceEndpoints { kind, service, port, .. }: &ServiceEndpoints, objec
     Notice::warning(format!("--backend {service}{port}: {why}"))
 }
 
+/// The hosts and ports of the annotation [`SERVE_AT`], or why it is invalid.
+type Addresses<'s> = Result<Vec<(&'s str, Option<u16>)>, String>;
+
+/// Parses the annotation of a Service, if it has one.
+pub(super) fn served_at(service: &Service) -> Option<Addresses<'_>> {
+    let list = service.metadata.annotations.as_ref()?.get(SERVE_AT)?;
+    Some(serve_at(list).map_err(|why| format!("the annotation {SERVE_AT} is invalid: {why}")))
+}
+
 /// Returns the ports of the annotated Services. An invalid annotation is reported, and gives no endpoints.
 fn annotated(objects: &ObjectSet, lines: &mut Vec<Notice>) -> Vec<Annotated> {
     let mut found = Vec::new();
     for (key, service) in &objects.services {
-        let Some(list) = service.metadata.annotations.as_ref().and_then(|all| all.get(SERVE_AT)) else {
-            continue;
-        };
-        let entries = serve_at(list).unwrap_or_else(|why| {
-            let fact =
-                format!("Service {key}: the annotation {SERVE_AT} is invalid, so requests get 503: {why}");
+        let Some(entries) = served_at(service) else { continue };
+        let entries = entries.unwrap_or_else(|why| {
             lines.push(
-                Notice::error(fact)
+                Notice::error(format!("Service {key} has no endpoints: {why}"))
                     .hint("list HOST or HOST:PORT with commas between them, as in 127.0.0.1:3000"),
             );
             Vec::new()

@@ -1,80 +1,80 @@
-//! Finds the files whose errors may have changed or hidden more than the documents that they are in.
+//! Finds the errors that reading the files shows.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::Path;
 
-use postern_translate::manifest::{Loaded, Rejection, Skip, Source};
-use postern_translate::unread::{self, Effect};
+use postern_translate::manifest::{Duplicate, Rejection, Skip, Source};
+use postern_translate::unread::Effect;
 
-use super::{Candidate, LastValid, Name, files_with_objects};
+use super::errors::{Cause, Errors, file, label};
+use super::{Candidate, Held, LastValid, files_with_objects};
+use crate::input::messages::unknown_scope;
 use crate::standalone::texts::has_content;
 
-/// Returns the files of which no change applies, each with its problem.
-pub(super) fn broken_files<'c>(
+/// Returns the errors of the files, of their documents, and of objects with several definitions.
+pub(super) fn find(last: &LastValid, candidate: &Candidate) -> Errors {
+    let (Candidate { loaded, copies, outdated, .. }, mut errors) = (candidate, Errors::default());
+    if let Some(Held { name, message, .. }) = &outdated.unreadable {
+        let hint = "it may protect a route, so nothing is served without it: make it readable, or move it out of the folder";
+        errors.add_fatal(file(name), message.clone(), hint);
+    }
+    for Held { name, message, .. } in &outdated.files {
+        errors.add(file(name), Cause::Unsafe, 1, message.clone());
+    }
+    for (name, problem) in blanked_files(last, candidate) {
+        errors.add(file(name), Cause::Unsafe, 1, format!("`{name}` {problem}"));
+    }
+    if let Some(error) = loaded.errors.first().filter(|_| loaded.is_too_large) {
+        errors.add(file(&error.source), Cause::Unsafe, 1, error.to_string());
+    }
+    for Rejection { place, name, effect, .. } in &loaded.rejections {
+        let subject = name.as_ref().map_or_else(|| "a document".into(), label);
+        let name = name.clone().unwrap_or_else(|| file(&place.source));
+        if *effect == Effect::UnknownScope {
+            let hint =
+                "fix the error, or move the file away. With --state, a restart serves the last good input";
+            errors.add_fatal(name, unknown_scope(place), hint);
+        } else {
+            errors.add(name, Cause::Unreadable, 1, format!("{subject} has an error at {place}"));
+        }
+    }
+    for Duplicate { kind, key, kept, replaced, .. } in copies {
+        let name = (*kind, key.clone());
+        let sentence = format!(
+            "{} has different definitions at {replaced} and {kept}: rename or delete one",
+            label(&name)
+        );
+        errors.add(name, Cause::Copy, 1, sentence);
+    }
+    errors
+}
+
+/// Returns the files that have had objects, and are now empty or no manifests, each with its problem.
+fn blanked_files<'c>(
     last: &LastValid,
     Candidate { loaded, texts, .. }: &'c Candidate,
 ) -> BTreeMap<&'c String, &'static str> {
-    let skipped = loaded.skipped.iter().filter(|it| [Skip::NoManifest, Skip::Template].contains(&it.reason));
     // After a restart, the earlier text is unknown. Comments are then what was left of it, unless they have objects.
     let is_emptied = |Source { name, text }: &Source| {
         !has_content(text)
             && (!text.contains('#') || last.held_files.contains(name) && !text.contains("kind"))
     };
     let empty = texts.iter().filter(|it| is_emptied(&it.source));
-    let mut files = BTreeMap::from_iter(skipped.map(|it| (&it.origin.source, "is not a manifest")));
-    files.extend(empty.map(|it| (&it.source.name, "is empty (delete it to remove its objects)")));
+    let mut files =
+        BTreeMap::from_iter(empty.map(|it| (&it.source.name, "is empty (delete it to remove its objects)")));
+    // A superseded input does not know all files that have had objects.
+    let unknown = if last.superseded.is_some() { files.clone() } else { BTreeMap::new() };
+    let skipped = loaded.skipped.iter().filter(|it| [Skip::NoManifest, Skip::Template].contains(&it.reason));
+    files.extend(skipped.map(|it| (&it.origin.source, "is not a manifest")));
     if !files.is_empty() {
         let filled = files_with_objects(loaded);
         let lost = Vec::from_iter(last.sources.iter().filter(|file| !filled.contains(file)));
         // A restart may name the same folder by another path.
-        let may_have_moved = |file: &String| last.texts.is_empty() || last.held_files.contains(file);
-        let is_namesake =
-            |file: &String| lost.iter().any(|it| Path::new(it).file_name() == Path::new(file).file_name());
-        files.retain(|file, _| lost.contains(file) || may_have_moved(file) && is_namesake(file));
+        let has_moved = |file: &String| {
+            last.texts.is_empty()
+                && lost.iter().any(|it| Path::new(it).file_name() == Path::new(file).file_name())
+        };
+        files.retain(|file, _| lost.contains(file) || has_moved(file) || unknown.contains_key(file));
     }
-    let garbled = loaded.rejections.iter().filter(|it| {
-        it.name.is_none() && (it.effect == Effect::UnknownScope || !last.garbled.contains(&it.place.source))
-    });
-    files.extend(
-        garbled.map(|it| (&it.place.source, "has an error in its syntax, or in a kind, name or namespace")),
-    );
     files
-}
-
-/// The errors of one load, as far as they can make an object seem to be gone.
-pub(super) struct Damage<'a> {
-    pub(super) last: &'a LastValid,
-    pub(super) before: &'a Loaded,
-    pub(super) candidate: &'a Candidate,
-    pub(super) refused: &'a BTreeMap<Name, String>,
-    /// The broken files from which nothing was served.
-    pub(super) new_files: BTreeSet<&'a String>,
-}
-
-impl Damage<'_> {
-    /// Returns whether an object that has left a file may still be meant to be there. It `is_gone` unless another file defines it.
-    pub(super) fn hides(&self, name: &Name, file: &str, is_gone: bool) -> bool {
-        let Candidate { loaded: now, texts, .. } = self.candidate;
-        let here = || now.rejections.iter().filter(|it| it.place.source == file);
-        let is_known = |other: &Name| self.last.faulty.contains_key(other);
-        let may_be_new_name =
-            |other: &Name| other.0 == name.0 && !is_known(other) && !self.before.origins.contains_key(other);
-        let hides = |rejection: &Rejection| {
-            let Some(other) = &rejection.name else { return true };
-            rejection.is_last && !is_known(other)
-                || may_be_new_name(other)
-                || unread::is_made_up(&name.1.name)
-        };
-        let mut refused_here =
-            self.refused.keys().filter(|it| now.origins.get(*it).is_some_and(|origin| origin.source == file));
-        // Its file may have been renamed, if it went when a broken one came.
-        let may_be_renamed = || {
-            let is_since_then = |new: &&String| {
-                !self.last.held_files.contains(*new) || self.last.overrides.contains_key(name)
-            };
-            self.new_files.iter().any(is_since_then) && texts.iter().all(|it| it.source.name != file)
-        };
-        here().any(|it| it.name.as_ref() == Some(name))
-            || is_gone && (here().any(hides) || refused_here.any(may_be_new_name) || may_be_renamed())
-    }
 }

@@ -1,107 +1,114 @@
-//! The errors in objects that pass validation, and that only translation finds.
+//! Counts the errors of an input by object, to tell which of them a reload adds.
 
 use std::collections::BTreeMap;
 
-use postern_config::{ObjectKey, RouteName, RuleAction};
-use postern_translate::Translation;
-use postern_translate::kinds::ObjectSet;
+use postern_config::ObjectKey;
+use postern_translate::manifest::object_name;
+use serde::{Deserialize, Serialize};
 
 use super::Name;
-use crate::input::ingresses::exposure;
-use crate::status::conditions::is_unhealthy;
+use crate::output::failure::Message;
 
-/// The reasons for a value that is wrong in itself.
-const REASONS: [&str; 9] = [
-    "IncompatibleFilters",
-    "Invalid",
-    "InvalidKind",
-    "InvalidListenerFilter",
-    "InvalidParameters",
-    "InvalidRouteKinds",
-    "UnsupportedAddress",
-    "UnsupportedProtocol",
-    "UnsupportedValue",
-];
-/// What the messages about valid objects have, which share those reasons: a guard that refuses requests until its Secret is there, and
-/// a catch-all Ingress that its class ignores.
-const VALID: [&str; 2] = ["` does not exist", "` serves no Ingress with"];
-/// The reasons for a Gateway that contradicts itself. A ListenerSet has them while it takes over a listener.
-const CONFLICTS: [&str; 2] = ["HostnameConflict", "ProtocolConflict"];
-
-/// The errors of a translation.
-pub struct Errors {
-    by_object: BTreeMap<Name, OfObject>,
-    /// Why the translation must not be served at all.
-    pub(super) exposure: Option<String>,
+/// A file or an object with an error for which a reload waits.
+#[derive(Clone, Debug, Eq, PartialEq, Serialize)]
+pub struct Held {
+    /// As in `kind:`, or `File`.
+    pub kind: &'static str,
+    /// `NAMESPACE/NAME`, or the path.
+    pub name: String,
+    /// A sentence with the name and the error.
+    pub message: String,
 }
 
-/// The number of listeners, parents, rules and annotations with an error, and the last message.
-#[derive(Default)]
-struct OfObject {
-    count: usize,
-    last: String,
-}
+impl Held {
+    pub(super) const FILE: &str = "File";
 
-impl OfObject {
-    fn add(&mut self, message: &str) {
-        (self.count, self.last) = (self.count + 1, message.into());
+    /// Describes a file.
+    pub fn file(name: impl ToString, message: String) -> Self {
+        Self { kind: Self::FILE, name: name.to_string(), message }
     }
 }
 
-fn is_error(kind: &str, reason: &str, message: &str) -> bool {
-    let is_valid = reason != "InvalidParameters" && VALID.iter().any(|part| message.contains(part));
-    REASONS.contains(&reason) && !is_valid || kind == "Gateway" && CONFLICTS.contains(&reason)
+/// What is wrong. Each cause is counted by itself, so that an error which is fixed makes no room for a worse one.
+#[derive(Clone, Copy, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
+pub(super) enum Cause {
+    /// A document is rejected.
+    Unreadable,
+    /// An object has different definitions.
+    Copy,
+    /// Translation refuses a value.
+    Value,
+    /// The change must not replace a good input, whichever errors that has.
+    Unsafe,
+}
+
+/// The number of errors that each object or file has.
+pub(super) type Known = BTreeMap<(Name, Cause), usize>;
+
+/// The errors of an input.
+#[derive(Default)]
+pub(super) struct Errors {
+    /// The number of errors, and a sentence about the first.
+    all: BTreeMap<(Name, Cause), (usize, String)>,
+    /// The sentence and the hint of the first error that also prevents a start.
+    fatal: Option<(String, &'static str)>,
 }
 
 impl Errors {
-    /// Finds them in the statuses.
-    pub fn of(objects: &ObjectSet, Translation { statuses, plans, .. }: &Translation) -> Self {
-        let mut by_object = BTreeMap::<Name, OfObject>::new();
-        for of in statuses.conditions() {
-            // `Programmed` is `Invalid` as a result of any other problem.
-            if let Some(error) = of.conditions.iter().find(|it| {
-                it.kind != "Programmed" && is_error(of.kind, &it.reason, &it.message) && is_unhealthy(it)
-            }) {
-                by_object
-                    .entry((of.kind, ObjectKey::new(of.namespace, of.name)))
-                    .or_default()
-                    .add(&error.message);
-            }
-        }
-        for (key, outcome) in &statuses.ingresses {
-            for error in outcome.warnings.iter().filter(|it| is_error("Ingress", &it.reason, &it.message)) {
-                by_object.entry(("Ingress", key.clone())).or_default().add(&error.message);
-            }
-        }
-        // One condition covers all rules of a route.
-        for ((kind, key), errors) in &mut by_object {
-            let Ok(kind) = kind.parse() else { continue };
-            let route =
-                plans.values().find_map(|plan| plan.config.routes.get(&RouteName { key: key.clone(), kind }));
-            let failing = route
-                .iter()
-                .flat_map(|it| &it.rules)
-                .filter(|rule| matches!(rule.action, RuleAction::Fail(_)));
-            errors.count += failing.count();
-        }
-        Self { by_object, exposure: exposure::find(objects, plans) }
+    pub(super) fn add(&mut self, name: Name, cause: Cause, count: usize, sentence: String) {
+        self.all.entry((name, cause)).or_insert((0, sentence)).0 += count;
     }
 
-    /// Returns whether no object has one.
-    pub fn is_empty(&self) -> bool {
-        self.by_object.is_empty()
+    /// Adds an error with which the input is not served at all.
+    pub(super) fn add_fatal(&mut self, name: Name, sentence: String, hint: &'static str) {
+        self.fatal.get_or_insert_with(|| (sentence.clone(), hint));
+        self.add(name, Cause::Unsafe, 1, sentence);
     }
 
-    pub(super) fn counts(&self) -> BTreeMap<Name, usize> {
-        self.by_object.iter().map(|(name, all)| (name.clone(), all.count)).collect()
+    pub(super) fn extend(&mut self, other: &Self) {
+        for ((name, cause), (count, sentence)) in &other.all {
+            self.add(name.clone(), *cause, *count, sentence.clone());
+        }
+        self.fatal = self.fatal.take().or_else(|| other.fatal.clone());
     }
 
-    /// Returns the objects that have more errors than are `known`, each with a message.
-    pub(super) fn beyond(&self, known: &BTreeMap<Name, usize>) -> BTreeMap<Name, String> {
-        let worse = self
-            .by_object
-            .iter()
-            .filter(|(name, all)| known.get(*name).is_none_or(|count| all.count > *count));
-        worse.map(|(name, all)| (name.clone(), all.last.clone())).collect()
+    pub(super) fn is_empty(&self) -> bool {
+        self.all.is_empty()
     }
+
+    pub(super) fn fatal(&self) -> Option<Message> {
+        self.fatal.as_ref().map(|(sentence, hint)| Message::new(sentence).hint(hint))
+    }
+
+    pub(super) fn counts(&self) -> Known {
+        let tolerable = self.all.iter().filter(|((_, cause), _)| *cause != Cause::Unsafe);
+        tolerable.map(|(place, (count, _))| (place.clone(), *count)).collect()
+    }
+
+    /// Returns the objects and files that have more errors than are `known`.
+    pub(super) fn beyond(&self, known: &Known) -> Vec<Held> {
+        let worse =
+            self.all.iter().filter(|(place, (count, _))| known.get(place).is_none_or(|it| count > it));
+        worse
+            .map(|(((kind, key), _), (_, message))| Held {
+                kind,
+                name: object_name(key),
+                message: message.clone(),
+            })
+            .collect()
+    }
+}
+
+/// Returns the name under which the errors of a file are counted.
+pub(super) fn file(path: &str) -> Name {
+    (Held::FILE, ObjectKey::new("", path))
+}
+
+/// Returns a name as messages have it.
+pub(super) fn label((kind, key): &Name) -> String {
+    format!("{kind} {}", object_name(key))
+}
+
+pub(super) fn is_unreadable(known: &Known, name: &Name) -> bool {
+    known.contains_key(&(name.clone(), Cause::Unreadable))
 }

@@ -1,31 +1,28 @@
-//! Keeps errors in files away from a running `serve`: what had a valid version keeps it, and what is new waits.
+//! Decides whether a reload applies. One that adds an error changes nothing but Secrets, revocation lists and endpoints.
 
+pub mod copies;
 mod damage;
 mod errors;
-mod merge;
-mod pending;
 mod saved;
-mod suspects;
+mod targets;
+mod translated;
+mod urgent;
 
-use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, ForeignObjects, ObjectSet};
-use postern_translate::manifest::{self, Loaded, Origin, Placed};
+use postern_translate::kinds::{AnyObject, ForeignObjects};
+use postern_translate::manifest::{self, Duplicate, Loaded, Origin, Placed};
 use postern_translate::unread::Effect;
 
-pub use self::errors::Errors;
-pub use self::merge::Held;
-use self::merge::Merged;
+pub use self::errors::Held;
+use self::errors::{Errors, Known};
+pub use self::translated::Findings;
 use super::texts::Outdated;
-use crate::input;
 use crate::input::options::Options;
 use crate::output::failure::{Failure, Message};
 use crate::output::notice::Notice;
-
-/// How often one reload takes back changes with errors. Each time can give an error to a change that relied on them.
-const MAX_ROUNDS: usize = 4;
 
 type Name = (&'static str, ObjectKey);
 
@@ -33,8 +30,10 @@ type Name = (&'static str, ObjectKey);
 pub struct Candidate {
     /// Their texts.
     pub texts: Vec<Placed>,
-    /// Their objects, as a first start would serve them.
+    /// Their objects.
     pub loaded: Loaded,
+    /// The objects that have different definitions below one argument.
+    pub copies: Vec<Duplicate>,
     /// The files whose current text is not among the `texts`.
     pub outdated: Outdated,
     /// The options, with the current content of the files that they name.
@@ -49,171 +48,127 @@ pub struct Choice<T> {
     pub loaded: Loaded,
     /// Their translation.
     pub translated: T,
-    /// The files and objects that are not served as they are now.
+    /// The errors for which the reload waits. It has applied if there are none.
     pub held: Vec<Held>,
 }
 
-/// The input that is served. It keeps texts and not objects, which take many times the memory and are seldom needed.
+/// The input that was last applied as a whole. It keeps texts and not objects, which take many times the memory and are seldom needed.
 #[derive(Clone, Default)]
 pub struct LastValid {
     is_serving: bool,
     texts: Vec<Placed>,
-    /// The objects that are served in another version than the texts have, or not at all.
+    copies: Vec<Duplicate>,
+    /// The objects that are served in another version than the texts have, or not at all. After a restart, that is all of them.
     overrides: BTreeMap<Name, Option<Version>>,
-    /// The policies of other implementations that are in force, of which the texts may lack some.
+    /// The policies of other implementations.
     foreign: ForeignObjects,
     /// The files that objects come from.
     sources: BTreeSet<String>,
-    /// The objects that have an error and no valid version to keep, each with how many errors an edit of it may have.
-    faulty: BTreeMap<Name, usize>,
-    /// Those among them that refuse requests since the first start, because they cannot be read.
-    closing: BTreeSet<Name>,
-    /// The files that have had an unreadable document since the first start, so that edits of their other objects apply.
-    garbled: BTreeSet<String>,
-    /// The files that are held back.
+    /// The errors of this input, which block no reload.
+    known: Known,
+    /// Its guards with their missing targets.
+    missing_targets: BTreeSet<(Name, Name)>,
+    /// Whether it has objects that refuse requests because of an error. Those cannot be saved.
+    has_stand_ins: bool,
+    /// The files for which the last reload has waited.
     held_files: BTreeSet<String>,
+    /// The digest of the objects in the state folder.
+    saved: Option<u64>,
+    /// The file that this input was read from, if a later input was served and could not be saved.
+    superseded: Option<PathBuf>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
 struct Version {
     origin: Origin,
     object: AnyObject,
 }
 
 impl LastValid {
-    /// Chooses what to serve of the files. `translate` is called last for that, and only once unless there is a new error.
+    /// Chooses what to serve. `translate` is called last for that.
     ///
-    /// Fails if nothing was served before, and the files may have protection whose scope cannot be read.
+    /// Fails if the files cannot be served, and there is no good input to serve in their place.
     pub async fn choose<T>(
         &mut self,
         candidate: &Candidate,
-        mut translate: impl AsyncFnMut(Loaded) -> (T, Errors),
+        mut translate: impl AsyncFnMut(Loaded) -> (T, Findings),
     ) -> Result<Choice<T>, Failure> {
-        if !self.is_serving {
-            self.begin(candidate)?;
-        }
-        let before = LazyCell::new(|| self.load());
-        let mut attempt = async |refused: &BTreeMap<Name, String>| {
-            let merged = Merged::new(self, || &*before, candidate, refused);
-            let (translated, errors) = translate(merged.loaded.clone()).await;
-            (merged, translated, errors)
-        };
-        let is_changed = |(kind, key): &Name| {
-            candidate
-                .loaded
-                .objects
-                .get(kind, key)
-                .is_some_and(|now| before.objects.get(kind, key) != Some(now))
-        };
-        let mut refused = BTreeMap::new();
-        let (mut merged, mut translated, mut errors) = attempt(&refused).await;
-        for round in (0..MAX_ROUNDS).take_while(|_| self.is_serving) {
-            let mut new = errors.beyond(&self.faulty);
-            if new.is_empty()
-                || round > 0 && !new.keys().any(|name| !refused.contains_key(name) && is_changed(name))
-            {
-                break;
+        let mut errors = damage::find(self, candidate);
+        let mut held = self.obstacles(&errors)?;
+        if held.is_empty() {
+            let loaded = copies::close(candidate.loaded.clone(), &candidate.copies);
+            let (mut translated, findings) = translate(loaded.clone()).await;
+            errors.extend(&findings.errors);
+            held = self.obstacles(&errors)?;
+            let newly_missing = &findings.missing_targets - &self.missing_targets;
+            if held.is_empty() && self.is_serving && !newly_missing.is_empty() {
+                let (_, before) = translate(self.load(&candidate.loaded)).await;
+                held = self.obstacles(&targets::lost(&newly_missing, &before.plans, &findings.plans))?;
+                (translated, _) = translate(loaded.clone()).await;
             }
-            let suspects =
-                (round == 0).then(|| suspects::between(&before.objects, &candidate.loaded.objects));
-            for suspect in suspects.iter().flatten() {
-                refused.insert(suspect.clone(), String::new());
-                let (.., without_suspect) = attempt(&refused).await;
-                let remaining = without_suspect.beyond(&self.faulty);
-                refused.remove(suspect);
-                if let Some((_, cured)) = new.iter().find(|(name, _)| !remaining.contains_key(name)) {
-                    refused.insert(suspect.clone(), cured.clone());
-                    new = remaining;
-                }
+            if held.is_empty() {
+                self.apply(candidate, &loaded, &errors, findings);
+                return Ok(Choice { loaded, translated, held });
             }
-            refused.extend(new.into_iter().filter(|(name, _)| is_changed(name)));
-            (merged, translated, errors) = attempt(&refused).await;
         }
-        if let Some(fact) = errors.exposure.take() {
-            if !self.is_serving {
-                return Err(Failure::Unreadable(
-                    Message::new(fact).hint("correct the `controller` and `parameters` of that class"),
-                ));
-            }
-            // No single object is to blame, as after renaming a Gateway, so only credentials and addresses change.
-            let mut all = changes(&before.objects, &candidate.loaded.objects);
-            all.retain(|(kind, _)| !["EndpointSlice", "Secret"].contains(kind));
-            refused.extend(all.into_iter().map(|name| (name, fact.clone())));
-            (merged, translated, errors) = attempt(&refused).await;
+        self.held_files = held.iter().filter(|it| it.kind == Held::FILE).map(|it| it.name.clone()).collect();
+        let mut loaded = self.load(&candidate.loaded);
+        for (name, version) in
+            urgent::changes(&loaded, &candidate.loaded, &candidate.copies, &self.held_files)
+        {
+            set(&mut loaded, &name, version.clone());
+            self.overrides.insert(name, version);
         }
-        drop(before);
-        Ok(self.commit(candidate, merged, &errors, translated))
+        let (translated, _) = translate(loaded.clone()).await;
+        Ok(Choice { loaded, translated, held })
     }
 
     /// Returns whether what is served has no stand-ins, and so can be saved.
     pub fn is_good(&self) -> bool {
-        self.closing.is_empty()
+        !self.has_stand_ins
     }
 
-    /// Takes the errors of a first start, which has no earlier versions to serve.
-    fn begin(&mut self, Candidate { loaded, outdated, .. }: &Candidate) -> Result<(), Failure> {
-        if let Some(problem) = &outdated.unreadable {
-            let hint = "it may protect a route, so nothing is served without it: make it readable, or move it out of the folder";
-            return Err(Failure::Unreadable(Message::new(problem).hint(hint)));
+    /// Returns the errors for which a reload waits. A start without a good input cannot wait: it fails or goes on.
+    fn obstacles(&self, errors: &Errors) -> Result<Vec<Held>, Failure> {
+        if !self.is_serving {
+            return errors.fatal().map_or(Ok(Vec::new()), |message| Err(Failure::Unreadable(message)));
         }
-        for rejection in &loaded.rejections {
-            match &rejection.effect {
-                Effect::LeftOut => {}
-                Effect::StandIn(kind, object) => _ = self.closing.insert((kind, object.key())),
-                Effect::FailsIngresses => self.closing.extend(rejection.name.clone()),
-                Effect::UnknownScope => {
-                    let hint = "fix the error, or move the file away. With --state, a restart serves the last good input";
-                    return Err(Failure::Unreadable(
-                        Message::new(input::messages::unknown_scope(&rejection.place)).hint(hint),
-                    ));
-                }
-            }
-        }
-        self.garbled = garbled_files(loaded).cloned().collect();
-        Ok(())
+        let held = errors.beyond(&self.known);
+        let Some((first, file)) = held.first().zip(self.superseded.as_ref()) else { return Ok(held) };
+        let fact = format!("the last good input could not be saved, and {}", first.message);
+        let hint = format!("fix that, or delete `{}` to start without an earlier input", file.display());
+        Err(Failure::Unreadable(Message::new(fact).hint(hint)))
     }
 
-    fn commit<T>(
-        &mut self,
-        candidate: &Candidate,
-        merged: Merged,
-        errors: &Errors,
-        translated: T,
-    ) -> Choice<T> {
-        let Merged { loaded, overrides, held } = merged;
-        if self.is_serving {
-            self.closing.retain(|name| {
-                overrides.get(name).is_some_and(Option::is_some) || loaded.objects.invalid.contains_key(name)
-            });
-        }
-        self.garbled.retain(|file| garbled_files(&loaded).any(|other| other == file));
-        let invalid =
-            loaded.objects.invalid.keys().filter(|(kind, key)| loaded.objects.get(kind, key).is_none());
-        self.faulty = errors.counts();
-        self.faulty.extend(invalid.chain(&self.closing).map(|name| (name.clone(), usize::from(u16::MAX))));
-        self.held_files = held.iter().filter(|it| it.kind == Held::FILE).map(|it| it.name.clone()).collect();
-        self.foreign = loaded.objects.foreign.clone();
-        self.sources = files_with_objects(&loaded).into_iter().cloned().collect();
-        (self.is_serving, self.texts, self.overrides) = (true, candidate.texts.clone(), overrides);
-        Choice { loaded, translated, held }
+    fn apply(&mut self, candidate: &Candidate, loaded: &Loaded, errors: &Errors, findings: Findings) {
+        *self = Self {
+            is_serving: true,
+            texts: candidate.texts.clone(),
+            copies: candidate.copies.clone(),
+            foreign: loaded.objects.foreign.clone(),
+            sources: files_with_objects(loaded).into_iter().cloned().collect(),
+            known: errors.counts(),
+            missing_targets: findings.missing_targets,
+            has_stand_ins: loaded.rejections.iter().any(|it| it.effect != Effect::LeftOut)
+                || candidate.copies.iter().any(copies::is_guard),
+            saved: self.saved,
+            ..Self::default()
+        };
     }
 
-    fn load(&self) -> Loaded {
-        let mut loaded = manifest::load(&self.texts);
+    /// Returns the objects that are served, while the files have those of `now`.
+    fn load(&self, now: &Loaded) -> Loaded {
+        let mut loaded = copies::close(manifest::load(&self.texts), &self.copies);
         self.overrides.iter().for_each(|(name, version)| set(&mut loaded, name, version.clone()));
+        if self.texts.is_empty() {
+            // The state folder has only valid objects of the kinds that are served.
+            loaded.nginx_workloads.clone_from(&now.nginx_workloads);
+            loaded.objects.foreign = self.foreign.clone();
+            loaded.objects.invalid = now.objects.invalid.clone();
+            loaded.objects.invalid.retain(|name, _| errors::is_unreadable(&self.known, name));
+        }
         loaded
     }
-}
-
-/// Returns the objects that came, went or changed.
-fn changes(before: &ObjectSet, now: &ObjectSet) -> BTreeSet<Name> {
-    let all = before.names().into_iter().chain(now.names()).map(|(info, key)| (info.kind, key));
-    all.filter(|(kind, key)| before.get(kind, key) != now.get(kind, key)).collect()
-}
-
-/// Returns the files with an error that hides the kind or the name of an object.
-fn garbled_files(loaded: &Loaded) -> impl Iterator<Item = &String> {
-    loaded.rejections.iter().filter(|it| it.name.is_none()).map(|it| &it.place.source)
 }
 
 fn files_with_objects(loaded: &Loaded) -> BTreeSet<&String> {

@@ -1,6 +1,7 @@
 //! The last good input in the state folder. It has the objects themselves, so a stricter validation of a later release cannot lose one.
 
 use std::collections::BTreeSet;
+use std::hash::{DefaultHasher, Hash, Hasher};
 
 use postern_config::ObjectKey;
 use postern_translate::kinds::{AnyObject, Foreign, KindInfo};
@@ -8,10 +9,13 @@ use postern_translate::manifest::{Loaded, Origin};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::{LastValid, Version};
+use super::errors::{Cause, Known, file};
+use super::{Held, LastValid, Version};
 use crate::standalone::state::{StateError, StateFolder};
 
 const FILE: &str = "input";
+/// The name that the file gets when a later input is served and cannot be saved. Renaming needs no space and no file descriptor.
+const SUPERSEDED: &str = "superseded-input";
 /// In bytes. It is above what the limits on the input permit.
 const MAX_SAVED_INPUT: u64 = 4 << 30;
 
@@ -21,6 +25,7 @@ struct Saved {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     foreign: Vec<SavedForeign>,
     faulty: Vec<Faulty>,
+    /// The files with errors that hide the name of an object. 0.3.0 needs this field, and does not count them in `faulty`.
     garbled: BTreeSet<String>,
     held_files: BTreeSet<String>,
 }
@@ -57,6 +62,8 @@ struct Faulty {
     namespace: String,
     name: String,
     errors: usize,
+    /// 0.3.0 has no such field, and counts [`u16::MAX`] errors for an unreadable object.
+    cause: Option<Cause>,
 }
 
 impl TryFrom<UnparsedObject> for SavedObject {
@@ -69,14 +76,39 @@ impl TryFrom<UnparsedObject> for SavedObject {
     }
 }
 
+impl Faulty {
+    fn into_entry(self) -> Option<((super::Name, Cause), usize)> {
+        let kind = if self.kind == Held::FILE { Held::FILE } else { KindInfo::find(&self.kind)?.kind };
+        let implied = if self.errors == usize::from(u16::MAX) { Cause::Unreadable } else { Cause::Value };
+        Some((
+            ((kind, ObjectKey::new(self.namespace, self.name)), self.cause.unwrap_or(implied)),
+            self.errors,
+        ))
+    }
+}
+
+impl Saved {
+    /// Returns a number that differs if other objects are served, wherever they are defined.
+    fn digest(&self) -> u64 {
+        let mut hasher = DefaultHasher::new();
+        self.objects.iter().for_each(|it| serde_json::to_vec(&it.object).ok().hash(&mut hasher));
+        self.foreign.iter().for_each(|it| it.object.hash(&mut hasher));
+        hasher.finish()
+    }
+}
+
 impl LastValid {
     /// Reads what an earlier process has served, if anything. Fails if the file cannot be opened, or is of a later format.
     pub fn read(folder: &StateFolder) -> Result<Self, StateError> {
-        let Some(Saved { objects, foreign, faulty, garbled, held_files }) =
-            folder.read_up_to(FILE, MAX_SAVED_INPUT)?
-        else {
-            return Ok(Self::default());
-        };
+        if let Some(saved) = folder.read_up_to::<Saved>(FILE, MAX_SAVED_INPUT)? {
+            return Ok(Self { saved: Some(saved.digest()), ..Self::restore(saved) });
+        }
+        let saved = folder.read_up_to(SUPERSEDED, MAX_SAVED_INPUT)?;
+        let superseded = Some(folder.path_of(SUPERSEDED));
+        Ok(saved.map(|saved| Self { superseded, ..Self::restore(saved) }).unwrap_or_default())
+    }
+
+    fn restore(Saved { objects, foreign, faulty, garbled, held_files }: Saved) -> Self {
         let sources = objects.iter().map(|it| it.file.clone()).collect();
         let overrides = objects.into_iter().filter_map(|SavedObject { file, line, kind, object }| {
             Some((
@@ -84,40 +116,53 @@ impl LastValid {
                 Some(Version { origin: Origin { source: file, line }, object }),
             ))
         });
-        let faulty = faulty.into_iter().filter_map(|it| {
-            Some(((KindInfo::find(&it.kind)?.kind, ObjectKey::new(it.namespace, it.name)), it.errors))
-        });
+        let mut known =
+            Known::from_iter(garbled.iter().map(|it| ((file(it), Cause::Unreadable), usize::MAX)));
+        known.extend(faulty.into_iter().filter_map(Faulty::into_entry));
         let foreign = foreign.into_iter().map(|SavedForeign { group, kind, namespace, name, object }| {
             let key = ObjectKey::new(namespace, name);
             Foreign { group, kind, key, origin: None, value: object, flaw: None }.into_entry()
         });
-        Ok(Self {
+        Self {
             is_serving: true,
             foreign: foreign.collect(),
             overrides: overrides.collect(),
             sources,
-            faulty: faulty.collect(),
-            garbled,
+            known,
             held_files,
             ..Self::default()
-        })
+        }
     }
 
-    /// Saves the objects of the last choice, unless it has stand-ins. If that fails, the earlier input is removed: it may lack a guard.
-    pub fn save(&self, loaded: &Loaded, folder: &StateFolder) -> Result<(), StateError> {
-        if !self.is_good() {
-            return Ok(());
+    /// Saves the objects of the last choice, unless it has stand-ins. An earlier input that differs and cannot be replaced is marked
+    /// as superseded, since it may lack a guard.
+    pub fn save(&mut self, loaded: &Loaded, folder: &StateFolder) -> Result<(), StateError> {
+        let saved = self.record(loaded);
+        let digest = Some(saved.digest());
+        let written = if self.is_good() { folder.write(FILE, &saved) } else { Ok(()) };
+        if self.is_good() && written.is_ok() {
+            self.saved = digest;
+            folder.remove(SUPERSEDED);
+        } else if self.saved.is_some() && self.saved != digest {
+            folder.rename(FILE, SUPERSEDED)?;
+            self.saved = None;
         }
+        written
+    }
+
+    fn record(&self, loaded: &Loaded) -> Saved {
         let objects = loaded.origins.iter().filter_map(|((kind, key), origin)| {
             let object = loaded.objects.get(kind, key)?;
             Some(SavedObject { file: origin.source.clone(), line: origin.line, kind: (*kind).into(), object })
         });
-        let faulty = self.faulty.clone().into_iter().map(|((kind, key), errors)| Faulty {
-            kind: kind.into(),
+        let faulty = self.known.iter().map(|(((kind, key), cause), errors)| Faulty {
+            kind: (*kind).into(),
             namespace: key.namespace.clone(),
             name: key.name.clone(),
-            errors,
+            errors: *errors,
+            cause: Some(*cause),
         });
+        let garbled = self.known.keys().filter(|((kind, _), _)| *kind == Held::FILE);
         let foreign = loaded.objects.foreign.values().map(|policy| SavedForeign {
             group: policy.group.clone(),
             kind: policy.kind.clone(),
@@ -125,14 +170,13 @@ impl LastValid {
             name: policy.key.name.clone(),
             object: policy.value.clone(),
         });
-        let saved = Saved {
+        Saved {
             objects: objects.collect(),
             foreign: foreign.collect(),
             faulty: faulty.collect(),
-            garbled: self.garbled.clone(),
+            garbled: garbled.map(|((_, key), _)| key.name.clone()).collect(),
             held_files: self.held_files.clone(),
-        };
-        folder.write(FILE, &saved).inspect_err(|_| folder.remove(FILE))
+        }
     }
 }
 
@@ -158,7 +202,7 @@ mod tests {
             let placement = Placement { reads_ingresses: true, ..Placement::default() };
             let loaded = manifest::load(&[Placed { source, placement }]);
             LastValid::default().save(&loaded, &state).expect("writable");
-            let read = LastValid::read(&state).expect("readable").load();
+            let read = LastValid::read(&state).expect("readable").load(&Loaded::default());
             let is_valid = |origin: &Origin| loaded.rejections.iter().all(|it| it.place != *origin);
             for ((kind, key), origin) in loaded.origins.iter().filter(|(_, origin)| is_valid(origin)) {
                 assert_eq!(read.objects.get(kind, key), loaded.objects.get(kind, key), "{origin}");

@@ -170,6 +170,16 @@ impl StateFolder {
         replace().map_err(|error| StateError::Io("write", path.clone(), error))
     }
 
+    /// Gives a file another name, if it exists.
+    pub fn rename(&self, name: &str, to: &str) -> Result<(), StateError> {
+        match fs::rename(self.path_of(name), self.path_of(to)).and_then(|()| self.handle.sync_all()) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => {
+                Err(StateError::Io("rename", self.path_of(name), error))
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Removes a file that is no longer needed. If it stays, it only takes space.
     pub fn remove(&self, name: &str) {
         let _ = fs::remove_file(self.path_of(name));

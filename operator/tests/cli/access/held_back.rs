@@ -1,4 +1,4 @@
-//! What a running or restarted `postern serve` holds back because of an error, and what still applies.
+//! The errors for which a reload or a restart of `postern serve` waits, and what still applies meanwhile.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -10,7 +10,7 @@ use postern_support::server::{Server, eventually};
 
 use super::mistakes::{ARGUMENTS, POLICY, ROUTE, SITE, serve, statuses};
 
-const KEYS: &str = "authentication: {anyOf: [{apiKey: {secretRefs: [{name: keys}]}}]}
+pub(super) const KEYS: &str = "authentication: {anyOf: [{apiKey: {secretRefs: [{name: keys}]}}]}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: keys}, stringData: {ada: key}}";
 const INGRESSES: &str = "
@@ -31,12 +31,12 @@ spec:
   rules: [{host: shop.test, http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]
 ";
 
-fn route(name: &str, host: &str) -> String {
+pub(super) fn route(name: &str, host: &str) -> String {
     ROUTE.replace("name: admin", &format!("name: {name}")).replace("shop.test", host)
 }
 
 /// Returns the name of the route that takes `/admin` of a host.
-fn taker(web: SocketAddr, host: &str) -> String {
+pub(super) fn taker(web: SocketAddr, host: &str) -> String {
     get(web, host, "/admin", &[]).header("x-postern-route").replace("default/", "").replace(" rule 0", "")
 }
 
@@ -46,7 +46,7 @@ fn block_list(addresses: &str) -> String {
         .replace("allow: [192.0.2.0/24", &format!("deny: [{addresses}"))
 }
 
-fn start(folder: &Folder) -> (Server, SocketAddr) {
+pub(super) fn start(folder: &Folder) -> (Server, SocketAddr) {
     let mut server =
         Server::start_in(&folder.0, ARGUMENTS.into_iter().chain(["--state=state", "--admin=127.0.0.1:0"]));
     let web = server.listener("default/web main");
@@ -70,21 +70,27 @@ fn error_that_only_translation_finds_is_held_back_and_named() {
     let status: serde_json::Value = serde_json::from_str(&page("/status")).expect("JSON");
     assert_eq!(status["heldBack"][0]["name"], "default/office");
 
+    // Each further reload names the error again.
+    server.said.clear();
     folder.write("blog.yaml", route("blog", "blog.test"));
-    eventually("a valid route", || taker(web, "blog.test"), |name| name == "blog");
-    folder.write("block.yaml", block_list("127.0.0.1"));
+    server.says("the reload waits: AccessPolicy default/office has an error");
+    assert_eq!(taker(web, "blog.test"), "open");
+    folder.write("block.yaml", block_list("127.0.0.1") + "  exempt: [{hostnames: [blog.test]}]");
     eventually("the metric", || page("/metrics"), |text| !text.contains("postern_held_back"));
-    assert_eq!(statuses(web), [403; 3]);
+    assert_eq!((statuses(web), taker(web, "blog.test")), ([403, 403, 200], "blog".into()));
 }
 
 #[test]
-fn new_policy_with_an_error_holds_back_only_the_routes_that_could_get_its_requests() {
+fn new_routes_apply_together_with_their_policy() {
     for (right, wrong) in [("allow", "alow"), ("0/24", "7/24")] {
         let (folder, mut server, web) = serve("held-new", "# nothing yet");
         let routes = [ROUTE, &route("wide", "'*.test'"), &route("blog", "blog.example")].concat();
-        folder.write("new.yaml", routes + &POLICY.replace(right, wrong));
-        server.says("HTTPRoute default/wide is new");
-        assert_eq!(["shop.test", "blog.example"].map(|host| taker(web, host)), ["open", "blog"]);
+        folder.write("new.yaml", routes.clone() + &POLICY.replace(right, wrong));
+        server.says("the reload waits: AccessPolicy default/office has an error");
+        assert_eq!(["shop.test", "blog.example"].map(|host| taker(web, host)), ["open", "open"]);
+        folder.write("new.yaml", routes + POLICY);
+        eventually("the routes", || taker(web, "blog.example"), |name| name == "blog");
+        assert_eq!(statuses(web), [403, 200, 200]);
     }
 }
 
@@ -98,7 +104,7 @@ fn guard_stays_until_what_replaces_it_is_valid() {
                 folder.write("admin.yaml", ROUTE.to_owned() + &"#\n".repeat(9));
                 folder.write("next.yaml", POLICY.replace("office", "next").replace(right, wrong));
             });
-            server.says("still using");
+            server.says("the reload waits");
             assert_eq!(statuses(web), [expected, 200, 200], "{wrong}");
         }
     }
@@ -112,7 +118,7 @@ fn stand_in_of_the_first_start_outlasts_reloads_until_its_error_is_fixed() {
     eventually("a valid route", || taker(web, "blog.test"), |name| name == "blog");
     assert_eq!(statuses(web), [500, 200, 200]);
     folder.write("admin.yaml", [ROUTE, &POLICY.replace("24]", "24")].concat());
-    server.says("still using its last good version");
+    server.says("the reload waits");
     assert_eq!(statuses(web), [500, 200, 200]);
     folder.write("admin.yaml", [ROUTE, POLICY].concat());
     eventually("the policy", || statuses(web), |now| *now == [403, 200, 200]);
@@ -164,6 +170,8 @@ fn stray_files_change_no_response_and_hold_nothing_back() {
     let strays = include_str!("strays.txt").split("\n==> ").skip(1);
     let strays = Vec::from_iter(strays.map(|file| file.split_once('\n').expect("a path and a text")));
     assert!(strays.len() > 30);
+    // These are objects of our kinds with errors. A reload waits for them, and a start leaves them out.
+    let invalid = ["secret.sops.yaml", "other-class.yaml", "skeleton.yaml"];
     let ingress = "{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {name: wiki}, spec: {rules: [{host: wiki.test,
         http: {paths: [{path: /, pathType: Prefix, backend: {service: {name: app, port: {number: 80}}}}]}}]}}";
     for flags in [&[][..], &["--ingress", "--ingress-annotations", "--ingress-gateway=default/web"]] {
@@ -179,9 +187,14 @@ fn stray_files_change_no_response_and_hold_nothing_back() {
             let name = format!("new{index}");
             folder.write(path, text);
             folder.write("new.yaml", route(&name, "new.test"));
+            assert_eq!(responses(start().listener("default/web main")), expected, "a start with {path}");
+            if invalid.contains(path) {
+                running.says(&format!("has an error at ./{path}:"));
+                assert_eq!(responses(web), expected, "a reload that waits for {path}");
+                folder.write(path, "# Nothing is left.");
+            }
             eventually(path, || taker(web, "new.test"), |now| *now == name);
             assert_eq!(responses(web), expected, "a reload with {path}");
-            assert_eq!(responses(start().listener("default/web main")), expected, "a start with {path}");
         }
     }
 }
@@ -194,7 +207,7 @@ fn route_takes_no_further_requests_while_its_new_guard_waits() {
             folder.write("site.yaml", [SITE, &policy].join("---"));
             folder.write("admin.yaml", ROUTE);
         });
-        server.says("HTTPRoute default/admin has changed");
+        server.says("the reload waits");
         assert_eq!(taker(web, "shop.test"), "open");
     }
 }
@@ -212,9 +225,19 @@ fn error_in_a_gateway_or_in_what_it_uses_changes_no_response() {
             "Gateway default/web has an error",
         ),
         (&faulty, "protocol: HTTP}", "protocol: HTPP}", "Gateway default/web has an error"),
-        (&site, "{name: web}", "{name: renamed}", "Gateway default/web is gone"),
-        (&site, "{ada: key}", "{ada: key, bob: ''}", "Secret default/keys has an error"),
-        (&site, "hsts: 'true'", "force-ssl-redirect: 'yes'", "ConfigMap default/nginx has an error"),
+        (
+            &site,
+            "{name: web}",
+            "{name: renamed}",
+            "the reload waits: the class of Ingress default/shop names no Gateway",
+        ),
+        (&site, "{ada: key}", "{ada: [key]}", "Secret default/keys has an error"),
+        (
+            &site,
+            "hsts: 'true'",
+            "force-ssl-redirect: 'yes'",
+            "the reload waits: Ingress default/shop has an error",
+        ),
     ] {
         let folder = Folder::with("held-gateway", &[("site.yaml", site)]);
         let flags = ["--ingress", "--ingress-annotations", "--ingress-config-map=default/nginx"];
@@ -241,28 +264,6 @@ fn changed_key_stops_working_beside_an_invalid_one() {
 }
 
 #[test]
-fn broken_policy_of_a_gateway_keeps_only_the_policies_below_that_gateway() {
-    let gateway =
-        SITE.split("---").next().expect("a document").replace("{name: web}", "{name: edge, namespace: edge}");
-    let gateway = gateway.replace("port: 80,", "port: 81, allowedRoutes: {namespaces: {from: All}},");
-    let broken = block_list("192.0.2.7/24").replace("default", "edge").replace("web", "edge");
-    for (parents, expected) in [("", 200), ("{name: edge, namespace: edge}, ", 403)] {
-        let route = ROUTE.replace("parentRefs: [", &format!("parentRefs: [{parents}"));
-        let files =
-            [("site.yaml", SITE), ("edge.yaml", &gateway), ("route.yaml", &route), ("own.yaml", POLICY)];
-        let folder = Folder::with("held-gateways", &files);
-        let mut server = Server::start_in(&folder.0, ARGUMENTS.into_iter().chain(["--bind=81=127.0.0.1:0"]));
-        let web = server.listener("default/web main");
-        server.paused(|| {
-            folder.write("broken.yaml", &broken);
-            fs::remove_file(folder.0.join("own.yaml")).expect("removable");
-        });
-        server.says(if expected == 403 { "default/office is gone" } else { "edge/office is new" });
-        eventually("the status", || statuses(web), |now| *now == [expected, 200, 200]);
-    }
-}
-
-#[test]
 fn lint_fails_for_a_copy_that_replaces_a_protected_ingress() {
     let open = INGRESSES.replace("nginx.ingress.kubernetes.io/whitelist-source-range", "note");
     for (first, fails) in [(INGRESSES, true), (&open, false)] {
@@ -274,15 +275,15 @@ fn lint_fails_for_a_copy_that_replaces_a_protected_ingress() {
 }
 
 #[test]
-fn edits_of_other_routes_apply_beside_a_broken_policy() {
-    let (folder, mut server, web) = serve("held-neighbor", &[ROUTE, POLICY].concat());
-    folder.write("blog.yaml", route("blog", "blog.test"));
+fn error_that_the_served_input_has_blocks_no_edit_but_a_further_one_does() {
+    let faulty = route("faulty", "faulty.test").replace("timeouts", "timeuots");
+    let nameless = "{apiVersion: v1, kind: Service, metadata: {namespace: default}}\n---\n";
+    let (folder, mut server, web) = serve("held-known", &[&faulty, nameless].concat());
+    folder.write("admin.yaml", [&route("blog", "blog.test"), &faulty, nameless].concat());
     eventually("the route", || taker(web, "blog.test"), |name| name == "blog");
-    folder.write("admin.yaml", [ROUTE, &POLICY.replace("24]", "24")].concat());
-    server.says("still using");
-    folder.write("blog.yaml", route("blog", "news.test"));
-    eventually("its edit", || taker(web, "news.test"), |name| name == "blog");
-    assert_eq!(statuses(web), [403, 200, 200]);
+    folder.write("admin.yaml", [&route("blog", "news.test"), &faulty, nameless, nameless].concat());
+    server.says("the reload waits: a document has an error at ./admin.yaml:");
+    assert_eq!(["blog.test", "news.test"].map(|host| taker(web, host)), ["blog", "open"]);
 }
 
 #[test]

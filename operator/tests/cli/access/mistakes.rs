@@ -185,13 +185,16 @@ fn reload_keeps_the_gateway_route_and_limit_that_get_an_error() {
     let (folder, mut server, web) = serve("mistaken-reload", &good);
     assert_eq!(statuses(web), [200, 200, 200]);
     folder.write("site.yaml", SITE.replace("listeners", "listener").replace("backendRefs", "backendRef"));
-    server.says("Gateway default/web has an error: still using its last valid version");
+    server.says("the reload waits: Gateway default/web has an error at ./site.yaml:");
     // The objects also outlast further reloads.
     folder.write("admin.yaml", good.replace("1h", "hour"));
     server.says("RateLimitPolicy default/once has an error");
     assert_eq!(statuses(web), [429, 200, 200]);
-    folder.write("admin.yaml", good.replace("client.address", "client.adress"));
-    server.says("last valid version. If it were applied: `limits[0]` is invalid");
+    server.paused(|| {
+        folder.write("site.yaml", SITE);
+        folder.write("admin.yaml", good.replace("client.address", "client.adress"));
+    });
+    server.says("the reload waits: RateLimitPolicy default/once has an error: `limits[0]` is invalid");
     assert_eq!(statuses(web), [429, 200, 200]);
 }
 
@@ -335,7 +338,7 @@ fn reloads_of_annotated_ingresses_keep_guards_and_report_their_loss() {
     folder.write("shop.yaml", admin.clone() + &open);
     eventually("the guard", || statuses(web), |now| *now == [403, 200, 200]);
     folder.write("shop.yaml", admin.replace("80", "[]") + &open);
-    server.says("still using its last valid version");
+    server.says("the reload waits: Ingress default/admin has an error");
     stays_protected(web, 100);
     folder.write("shop.yaml", open);
     server.says("AccessPolicy default/ingress:admin::access no longer protects shop.test:80/admin");
@@ -349,7 +352,7 @@ fn policy_that_moves_into_a_broken_file_stays_in_force() {
         folder.write("site.yaml", [SITE, "---", &POLICY.replace("]}", "}")].concat());
         folder.write("admin.yaml", ROUTE);
     });
-    server.says("AccessPolicy default/office is gone");
+    server.says("the reload waits");
     stays_protected(web, 100);
 }
 
@@ -360,7 +363,7 @@ fn new_route_waits_for_a_file_that_cannot_be_read() {
         folder.write("policy.yaml", "\0");
         folder.write("admin.yaml", ROUTE);
     });
-    server.says("HTTPRoute default/admin is new");
+    server.says("the reload waits: cannot read `./policy.yaml`");
     assert_eq!(get(web, "shop.test", "/admin", &[]).header("x-postern-route"), "default/open rule 0");
     folder.write("policy.yaml", POLICY);
     eventually("the route with its policy", || statuses(web), |now| *now == [403, 200, 200]);
@@ -407,7 +410,7 @@ fn mistake_in_the_edit_that_renames_a_protected_route_opens_nothing() {
                 folder.write(name, text.replace("name: admin", "name: staff").replace(right, wrong));
             }
         });
-        server.says("still using");
+        server.says("the reload waits");
         stays_protected(web, 200);
     }
 }
@@ -443,7 +446,7 @@ fn new_modification_time_does_not_count_as_an_unfinished_write() {
     let (folder, _server, web) = serve("touched", &[ROUTE, POLICY].concat());
     let file = File::open(folder.0.join("admin.yaml")).expect("readable");
     file.set_modified(SystemTime::now()).expect("the time can be set");
-    // New routes wait while a file with a guard is being written.
+    // A reload waits while a file is being written.
     folder.write(
         "blog.yaml",
         ROUTE.replace("name: admin", "name: blog").replace("shop.test", "blog.test").replace("app", "none"),

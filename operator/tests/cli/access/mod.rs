@@ -11,6 +11,7 @@ mod mistakes;
 mod openings;
 mod private;
 mod recipes;
+mod reloads;
 mod tokens;
 mod verdicts;
 mod warnings;

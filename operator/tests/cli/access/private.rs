@@ -29,7 +29,7 @@ fn guard_of_another_implementation_closes_its_route_until_a_valid_policy_replace
     assert_eq!(statuses(web), [500, 200, 200]);
 
     folder.write("login.yaml", POLICY.replace("allow", "alow"));
-    server.says("AccessPolicy default/office is new");
+    server.says("the reload waits: AccessPolicy default/office has an error");
     assert_eq!(statuses(web), [500, 200, 200]);
     drop(server);
     let (_server, web) = start();

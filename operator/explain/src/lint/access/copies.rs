@@ -1,4 +1,4 @@
-//! Guards and protected routes that another definition with the same name replaces.
+//! Guards, their Secrets and protected routes that another definition with the same name replaces.
 
 use std::path::Path;
 
@@ -12,12 +12,12 @@ use crate::lint::{Finding, FindingKind, Linted};
 /// Finds differing definitions in one folder. Other folders, and other readings of the same lines, can be for other clusters.
 pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for Duplicate { kind, key, kept, replaced, lost } in &linted.input.duplicates {
+    for copy @ Duplicate { kind, key, kept, replaced, lost } in &linted.input.duplicates {
         if kept != replaced
             && Path::new(&kept.source).parent() == Path::new(&replaced.source).parent()
-            && lost
-                .as_ref()
-                .is_some_and(|lost| GUARD_KINDS.contains(kind) || is_protected_route(linted, lost))
+            && lost.as_ref().is_some_and(|lost| {
+                GUARD_KINDS.contains(kind) || copy.has_credentials() || is_protected_route(linted, lost)
+            })
         {
             let fact = format!(
                 "it replaces a different definition at {replaced}, whose requests can lose their protection"

@@ -1,0 +1,54 @@
+//! Objects that have different definitions below one `-f`. Their order is that of file names, which nobody means as a choice.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use postern_translate::kinds::Invalid;
+use postern_translate::manifest::{Duplicate, Loaded, Origin};
+use postern_translate::unread::{self, GUARD_KINDS};
+
+use super::{Version, set};
+use crate::input::source::Argument;
+
+/// Finds them. A later argument may replace the objects of an earlier one, and so settles their conflicts too.
+pub fn find(arguments: &[Argument], loaded: &Loaded) -> Vec<Duplicate> {
+    let mut copies = Vec::from_iter(loaded.duplicates.iter().filter(|it| it.lost.is_some()).cloned());
+    if !copies.is_empty() {
+        let files = arguments.iter().enumerate();
+        let files = files.flat_map(|(index, it)| it.files.iter().map(move |file| (&*file.path, index)));
+        let indexes = BTreeMap::from_iter(files);
+        let index = |origin: &Origin| indexes.get(Path::new(&origin.source));
+        copies.retain(|Duplicate { kind, key, kept, replaced, .. }| {
+            let last = loaded.origins.get(&(*kind, key.clone())).and_then(index);
+            index(kept) == last && index(replaced) == last
+        });
+    }
+    copies
+}
+
+pub(super) fn is_guard(copy: &Duplicate) -> bool {
+    GUARD_KINDS.contains(&copy.kind)
+}
+
+/// Lets the targets of all definitions of a guard refuse requests, and leaves out Secrets with credentials, which does the same for
+/// their guards. Of other objects, the last definition counts.
+pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
+    for (index, copy @ Duplicate { kind, key, kept, replaced, lost }) in copies.iter().enumerate() {
+        let name = (*kind, key.clone());
+        if is_guard(copy) {
+            let why = format!("it has different definitions at {replaced} and {kept}: rename or delete one");
+            for (object, origin, index) in
+                [(loaded.objects.get(kind, key), kept, None), (lost.clone(), replaced, Some(index))]
+            {
+                let Some(object) = object.and_then(|it| unread::ambiguous(kind, &it, &why, index)) else {
+                    continue;
+                };
+                set(&mut loaded, &(*kind, object.key()), Some(Version { origin: origin.clone(), object }));
+            }
+        } else if copy.has_credentials() {
+            set(&mut loaded, &name, None);
+            loaded.objects.invalid.insert(name, Invalid::InFile(format!("{kept}, a second definition")));
+        }
+    }
+    loaded
+}

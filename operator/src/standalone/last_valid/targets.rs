@@ -1,0 +1,72 @@
+//! Finds the guards that miss their targets, and so protect other requests than their authors mean.
+
+use std::collections::BTreeSet;
+
+use postern_config::{ObjectKey, SharedMap};
+use postern_explain::describe::shields;
+use postern_translate::Plan;
+use postern_translate::api::{GuardMode, PolicyTargetReference};
+use postern_translate::kinds::{KindInfo, ObjectSet};
+
+use super::Name;
+use super::errors::{Cause, Errors, label};
+
+type Plans = SharedMap<ObjectKey, Plan>;
+
+/// Returns each guard that is enforced, with each target that it names.
+fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Name, &PolicyTargetReference)> {
+    let access = objects.access_policies.iter();
+    let access = access.map(|(key, it)| ("AccessPolicy", key, &it.spec.mode, &it.spec.target_refs));
+    let limits = objects.rate_limit_policies.iter();
+    let limits = limits.map(|(key, it)| ("RateLimitPolicy", key, &it.spec.mode, &it.spec.target_refs));
+    let enforced = access.chain(limits).filter(|(_, _, mode, _)| **mode != Some(GuardMode::Audit));
+    enforced.flat_map(|(kind, key, _, all)| {
+        all.iter().filter_map(move |it| {
+            let target = (KindInfo::find(&it.kind)?.kind, ObjectKey::new(&key.namespace, &it.name));
+            Some(((kind, key.clone()), target, it))
+        })
+    })
+}
+
+/// Adds an error for each guard that covers a whole Gateway because the listener that it names does not exist.
+pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Errors) {
+    for (guard, (kind, key), reference) in references(objects) {
+        let gateway = objects.gateways.get(&key).filter(|_| kind == "Gateway" && plans.contains_key(&key));
+        let Some((gateway, section)) = gateway.zip(reference.section()) else { continue };
+        if gateway.spec.listeners.iter().all(|listener| listener.name != section) {
+            let sentence = format!(
+                "{} would cover all of Gateway {key}, which has no listener named `{section}`",
+                label(&guard)
+            );
+            errors.add_fatal(guard, sentence, "correct its `sectionName`, or add the listener");
+        }
+    }
+}
+
+/// Returns each guard with each of its targets that does not exist.
+pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(Name, Name)> {
+    let all = references(objects).map(|(guard, target, _)| (guard, target));
+    all.filter(|(_, (kind, key))| objects.get(kind, key).is_none()).collect()
+}
+
+/// Returns an error for each guard with a `missing` target, if requests that it protects `before` are `now` served without it.
+pub(super) fn lost(missing: &BTreeSet<(Name, Name)>, before: &Plans, now: &Plans) -> Errors {
+    let mut errors = Errors::default();
+    for (gateway, old) in before {
+        // A Gateway that is gone may have been renamed.
+        let is_successor =
+            |other: &ObjectKey| other == gateway || !now.contains_key(gateway) && !before.contains_key(other);
+        for (_, new) in now.iter().filter(|(other, _)| is_successor(other)) {
+            let is_lifted = shields::lifted_guards(&old.config, &new.config);
+            for (guard, target) in missing.iter().filter(|((kind, key), _)| is_lifted(kind, key)) {
+                let sentence = format!(
+                    "{} has lost its target {}, and its requests would be served without it: correct the target, or remove it",
+                    label(guard),
+                    label(target)
+                );
+                errors.add(guard.clone(), Cause::Unsafe, 1, sentence);
+            }
+        }
+    }
+    errors
+}
