@@ -202,10 +202,13 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
     if is_ready {
         systemd::notify("READY=1");
     }
+    let mut has_failed = false;
     loop {
         tokio::select! {
             Some(Ok(changed)) = changes.recv() => {
-                let Ok(reloaded) = reloader.reload(changed).await.map_err(|failure| failure.report()) else { continue };
+                let reloaded = reloader.reload(changed).await.map_err(|failure| failure.report());
+                has_failed = reloaded.is_err();
+                let Ok(reloaded) = reloaded else { continue };
                 is_unsaved = save(&mut reloader);
                 if !reloaded.fails_everywhere && !std::mem::replace(&mut is_ready, true) {
                     systemd::notify("READY=1");
@@ -214,7 +217,10 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
                     page.show(reloaded.served);
                 }
             },
-            () = tokio::time::sleep(POLL_INTERVAL), if is_unsaved => is_unsaved = save(&mut reloader),
+            () = tokio::time::sleep(POLL_INTERVAL), if is_unsaved || has_failed => match std::mem::take(&mut has_failed) {
+                true => trigger.reload(),
+                false => is_unsaved = save(&mut reloader),
+            },
             () = stop.recv() => break,
         }
     }

@@ -19,7 +19,7 @@ pub mod secret_files;
 pub mod slices;
 pub mod source;
 pub mod test_files;
-mod text;
+pub mod text;
 
 use std::collections::BTreeSet;
 

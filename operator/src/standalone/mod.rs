@@ -14,7 +14,6 @@ mod listeners;
 pub mod metrics;
 mod missing;
 mod platform;
-mod polled;
 mod raw_targets;
 mod reach;
 pub mod reload;

@@ -11,6 +11,8 @@ mod mistakes;
 mod openings;
 mod private;
 mod recipes;
+#[cfg(target_os = "linux")]
+mod recovery;
 mod reloads;
 mod tokens;
 mod verdicts;

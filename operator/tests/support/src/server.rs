@@ -106,6 +106,21 @@ impl Server {
         signal(&self.child, "CONT");
     }
 
+    /// Runs `during` while the process has a soft limit, which is written as for `prlimit`: `nofile=3`.
+    pub fn limited(&mut self, limit: &str, during: impl FnOnce(&mut Self)) {
+        let (resource, _) = limit.split_once('=').expect("a name and a value");
+        let prlimit = |id: u32, arguments: &str| {
+            let output = Command::new("prlimit").args(format!("--pid {id} {arguments}").split(' ')).output();
+            let output = output.expect("util-linux is installed");
+            assert!(output.status.success(), "{output:?}");
+            String::from_utf8_lossy(&output.stdout).trim().to_owned()
+        };
+        let before = prlimit(self.child.id(), &format!("--{resource} --output SOFT --noheadings"));
+        prlimit(self.child.id(), &format!("--{limit}:"));
+        during(self);
+        prlimit(self.child.id(), &format!("--{resource}={before}:"));
+    }
+
     /// Sends SIGTERM.
     pub fn terminate(&self) {
         terminate(&self.child);

@@ -1,4 +1,7 @@
-//! Watches folders, and debounces events.
+//! Polls all files that are followed. Events only wake the poller earlier, and tell which files are being written: none comes when
+//! a link or a folder further up is replaced, or when a file is written through another name or on another machine.
+
+mod stamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
@@ -10,16 +13,15 @@ use std::time::{Duration, Instant};
 use notify::event::{AccessKind, AccessMode, ModifyKind};
 use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher};
 
+pub use self::stamps::{Stamps, still_open};
 use super::platform::{REPORTS_CLOSES, find_written, mounted_files};
 
 /// Editors and ConfigMap mounts change files in several steps: events this close together are one change.
 const DEBOUNCE: Duration = Duration::from_millis(50);
 /// The longest that a steady stream of events can delay a reload.
 const MAX_DELAY: Duration = Duration::from_secs(1);
-/// How often to look for changes if the system refuses a watch.
+/// How often to look for changes, and to repeat a read or a write that has failed.
 pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// How often to look for changes that cause no event.
-const IDENTITY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How long a file has to stay the same before it is read, if no event tells when its writer has finished.
 pub const QUIET_TIME: Duration = Duration::from_millis(200);
@@ -67,28 +69,18 @@ impl Trigger {
     }
 }
 
-/// One version of a file or folder.
-#[derive(Clone, Copy, Eq, PartialEq)]
-struct Identity {
-    device: u64,
-    inode: u64,
-    size: u64,
-    changed: (i64, i64),
-}
-
-/// A watch that ends when it is dropped. Folders that the system does not watch are polled.
+/// A watch that ends when it is dropped.
 pub struct FileWatcher {
     watcher: notify::Result<RecommendedWatcher>,
     events: Receiver<()>,
     /// Keeps the channel open if there is no watcher.
     sender: SyncSender<()>,
     trigger: Trigger,
-    /// The folders and files before they were read. No event comes when a link or a folder further up is replaced, or when a file is
-    /// written through another name or on another machine.
-    identities: BTreeMap<PathBuf, Option<Identity>>,
+    /// The folders and files before they were read.
+    stamps: Stamps,
     /// The files among them.
     files: BTreeSet<PathBuf>,
-    /// Why folders are polled.
+    /// Why not all folders are watched.
     problem: Option<String>,
     /// The files that were written to and not yet closed.
     open: Arc<Mutex<BTreeSet<PathBuf>>>,
@@ -114,7 +106,7 @@ impl FileWatcher {
             events,
             sender,
             trigger: Trigger::default(),
-            identities: BTreeMap::new(),
+            stamps: Stamps::default(),
             files: BTreeSet::new(),
             problem: None,
             open,
@@ -142,8 +134,7 @@ impl FileWatcher {
 
     /// Watches these folders, without those below them. A folder that was replaced since the last call is watched again.
     pub fn watch(&mut self, folders: &BTreeSet<PathBuf>) {
-        self.identities =
-            folders.iter().chain(&self.files).map(|path| (path.clone(), identity(path))).collect();
+        self.stamps = Stamps::of(folders.iter().chain(&self.files).cloned());
         let problem = match &mut self.watcher {
             Ok(watcher) => {
                 let refused = |folder: &PathBuf| {
@@ -151,25 +142,27 @@ impl FileWatcher {
                     folder.exists().then(|| error.to_string())
                 };
                 // The events of a mounted or hard-linked file go to the folder through which it is written.
-                let linked = self.files.iter().filter(|file| file.metadata().is_ok_and(|it| it.nlink() > 1));
+                let is_linked =
+                    |file: &&PathBuf| file.metadata().is_ok_and(|it| it.is_file() && it.nlink() > 1);
+                let linked = self.files.iter().filter(is_linked);
                 folders.iter().chain(&mounted_files(folders)).chain(linked).find_map(refused)
             }
             Err(error) => Some(error.to_string()),
         };
-        let seconds = POLL_INTERVAL.as_secs();
-        self.problem = problem
-            .map(|error| format!("cannot watch all files, so they are read every {seconds} s: {error}"));
+        self.problem = problem.map(|error| {
+            format!("cannot watch all files, so one may be read before it is complete: {error}")
+        });
     }
 
     /// Also compares these files, which have just been read. A new one counts as changed, since it may have changed since then.
     pub fn compare(&mut self, files: BTreeSet<PathBuf>) {
-        self.identities.extend(files.difference(&self.files).map(|path| (path.clone(), None)));
+        self.stamps.0.extend(files.difference(&self.files).map(|path| (path.clone(), None)));
         self.files = files;
     }
 
     /// Returns whether a folder or file differs from what it was at the last [`Self::watch`].
     pub fn has_difference(&self) -> bool {
-        self.identities.iter().any(|(path, known)| identity(path) != *known)
+        self.stamps.is_stale()
     }
 
     /// Returns a message if not all folders are watched.
@@ -177,19 +170,14 @@ impl FileWatcher {
         self.problem.as_ref()
     }
 
-    /// Blocks until there may be a change, and then until no event has come for the debounce interval. `is_stale` is asked
-    /// regularly about files that are not watched. Returns what the trigger has asked for.
-    pub fn wait(&self, is_stale: &dyn Fn() -> bool) -> Option<Demand> {
+    /// Blocks until there may be a change, and then until no event has come for the debounce interval. If the last read `has_failed`,
+    /// it returns in time to repeat that. Returns what the trigger has asked for.
+    pub fn wait(&self, has_failed: bool) -> Option<Demand> {
         let is_asked = || self.trigger.pending().demand.is_some();
-        let began = Instant::now();
         // The sender is kept, so that an error is a timeout.
-        while !is_asked() && self.events.recv_timeout(IDENTITY_INTERVAL).is_err() {
-            let is_due = self.problem.is_some() && began.elapsed() >= POLL_INTERVAL;
-            if self.has_difference() {
+        while !is_asked() && self.events.recv_timeout(POLL_INTERVAL).is_err() {
+            if has_failed || self.has_difference() {
                 self.await_quiet();
-                break;
-            }
-            if is_due || is_stale() {
                 break;
             }
         }
@@ -200,10 +188,11 @@ impl FileWatcher {
 
     /// Waits until the files that have been read before stop changing.
     fn await_quiet(&self) {
-        let known = || self.identities.iter().filter(|(_, known)| known.is_some());
-        let read = || Vec::from_iter(known().map(|(path, _)| identity(path)));
-        let (end, mut last) = (Instant::now() + MAX_DELAY, Vec::from_iter(known().map(|(_, known)| *known)));
-        while std::mem::replace(&mut last, read()) != last && Instant::now() < end {
+        let mut last = Stamps(self.stamps.0.clone());
+        last.0.retain(|_, stamp| stamp.is_some());
+        let end = Instant::now() + MAX_DELAY;
+        while last.is_stale() && Instant::now() < end {
+            last = Stamps::of(last.0.into_keys());
             std::thread::sleep(QUIET_TIME);
         }
     }
@@ -239,10 +228,4 @@ fn follow_writers(open: &mut BTreeSet<PathBuf>, closed: &mut BTreeMap<PathBuf, u
 /// the processes of the same user.
 pub fn has_writer(path: &Path) -> bool {
     find_written([path].into_iter()).is_some()
-}
-
-fn identity(path: &Path) -> Option<Identity> {
-    let file = path.metadata().ok()?;
-    let changed = (file.ctime(), file.ctime_nsec());
-    Some(Identity { device: file.dev(), inode: file.ino(), size: file.len(), changed })
 }

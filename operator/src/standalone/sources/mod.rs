@@ -1,5 +1,8 @@
 //! Follows the input files of `serve`, `ui` and `status --watch`, and keeps the last good version of a broken file.
 
+mod build;
+mod options;
+
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
@@ -12,14 +15,16 @@ use postern_explain::gaps::Gap;
 use postern_translate::manifest::{self, Cache, Loaded, ManifestError};
 use tokio::sync::mpsc::{Receiver, channel};
 
+use self::build::Build;
+use self::options::OptionFiles;
 use super::last_valid::{Candidate, Held, copies};
-use super::platform::{REPORTS_CLOSES, written_files};
-use super::polled::{Build, OptionFiles};
+use super::platform::REPORTS_CLOSES;
 use super::texts::{Chosen, LastTexts, fallback_message};
-use super::watch::{self, Demand, FileWatcher, SETTLING_TIME, Trigger};
+use super::watch::{self, Demand, FileWatcher, QUIET_TIME, SETTLING_TIME, Trigger};
 use crate::input::options::Options;
 use crate::input::repository::{Purpose, Reading, Texts};
 use crate::input::source::{self, Argument, Files, InputFile, Kind};
+use crate::input::text::ENCRYPTED;
 use crate::input::{self, kustomize, test_files};
 use crate::output;
 use crate::output::failure::Failure;
@@ -109,10 +114,9 @@ impl Follower {
     fn compare_files(&mut self) {
         let arguments = self.versions.iter().flat_map(|version| &version.arguments);
         let files = arguments.filter(|argument| !argument.is_stream).flat_map(|argument| &argument.files);
-        let files = BTreeSet::from_iter(files.map(|file| file.path.clone()));
-        let of_secrets = self.options.secret.iter().map(|file| &file.path);
-        let of_variables = self.options.var_file.iter().map(|file| &file.path);
-        for path in files.iter().chain(of_secrets).chain(of_variables) {
+        let mut files =
+            BTreeSet::from_iter(files.map(|file| &file.path).chain(options::paths(&self.options)).cloned());
+        for path in &files {
             if is_orphan(path) && self.orphans.insert(path.clone()) {
                 Notice::warning(format!(
                     "`{}` is mounted from a file that was replaced, so its edits do not arrive",
@@ -122,6 +126,8 @@ impl Follower {
                 .print();
             }
         }
+        let builds = self.versions.iter().flat_map(|version| version.builds.values());
+        files.extend(builds.flat_map(|build| build.inputs().paths()).cloned());
         self.watcher.compare(files);
     }
 
@@ -156,11 +162,9 @@ impl Follower {
     /// Returns `false` if only the trigger has ended the wait.
     pub fn wait(&mut self) -> bool {
         loop {
-            let demand = self.watcher.wait(&|| {
-                self.option_files.is_stale()
-                    || (!REPORTS_CLOSES && !self.open.is_empty())
-                    || self.versions.iter().flat_map(|version| version.builds.values()).any(Build::is_stale)
-            });
+            let has_failed =
+                !self.option_files.problems.is_empty() || self.versions.iter().any(Sources::has_failed);
+            let demand = self.watcher.wait(has_failed);
             let (was_open, mut has_changed) = (self.open.clone(), self.look(demand == Some(Demand::Rebuild)));
             if self.purpose == Purpose::Serving {
                 has_changed |= self.settle(|version| version.last.has_shrunk(version.input_files()));
@@ -178,25 +182,24 @@ impl Follower {
         let (began, mut has_changed) = (Instant::now(), false);
         let mut last_change = began;
         loop {
-            let is_waiting =
-                self.versions.iter().any(&is_unfinished) && last_change.elapsed() < SETTLING_TIME;
+            let is_blind = !REPORTS_CLOSES || self.watcher.problem().is_some();
+            let is_waiting = self.versions.iter().any(&is_unfinished)
+                && last_change.elapsed() < SETTLING_TIME
+                || is_blind && last_change.elapsed() < QUIET_TIME;
             // The event of a write arrives a moment after its data can be read.
             let has_event = self.watcher.has_event_within(EVENT_DELAY);
-            let files = || self.versions.iter().flat_map(Sources::input_files);
-            let open = if REPORTS_CLOSES {
-                self.watcher.open_files()
-            } else {
-                written_files(files().map(|file| file.path.as_path()))
-            };
-            self.open = files()
+            let open = self.watcher.open_files();
+            self.open = self
+                .versions
+                .iter()
+                .flat_map(Sources::input_files)
                 .filter(|_| !open.is_empty())
                 .filter_map(|file| file.path.canonicalize().ok())
                 .filter(|path| open.contains(path))
                 .collect();
             // A file that was closed in between has to be read once more.
             let has_event = has_event || self.watcher.has_event_within(Duration::ZERO);
-            let is_blind = !REPORTS_CLOSES || self.watcher.problem().is_some();
-            if (has_event || is_blind || self.watcher.has_difference()) && self.look(false) {
+            if (has_event || self.watcher.has_difference()) && self.look(false) {
                 (has_changed, last_change) = (true, Instant::now());
             } else if !is_waiting {
                 return has_changed;
@@ -219,7 +222,7 @@ impl Follower {
         self.read(false)
     }
 
-    /// Does the same. With `is_forced`, it does not rely on the metadata of polled files.
+    /// Does the same. With `is_forced`, Kustomize runs although its inputs seem unchanged.
     fn read(&mut self, is_forced: bool) -> bool {
         let mut has_changed = self.option_files.reread(&mut self.options, is_forced);
         for version in &mut self.versions {
@@ -272,7 +275,7 @@ impl Follower {
         self.cache.borrow_mut().sweep();
         let is_open = |path: &Path| path.canonicalize().is_ok_and(|path| self.open.contains(&path));
         let mut chosen = Vec::from_iter(self.versions.iter().map(|version| version.choose(is_open)));
-        chosen.iter_mut().for_each(|it| it.outdated.files.extend(self.option_files.problems(&self.options)));
+        chosen.iter_mut().for_each(|it| it.outdated.files.extend(self.option_files.problems.clone()));
         chosen
     }
 
@@ -308,7 +311,14 @@ impl Sources {
         for Argument { path, files, .. } in
             arguments.iter_mut().filter(|argument| argument.kind == Kind::Built)
         {
-            while purpose == Purpose::Serving && builds.get(path.as_path()).is_some_and(Build::is_stale) {
+            if let Some((build, Err(why))) =
+                builds.get_mut(path.as_path()).zip(files.first().map(|it| &it.text))
+            {
+                build.fail(why);
+            }
+            while purpose == Purpose::Serving
+                && builds.get(path.as_path()).is_some_and(|it| it.inputs().is_stale())
+            {
                 builds.insert(path.clone(), prepare(path));
                 *files = vec![kustomize::build(path).map_err(Failure::Unreadable)?];
             }
@@ -347,6 +357,14 @@ impl Sources {
         has_changed |= missing != self.missing;
         self.missing = missing;
         has_changed
+    }
+
+    /// Returns whether a read has failed. Its cause may pass without any change of a file, as a lack of file descriptors does.
+    fn has_failed(&self) -> bool {
+        let followed = self.arguments.iter().filter(|argument| !argument.is_stream);
+        let mut reasons = followed.flat_map(|it| &it.files).filter_map(|file| file.text.as_ref().err());
+        // Repositories keep the files of git-crypt for good.
+        !self.missing.is_empty() || reasons.any(|reason| reason != ENCRYPTED)
     }
 
     fn input_files(&self) -> impl Iterator<Item = &InputFile> {

@@ -4,22 +4,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::thread;
+use std::time::Instant;
 
-use super::{QUIET_TIME, Stamps, still_open};
 use crate::input::kustomize;
 use crate::input::source::{InputFile, read_regular};
 use crate::output;
 use crate::output::failure::Failure;
 use crate::output::notice::Notice;
 use crate::standalone::texts::{ends_like, has_lost_end, is_emptied};
-use crate::standalone::watch::{FileWatcher, SETTLING_TIME};
+use crate::standalone::watch::{FileWatcher, QUIET_TIME, SETTLING_TIME, Stamps, still_open};
+
+/// A build that has failed is repeated after this many times its duration. It may download bases, which must not go on all the time.
+const PAUSE_FACTOR: u32 = 10;
 
 /// The inputs of a kustomization.
 pub struct Build {
     /// As the last good build has read them.
     built: Version,
-    /// As a later build has read them, with the reason why it failed.
-    failed: Option<(Stamps, String)>,
+    /// As a later build has read them, with the reason why it failed and the time at which it may be repeated.
+    failed: Option<(Stamps, String, Instant)>,
 }
 
 /// The inputs at one instant.
@@ -62,9 +65,14 @@ impl Build {
         }
     }
 
-    /// Returns whether an input has changed since the last build.
-    pub fn is_stale(&self) -> bool {
-        self.failed.as_ref().map_or(&self.built.stamps, |(tried, _)| tried).is_stale()
+    /// Notes that the first build has failed, so that it is repeated.
+    pub fn fail(&mut self, why: &str) {
+        self.failed = Some((Stamps::default(), why.into(), Instant::now()));
+    }
+
+    /// Returns the inputs as they were last read.
+    pub fn inputs(&self) -> &Stamps {
+        self.failed.as_ref().map_or(&self.built.stamps, |(tried, ..)| tried)
     }
 
     /// Returns the output of a new build, if one is needed or `is_forced`. Fails as long as the inputs cannot be built.
@@ -74,20 +82,28 @@ impl Build {
         watcher: &FileWatcher,
         is_forced: bool,
     ) -> Result<Option<InputFile>, String> {
-        if !is_forced && !self.is_stale() {
-            return self.failed.as_ref().map_or(Ok(None), |(_, why)| Err(why.clone()));
+        match &self.failed {
+            _ if is_forced || self.inputs().is_stale() => {}
+            None => return Ok(None),
+            Some((_, why, next)) if Instant::now() < *next => return Err(why.clone()),
+            Some(_) => {}
         }
         // An edit in several steps deserves no warning.
         for _ in 0..3 {
             let inputs = Version::read(folder);
-            inputs.settle(&self.built, watcher)?;
+            if self.failed.as_ref().is_none_or(|(tried, ..)| *tried != inputs.stamps) {
+                inputs.settle(&self.built, watcher)?;
+            }
+            let began = Instant::now();
             let output = inputs.refuse_emptied(&self.built).and_then(|()| {
                 kustomize::build(folder).map_err(|message| Notice::from(Failure::Unreadable(message)).fact)
             });
             match &output {
                 _ if inputs.stamps.is_stale() => continue,
                 Ok(_) => *self = Self { built: inputs, failed: None },
-                Err(why) => self.failed = Some((inputs.stamps, why.clone())),
+                Err(why) => {
+                    self.failed = Some((inputs.stamps, why.clone(), began + began.elapsed() * PAUSE_FACTOR))
+                }
             }
             return output.map(Some);
         }
@@ -98,9 +114,10 @@ impl Build {
 impl Version {
     fn read(folder: &Path) -> Self {
         let kustomize::Inputs { paths, secrets } = kustomize::inputs(folder);
-        let stamps = Stamps::of(paths);
+        // A folder changes with any file in it, such as a log.
+        let stamps = Stamps::of(paths.into_iter().filter(|path| !path.is_dir()));
         let texts =
-            stamps.0.keys().filter_map(|path| Some((path.clone(), read_regular(path).ok()?))).collect();
+            stamps.paths().filter_map(|path| Some((path.clone(), read_regular(path).ok()?))).collect();
         Self { stamps, texts, secrets }
     }
 
