@@ -61,6 +61,13 @@ impl OpenRequests {
         }
     }
 
+    /// From now on, a forwarded connection counts like a WebSocket once it has been silent for this long.
+    pub fn ignore_silent(&self, silence: Duration) {
+        if let Some(shared) = self.0.upgrade() {
+            shared.longest_silence.send_replace(Some(silence));
+        }
+    }
+
     /// Returns whether there is none for [`Self::ended`] to wait for.
     pub fn is_idle(&self) -> bool {
         self.0.upgrade().is_none_or(|shared| shared.metrics.is_idle())

@@ -12,6 +12,7 @@ use crate::backend::{
 };
 use crate::net::{Cause, Conn, Relay, TlsSession};
 use crate::state::Shared;
+use crate::telemetry::metrics::Active;
 use crate::telemetry::report::{ABORTED, ConnectionReport};
 
 /// A connection from a client, and what is known about it.
@@ -74,7 +75,7 @@ impl Drop for ResetOnDrop<'_> {
 /// Forwards a connection until both sides have closed it.
 pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
     let (shared, connection) = (&*shared, &connection);
-    let _active = shared.metrics.active_connection();
+    let mut active = shared.metrics.active_connection();
     let mut open = OpenConnection {
         shared,
         connection,
@@ -82,7 +83,7 @@ pub(crate) async fn serve(shared: Arc<Shared>, connection: Connection) {
         began: Instant::now(),
         is_reported: false,
     };
-    let fault = forward(shared, connection, &mut open.record).await.err();
+    let fault = forward(shared, connection, &mut open.record, &mut active).await.err();
     // After a reset by one side, the relay has decided how the other connection ends.
     if fault.is_some_and(|fault| !matches!(fault, Fault::Reset)) {
         // The client must not take what it has got for everything.
@@ -119,7 +120,12 @@ fn report(
     });
 }
 
-async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) -> Result<(), Fault> {
+async fn forward(
+    shared: &Shared,
+    connection: &Connection,
+    record: &mut Record,
+    active: &mut Active,
+) -> Result<(), Fault> {
     let server_name = match &connection.tls {
         Tls::Cancel { server_name, .. } => server_name,
         _ => connection.server_name().unwrap_or_default(),
@@ -157,7 +163,7 @@ async fn forward(shared: &Shared, connection: &Connection, record: &mut Record) 
     let outcome = tokio::select! {
         biased;
         outcome = relay.run() => outcome,
-        never = watch(&endpoint) => match never {},
+        never = watch(shared, &relay, active) => match never {},
     };
     unfinished.0.take();
     drop(count);
@@ -185,12 +191,20 @@ async fn cancel(endpoint: &Conn, request: &[u8], limit: Duration) -> Result<(), 
 }
 
 /// Looks after a connection to an endpoint whose first bytes have been forwarded, if there were any.
-async fn watch(endpoint: &Conn) -> Infallible {
+async fn watch(shared: &Shared, relay: &Relay<'_>, active: &mut Active) -> Infallible {
+    let endpoint = relay.endpoint;
     // The endpoint may be the one to speak first.
     endpoint.acknowledge();
     // Many connections end sooner, and need not pay five system calls.
     tokio::time::sleep(Duration::from_secs(1)).await;
     endpoint.watch_endpoint();
+    // An idle connection of a pool never ends by itself, so a stop gains nothing by waiting for it.
+    let silence =
+        shared.longest_silence.subscribe().wait_for(Option::is_some).await.ok().and_then(|time| *time);
+    if let Some(time) = silence {
+        relay.silence(time).await;
+        active.set_endless();
+    }
     std::future::pending().await
 }
 

@@ -101,7 +101,7 @@ impl Relay<'_> {
         let copied = tokio::select! {
             biased;
             copied = async { tokio::try_join!(sent, received) } => copied,
-            () = unchanged(self.idle, || client.bytes_read() + endpoint.bytes_read()) => Err(Cause::Idle),
+            () = self.silence(self.idle) => Err(Cause::Idle),
         };
         let Err(cause) = copied else { return Ok(()) };
         // Boxed: few connections end like this, and all would have its size.
@@ -115,6 +115,11 @@ impl Relay<'_> {
             Cause::Idle => {}
         }
         Err(Broken { cause, is_endpoint_done: matches!(from_endpoint.output_mut(), Some(Ok(()))) })
+    }
+
+    /// Waits until neither side has sent anything for this long, or up to an eighth longer.
+    pub(crate) fn silence(&self, time: Duration) -> impl Future<Output = ()> {
+        unchanged(time, || self.client.bytes_read() + self.endpoint.bytes_read())
     }
 
     /// Delivers the `rest` of what a side that is `gone` has sent. Unless that side had closed in good order, `resets` makes the

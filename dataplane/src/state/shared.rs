@@ -5,6 +5,7 @@ use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use arc_swap::ArcSwap;
 use http::HeaderValue;
@@ -47,6 +48,8 @@ pub(crate) struct Shared {
     pub(crate) is_leaving: AtomicBool,
     /// Tells QUIC connections when that begins.
     pub(crate) leaving: Drainer,
+    /// Once a stop waits for forwarded connections: the silence after which it no longer waits for one.
+    pub(crate) longest_silence: watch::Sender<Option<Duration>>,
     /// How many of `connections` are established QUIC connections.
     pub(crate) quic_connections: AtomicUsize,
     /// Resolves the hosts of identity providers. Made when the first one is asked for.
@@ -93,6 +96,7 @@ impl Shared {
             cache,
             is_leaving,
             leaving: Drainer::new(),
+            longest_silence: watch::Sender::new(None),
             quic_connections: AtomicUsize::new(0),
             alt_svc: ArcSwap::default(),
             lookup: OnceLock::new(),

@@ -289,6 +289,10 @@ impl DataPlanes {
             .extend(self.planes.values().map(|it| (Arc::new(it.plane.open_requests()), now + it.drain)));
         let closing = |end: &Instant| now + open_time(end.saturating_duration_since(now));
         let all = Vec::from_iter(self.retired.iter().map(|(open, end)| (Arc::clone(open), closing(end))));
+        for (open, end) in &all {
+            // Silence is noticed with a delay, and has to be known by the time that the ports close.
+            open.ignore_silent(end.saturating_duration_since(now).max(CLOSING_TIMEOUT) * 3 / 4);
+        }
         async move {
             // A busy server is never without requests, and slow ones may begin while we wait for others.
             loop {

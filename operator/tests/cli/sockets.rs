@@ -1,12 +1,14 @@
-//! The sockets of `postern operator` and `postern serve` on machines without IPv6, or with few file descriptors.
+//! The sockets of `postern operator` and `postern serve` on machines without IPv6, with few file descriptors, and at a stop.
 
 use std::fs;
+use std::io::{Read, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::Path;
 use std::process::Command;
+use std::time::{Duration, Instant};
 
 use postern_dataplane_support::without_ipv6;
-use postern_support::client::get;
+use postern_support::client::{get, try_get};
 use postern_support::folder::Folder;
 use postern_support::run::{TIMEOUT, program};
 use postern_support::server::Server;
@@ -123,4 +125,65 @@ fn operator_answers_probes_while_clients_hold_more_connections_than_it_has_files
     let _held: Vec<TcpStream> =
         (0..200).map(|_| TcpStream::connect_timeout(&admin, TIMEOUT).expect("a connection")).collect();
     assert_eq!(get(admin, "a", "/healthz", &[]).status, 200);
+}
+
+/// Returns a Gateway that forwards the connections of a port to `backend`, through a Service of its own.
+fn forwarding(name: &str, port: u16, backend: SocketAddr) -> String {
+    format!(
+        "---
+apiVersion: gateway.networking.k8s.io/v1
+kind: Gateway
+metadata: {{name: {name}}}
+spec: {{gatewayClassName: postern, listeners: [{{name: raw, port: {port}, protocol: TCP}}]}}
+---
+apiVersion: gateway.networking.k8s.io/v1
+kind: TCPRoute
+metadata: {{name: {name}}}
+spec: {{parentRefs: [{{name: {name}}}], rules: [{{backendRefs: [{{name: {name}, port: 80}}]}}]}}
+---
+apiVersion: v1
+kind: Service
+metadata: {{name: {name}, annotations: {{postern.dev/serve-at: '{backend}'}}}}
+spec: {{ports: [{{port: 80}}]}}
+"
+    )
+}
+
+/// Starts a backend that returns what this many connections send.
+fn echoing(connections: usize) -> SocketAddr {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let address = listener.local_addr().expect("an address");
+    std::thread::spawn(move || {
+        for stream in listener.incoming().flatten().take(connections) {
+            std::thread::spawn(move || std::io::copy(&mut &stream, &mut &stream));
+        }
+    });
+    address
+}
+
+fn is_echoed(mut stream: &TcpStream) -> bool {
+    stream.set_read_timeout(Some(TIMEOUT)).expect("a socket");
+    stream.write_all(b"x").and_then(|()| stream.read_exact(&mut [0])).is_ok()
+}
+
+#[test]
+fn stop_waits_for_a_busy_tcp_connection_but_not_for_an_idle_one() {
+    let folder = Folder::with_shop("idle-connection");
+    folder.write("raw.yaml", forwarding("raw", 5432, echoing(2)));
+    let arguments = ["-f", ".", "--dev", "--bind=80=127.0.0.1:0", "--bind=5432=127.0.0.1:0"];
+    let mut server = Server::start_in(&folder.0, arguments);
+    let (raw, web) = (server.listener("default/raw raw"), server.listener("shop/web http"));
+    let [idle, busy] = [(); 2].map(|()| TcpStream::connect(raw).expect("a connection"));
+    assert!(is_echoed(&idle) && is_echoed(&busy));
+    server.terminate();
+    // The ports close after 10 seconds, and connections that do not count are aborted a second later.
+    let began = Instant::now();
+    while began.elapsed() < Duration::from_secs(12) {
+        assert!(is_echoed(&busy), "after {:?}", began.elapsed());
+        std::thread::sleep(Duration::from_millis(200));
+    }
+    assert!(try_get(web, "app.shop.test", "/api/health", &[]).is_err());
+    drop(busy);
+    assert_eq!(server.wait().code(), Some(0));
+    assert!(began.elapsed() < Duration::from_secs(19), "the whole drain was spent on the idle connection");
 }
