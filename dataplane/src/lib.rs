@@ -35,5 +35,6 @@ pub use self::settings::{
     AccessLogOutput, Arguments, Binds, BoundPorts, Challenges, ClientAddress, Dns, ForwardedCertificate,
     IngressHeaders, Limits, Location, Options, ProxyProtocolPorts, Settings,
 };
+pub use self::state::ProcessBudgets;
 pub use self::telemetry::log_level::{LogHandle, log_filter, without_packet_warnings};
 pub use self::tls::{check_certificate, install_crypto, system_root_store};

@@ -19,7 +19,7 @@ use crate::guards::provider::{Arbiters, Providers};
 use crate::listen::{ConnectionTask, DrainingSocket, Ports, QuicPorts, Workers};
 use crate::net::AbortOnDrop;
 use crate::settings::{self, Binds, BoundPorts, Settings};
-use crate::state::Shared;
+use crate::state::{ProcessBudgets, Shared};
 use crate::telemetry::metrics::Format;
 use crate::tls::SharedTicketKeys;
 
@@ -99,10 +99,15 @@ impl Plane {
     /// first [`Plane::apply`].
     ///
     /// Fails if the operating system provides no threads or no random numbers.
-    pub fn start(mut settings: Settings) -> io::Result<Self> {
+    pub fn start(settings: Settings) -> io::Result<Self> {
+        Self::start_in(None, settings)
+    }
+
+    /// Does the same in a process whose data planes share its budgets.
+    pub fn start_in(process: Option<&ProcessBudgets>, mut settings: Settings) -> io::Result<Self> {
         settings::raise_file_limit();
         let binds = std::mem::take(&mut settings.binds);
-        let shared = Shared::start(settings)?;
+        let shared = Shared::start(settings, process)?;
         let mut compiler = Compiler::new()?;
         compiler.location = shared.settings.location.clone();
         compiler.providers = Providers::new(Arc::<Shared>::downgrade(&shared));

@@ -69,7 +69,7 @@ impl Explainer {
         let config = Arc::new(reduced);
         let (mut state, _) = Compiler::new()?.compile(&config, Arc::default());
         state.tls = Arc::new(state.tls.keys().map(|port| (*port, TlsPort::default())).collect());
-        let shared = Shared::start(settings)?;
+        let shared = Shared::start(settings, None)?;
         shared.state.store(Arc::new(state));
         Ok(Self { shared, config, with_addresses })
     }

@@ -299,7 +299,7 @@ mod tests {
     /// grow, but not unnoticed.
     #[tokio::test]
     async fn connection_future_stays_small() {
-        let shared = Shared::start(Settings::default()).expect("threads");
+        let shared = Shared::start(Settings::default(), None).expect("threads");
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("it is bound");
         let tcp = TcpStream::connect(address).await.expect("open");

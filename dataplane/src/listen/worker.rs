@@ -395,7 +395,7 @@ mod tests {
 
     #[test]
     fn worker_takes_commands_after_a_panic() {
-        let shared = Shared::start(Settings::default()).expect("threads");
+        let shared = Shared::start(Settings::default(), None).expect("threads");
         let workers = Workers::start(1, &shared).expect("threads");
         let (closed, confirmation) = oneshot::channel();
         workers.handles[0].send(Command::Panic);
@@ -411,7 +411,7 @@ mod tests {
     fn connections_are_balanced_and_wake_few_workers_and_idle_workers_sleep() {
         const WORKERS: usize = 64;
         let pause = |milliseconds| std::thread::sleep(Duration::from_millis(milliseconds));
-        let shared = Shared::start(Settings::default()).expect("threads");
+        let shared = Shared::start(Settings::default(), None).expect("threads");
         let workers = Workers::start(WORKERS, &shared).expect("threads");
         let all = [Port::from(80), Port::udp(80)];
         let binds = Binds {

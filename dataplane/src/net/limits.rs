@@ -21,6 +21,8 @@ pub(crate) struct Connections {
     /// The connections of each backend. Locked twice per connection to an endpoint.
     backends: Mutex<Sums<Party>>,
     all_closed: Notify,
+    /// Counts the same for all data planes of the process, if it has several. A higher limit of this one holds there too.
+    of_process: Option<Arc<Self>>,
 }
 
 /// A slot for one connection, released on drop.
@@ -47,7 +49,12 @@ pub(crate) enum Refused {
 impl Connections {
     /// `max` is the limit on all connections, `max_per_client` that on those of one client.
     pub(crate) fn new(max: usize, max_per_client: usize) -> Arc<Self> {
-        Arc::new(Self { max, max_per_client, ..Self::default() })
+        Self::within(None, max, max_per_client)
+    }
+
+    /// Does the same for connections that also count towards those `of_process`.
+    pub(crate) fn within(of_process: Option<&Arc<Self>>, max: usize, max_per_client: usize) -> Arc<Self> {
+        Arc::new(Self { max, max_per_client, of_process: of_process.cloned(), ..Self::default() })
     }
 
     /// Reserves a slot for a connection from `address`. Fails if that would exceed a limit.
@@ -59,7 +66,11 @@ impl Connections {
 
     /// Reserves a slot for a connection without a client, or with one that is not known yet. Fails if there are too many in total.
     pub(crate) fn admit_any(self: &Arc<Self>) -> Result<Permit, Refused> {
-        if self.open.fetch_add(1, Ordering::AcqRel) >= self.max {
+        let is_process_full = self
+            .of_process
+            .as_ref()
+            .is_some_and(|all| all.open.fetch_add(1, Ordering::AcqRel) >= all.max.max(self.max));
+        if self.open.fetch_add(1, Ordering::AcqRel) >= self.max || is_process_full {
             self.release();
             return Err(Refused::Connections);
         }
@@ -74,11 +85,15 @@ impl Connections {
         has_own_limit: bool,
     ) -> Result<Permit, Refused> {
         let mut backends = lock(&self.backends);
-        if !has_own_limit && !backends.admits(&backend, 1, self.max) {
+        let mut of_process = self.of_process.as_ref().map(|all| (lock(&all.backends), all.max.max(self.max)));
+        let has_room = backends.admits(&backend, 1, self.max)
+            && of_process.iter().all(|(all, max)| all.admits(&backend, 1, *max));
+        if !has_own_limit && !has_room {
             return Err(Refused::Connections);
         }
         let mut permit = self.admit_any()?;
         backends.add(backend, 1);
+        of_process.iter_mut().for_each(|(all, _)| all.add(backend, 1));
         permit.backend = Some(backend);
         Ok(permit)
     }
@@ -123,6 +138,7 @@ impl Connections {
     }
 
     fn release(&self) {
+        self.of_process.iter().for_each(|all| all.release());
         if self.open.fetch_sub(1, Ordering::AcqRel) == 1 {
             self.all_closed.notify_waiters();
         }
@@ -142,6 +158,7 @@ impl Drop for Permit {
     fn drop(&mut self) {
         if let Some(backend) = self.backend {
             lock(&self.connections.backends).subtract(backend, 1);
+            self.connections.of_process.iter().for_each(|all| lock(&all.backends).subtract(backend, 1));
         }
         self.connections.release();
     }
@@ -191,6 +208,17 @@ mod tests {
         assert_eq!(client_key("::ffff:10.0.0.1".parse().expect("an address")), a);
         assert!(connections.admit(a).is_ok());
         assert_eq!(connections.open(), 2);
+    }
+
+    #[test]
+    fn data_planes_of_a_process_share_its_limit_unless_their_own_is_higher() {
+        let all = Connections::new(2, 2);
+        let [one, other, raised] = [2, 2, 3].map(|max| Connections::within(Some(&all), max, max));
+        let permits = [&one, &other, &other, &raised, &raised].map(Connections::admit_any);
+        assert_eq!(permits.each_ref().map(Result::is_ok), [true, true, false, true, false]);
+        assert_eq!([&all, &one, &other].map(|it| it.open()), [3, 1, 1]);
+        drop(permits);
+        assert_eq!(all.open(), 0);
     }
 
     #[test]

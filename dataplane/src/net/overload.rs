@@ -83,7 +83,6 @@ fn update(
         // A limit that cannot be read, as when file descriptors have run out, stays in force.
         if let Some(limit) = memory_limit(groups) {
             let limit = usages.iter().map(|usage| usage.limit).fold(limit, u64::min);
-            bodies.resize(Some(limit));
             on_reading(percent, limit);
         }
         // Without clients, memory is used by something that refusing them does not change.

@@ -4,6 +4,7 @@ mod choice;
 mod destination;
 pub(crate) mod local;
 mod primary;
+mod process;
 mod shared;
 
 use std::collections::{BTreeSet, HashMap};
@@ -16,6 +17,7 @@ use postern_config::{AppProtocol, Fault, Port, Retry, Scheme, SharedMap, Timeout
 
 pub(crate) use self::destination::Destination;
 pub(crate) use self::primary::Primary;
+pub use self::process::ProcessBudgets;
 pub(crate) use self::shared::Shared;
 use crate::backend::persistence::{Persistence, Session, SessionKeys};
 use crate::backend::{Backend, BackendIndex, Weighted};

@@ -12,7 +12,7 @@ use http::HeaderValue;
 use postern_config::Transport;
 use tokio::sync::watch;
 
-use super::State;
+use super::{ProcessBudgets, State};
 use crate::backend::resolver::Lookup;
 use crate::backend::{Backend, ConnectionLimit, Dialer};
 use crate::cache::Cache;
@@ -58,15 +58,26 @@ pub(crate) struct Shared {
 
 impl Shared {
     /// Starts with a state that serves nothing. Fails if the operating system provides no threads.
-    pub(crate) fn start(mut settings: Settings) -> io::Result<Arc<Self>> {
+    pub(crate) fn start(mut settings: Settings, process: Option<&ProcessBudgets>) -> io::Result<Arc<Self>> {
         let limits = &settings.limits;
-        let connections = Connections::new(limits.connections, limits.connections_per_client);
-        let udp_sessions = Connections::new(limits.udp_sessions, limits.connections_per_client);
-        let endpoint_connections = ConnectionLimit::new(limits.upstream_connections);
-        let bodies = BodyBudget::new(limits, memory_limit(&settings.cgroups));
-        let cache = Cache::new(limits, memory_limit(&settings.cgroups));
+        let per_client = limits.connections_per_client;
+        let connections = Connections::within(process.map(|it| &it.clients), limits.connections, per_client);
+        let udp_sessions =
+            Connections::within(process.map(|it| &it.udp_sessions), limits.udp_sessions, per_client);
+        let endpoint_connections =
+            ConnectionLimit::new(limits.upstream_connections, process.map(|it| &it.endpoints));
+        let member = process.map(|it| Arc::clone(&it.members));
+        // One of the references is that of the process.
+        let part =
+            move |limit: u64| limit / member.as_ref().map_or(1, |it| Arc::strong_count(it) - 1).max(1) as u64;
+        let memory = memory_limit(&settings.cgroups).map(&part);
+        let (bodies, cache) = (BodyBudget::new(limits, memory), Cache::new(limits, memory));
         let (adapted, observed) = (Arc::clone(&cache.store), Arc::clone(&cache.store));
-        let adapt = move |percent, limit| adapted.adapt(percent, Some(limit));
+        let resized = Arc::clone(&bodies);
+        let adapt = move |percent, limit| {
+            resized.resize(Some(part(limit)));
+            adapted.adapt(percent, Some(part(limit)));
+        };
         let groups = std::mem::take(&mut settings.cgroups);
         let overload = Overload::watch(groups, settings.shares_cgroups, &connections, &bodies, adapt)?;
         let open = [&connections, &udp_sessions, endpoint_connections.open()].map(Arc::clone);

@@ -11,7 +11,7 @@ use postern_config::access::SourceRanges;
 use postern_config::{Config, ObjectKey, Port, SharedMap};
 use postern_dataplane::{
     AccessLogOutput, Applied, Binds, Challenges, DrainingSocket, Location, OpenRequests, Options, Plane,
-    Settings, own_cgroups,
+    ProcessBudgets, Settings, own_cgroups,
 };
 use postern_translate::{Plan, Variables};
 use tokio::sync::watch;
@@ -53,6 +53,7 @@ pub struct DataPlanes {
     left_sockets: Vec<DrainingSocket>,
     /// The waits for addresses that the machine lacks.
     awaited_addresses: JoinSet<()>,
+    budgets: ProcessBudgets,
     trigger: Trigger,
     addresses: Addresses,
     is_dev: bool,
@@ -104,6 +105,7 @@ impl DataPlanes {
             cutoff: watch::Sender::new(false),
             left_sockets: Vec::new(),
             awaited_addresses: JoinSet::new(),
+            budgets: ProcessBudgets::default(),
             trigger,
             addresses,
             is_dev,
@@ -380,7 +382,7 @@ impl DataPlanes {
         let is_chosen = variables.iter().any(|(name, _)| *name == "POSTERN_DRAIN");
         let drain = if is_chosen { settings.drain } else { DRAIN_TIMEOUT };
         Ok(Running {
-            plane: Plane::start(settings)?,
+            plane: Plane::start_in(Some(&self.budgets), settings)?,
             variables: variables.clone(),
             source_ranges: source_ranges.into(),
             drain,

@@ -187,3 +187,19 @@ fn stop_waits_for_a_busy_tcp_connection_but_not_for_an_idle_one() {
     assert_eq!(server.wait().code(), Some(0));
     assert!(began.elapsed() < Duration::from_secs(19), "the whole drain was spent on the idle connection");
 }
+
+#[test]
+fn gateways_of_serve_share_its_file_descriptors() {
+    let (folder, backend) = (Folder::with_shop("shared-files"), echoing(400));
+    folder.write("raw.yaml", forwarding("one", 5001, backend) + &forwarding("two", 5002, backend));
+    let mut command = postern_with_file_limits(400, 400);
+    command.current_dir(&folder.0).args(["serve", "-f", ".", "--dev"]);
+    command.args([80, 5001, 5002].map(|port| format!("--bind={port}=127.0.0.1:0")));
+    let mut server = Server::start(command);
+    let [one, two, web] = ["default/one", "default/two", "shop/web"].map(|name| server.listener(name));
+    let clients = [one, two].into_iter().cycle().take(240).filter_map(|port| TcpStream::connect(port).ok());
+    let forwarded = Vec::from_iter(clients.filter(is_echoed));
+    // Half of the descriptors that are not reserved are for endpoints, and a quarter of those is kept for other backends.
+    assert!((100..136).contains(&forwarded.len()), "{}", forwarded.len());
+    assert_eq!(get(web, "app.shop.test", "/api/health", &[]).status, 200);
+}

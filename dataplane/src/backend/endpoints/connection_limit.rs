@@ -27,9 +27,13 @@ const CALL_INTERVAL: u64 = 100;
 const CALL_TIME: Duration = Duration::from_millis(20);
 
 impl ConnectionLimit {
-    /// `max` is the limit on all connections.
-    pub(crate) fn new(max: usize) -> Self {
-        Self { open: Connections::new(max, max), calls: watch::Sender::new(()), next_call: AtomicU64::new(0) }
+    /// `max` is the limit on all connections. They also count towards those `of_process`, whose unused ones make room for them.
+    pub(crate) fn new(max: usize, of_process: Option<&Self>) -> Self {
+        Self {
+            open: Connections::within(of_process.map(Self::open), max, max),
+            calls: of_process.map_or_else(|| watch::Sender::new(()), |all| all.calls.clone()),
+            next_call: AtomicU64::new(0),
+        }
     }
 
     /// Returns the count of open connections.

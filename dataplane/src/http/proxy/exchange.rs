@@ -379,7 +379,7 @@ mod tests {
         let inbound = Inbound { port: 80, client, local, is_trusted_proxy: false, tls: None };
         let mut filters = PassedFilters::new(Arrival::of(&inbound));
         filters.login_cookies.push(http::HeaderValue::from_static("session=new"));
-        let shared = Shared::start(Settings::default()).expect("a thread");
+        let shared = Shared::start(Settings::default(), None).expect("a thread");
         let connection = std::sync::Arc::new(ConnectionContext::new(shared, inbound, Drainer::new().drain()));
         let mut upload = Upload::new(false, &connection);
         let options = ResponseOptions {
