@@ -1,162 +1,91 @@
 //! Builds a kustomization again when one of its inputs has changed. Kustomize accepts a file that lacks its last objects, which
 //! may be guards, so each input has to look complete by the rules for the files of `-f`.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
-use std::thread;
+use std::collections::BTreeSet;
+use std::path::Path;
 use std::time::Instant;
 
 use crate::input::kustomize;
 use crate::input::source::{InputFile, read_regular};
-use crate::output;
-use crate::output::failure::Failure;
-use crate::output::notice::Notice;
-use crate::standalone::texts::{ends_like, has_lost_end, is_emptied};
-use crate::standalone::watch::{FileWatcher, QUIET_TIME, SETTLING_TIME, Stamps, still_open};
+use crate::standalone::texts::{LastTexts, fallback_message};
+use crate::standalone::watch::Stamps;
 
 /// A build that has failed is repeated after this many times its duration. It may download bases, which must not go on all the time.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The inputs of a kustomization.
-pub struct Build {
-    /// As the last good build has read them.
-    built: Version,
-    /// As a later build has read them, with the reason why it failed and the time at which it may be repeated.
-    failed: Option<(Stamps, String, Instant)>,
-}
-
-/// The inputs at one instant.
 #[derive(Default)]
-struct Version {
-    stamps: Stamps,
-    /// Of those that are readable and not binary.
-    texts: BTreeMap<PathBuf, String>,
-    secrets: BTreeSet<PathBuf>,
+pub struct Build {
+    /// Their versions at the last look.
+    pub stamps: Stamps,
+    /// Their texts, unless they are unreadable or binary.
+    pub inputs: Vec<InputFile>,
+    /// The texts of the last good build.
+    last: LastTexts,
+    /// Whether Kustomize has to run, unless it has failed on the same inputs.
+    pub is_due: bool,
+    /// Why it has failed on them, and when it may run again.
+    failure: Option<(String, Instant)>,
 }
 
 impl Build {
     /// Notes the inputs. It has to come before the first build, so that no change is missed.
     pub fn new(folder: &Path) -> Self {
-        Self { built: Version::read(folder), failed: None }
+        let mut build = Self::default();
+        build.look(folder, false);
+        build.last.settle(&mut build.last.choose(build.inputs.iter(), |_| false).sources, BTreeSet::new());
+        Self { is_due: false, ..build }
     }
 
-    /// Does the same, once the generators that were started together with `serve` have finished.
-    pub fn after_writers(folder: &Path, watcher: &FileWatcher) -> Self {
-        let mut announced = BTreeSet::new();
-        loop {
-            let inputs = Version::read(folder);
-            if inputs.empty_files().next().is_some() {
-                thread::sleep(SETTLING_TIME);
-            }
-            match inputs.settle(&Version::default(), watcher) {
-                Ok(()) if inputs.stamps.is_stale() => {}
-                Ok(()) => {
-                    for path in inputs.empty_files() {
-                        Notice::warning(format!("`{}` is empty, so it protects nothing", path.display()))
-                            .print();
-                    }
-                    return Self { built: inputs, failed: None };
-                }
-                Err(why) if announced.insert(why.clone()) => {
-                    output::stderr(&format!("waiting, because {why}"))
-                }
-                Err(_) => thread::sleep(QUIET_TIME),
-            }
-        }
-    }
-
-    /// Notes that the first build has failed, so that it is repeated.
-    pub fn fail(&mut self, why: &str) {
-        self.failed = Some((Stamps::default(), why.into(), Instant::now()));
-    }
-
-    /// Returns the inputs as they were last read.
-    pub fn inputs(&self) -> &Stamps {
-        self.failed.as_ref().map_or(&self.built.stamps, |(tried, ..)| tried)
-    }
-
-    /// Returns the output of a new build, if one is needed or `is_forced`. Fails as long as the inputs cannot be built.
-    pub fn renew(
-        &mut self,
-        folder: &Path,
-        watcher: &FileWatcher,
-        is_forced: bool,
-    ) -> Result<Option<InputFile>, String> {
-        match &self.failed {
-            _ if is_forced || self.inputs().is_stale() => {}
-            None => return Ok(None),
-            Some((_, why, next)) if Instant::now() < *next => return Err(why.clone()),
-            Some(_) => {}
-        }
-        // An edit in several steps deserves no warning.
-        for _ in 0..3 {
-            let inputs = Version::read(folder);
-            if self.failed.as_ref().is_none_or(|(tried, ..)| *tried != inputs.stamps) {
-                inputs.settle(&self.built, watcher)?;
-            }
-            let began = Instant::now();
-            let output = inputs.refuse_emptied(&self.built).and_then(|()| {
-                kustomize::build(folder).map_err(|message| Notice::from(Failure::Unreadable(message)).fact)
-            });
-            match &output {
-                _ if inputs.stamps.is_stale() => continue,
-                Ok(_) => *self = Self { built: inputs, failed: None },
-                Err(why) => {
-                    self.failed = Some((inputs.stamps, why.clone(), began + began.elapsed() * PAUSE_FACTOR))
-                }
-            }
-            return output.map(Some);
-        }
-        Err(format!("the files of `{}` keep changing", folder.display()))
-    }
-}
-
-impl Version {
-    fn read(folder: &Path) -> Self {
+    /// Reads the inputs, and returns whether they have changed. With `is_forced`, Kustomize has to run in any case.
+    pub fn look(&mut self, folder: &Path, is_forced: bool) -> bool {
         let kustomize::Inputs { paths, secrets } = kustomize::inputs(folder);
         // A folder changes with any file in it, such as a log.
         let stamps = Stamps::of(paths.into_iter().filter(|path| !path.is_dir()));
-        let texts =
-            stamps.paths().filter_map(|path| Some((path.clone(), read_regular(path).ok()?))).collect();
-        Self { stamps, texts, secrets }
-    }
-
-    fn empty_files(&self) -> impl Iterator<Item = &PathBuf> {
-        self.texts.keys().filter(|path| self.texts[*path].is_empty() && !self.secrets.contains(*path))
-    }
-
-    /// Returns each path with its text and its `last` one, which is empty for a new file.
-    fn beside<'v>(&'v self, last: &'v Self) -> impl Iterator<Item = (&'v PathBuf, &'v str, &'v str)> {
-        self.texts
-            .iter()
-            .map(move |(path, text)| (path, text.as_str(), last.texts.get(path).map_or("", String::as_str)))
-    }
-
-    /// As [`Stamps::settle`], but the watcher also knows of the writers of other users and containers.
-    fn settle(&self, last: &Self, watcher: &FileWatcher) -> Result<(), String> {
-        if self.beside(last).any(|(_, text, last)| has_lost_end(text, last)) {
-            thread::sleep(SETTLING_TIME);
-        }
-        self.stamps.settle(&last.stamps)?;
-        let open = watcher.open_files();
-        let unfinished = self.beside(last).find(|(path, text, last)| {
-            !ends_like(text, last) && path.canonicalize().is_ok_and(|path| open.contains(&path))
+        let inputs = stamps.paths().filter_map(|path| {
+            let text = read_regular(path).ok()?;
+            // The file of a Secret may become empty: that revokes all of its credentials.
+            let text = if secrets.contains(path) { format!("secret\n{text}") } else { text };
+            Some(InputFile { path: path.clone(), text: Ok(text) })
         });
-        unfinished.map_or(Ok(()), |(path, ..)| Err(still_open(path)))
+        self.inputs = inputs.collect();
+        let has_changed = std::mem::replace(&mut self.stamps, stamps) != self.stamps;
+        if has_changed || is_forced {
+            (self.is_due, self.failure) = (true, None);
+        }
+        has_changed
     }
 
-    /// Fails if a file has lost its content, as it does if `generate > FILE` fails. The file of a Secret may: that revokes all of
-    /// its credentials.
-    fn refuse_emptied(&self, last: &Self) -> Result<(), String> {
-        match self
-            .beside(last)
-            .find(|(path, text, last)| is_emptied(text, last) && !self.secrets.contains(*path))
-        {
-            Some((path, ..)) => Err(format!(
-                "`{}` is empty (no change of the kustomization applies until you fill it or take it out)",
-                path.display()
-            )),
-            None => Ok(()),
+    /// Returns whether an input that Kustomize has not run on yet is gone or has lost its end.
+    pub fn has_shrunk(&self) -> bool {
+        self.failure.is_none() && self.last.has_shrunk(self.inputs.iter())
+    }
+
+    /// Returns the output of a new build, if one is due. Fails as long as the inputs are unfinished or cannot be built.
+    pub fn renew(
+        &mut self,
+        folder: &Path,
+        is_open: impl Fn(&Path) -> bool,
+    ) -> Result<Option<InputFile>, String> {
+        let began = Instant::now();
+        match &self.failure {
+            Some((why, next)) if began < *next => return Err(why.clone()),
+            _ if !self.is_due => return Ok(None),
+            _ => {}
         }
+        let mut chosen = self.last.choose(self.inputs.iter(), is_open);
+        if let Some(unfinished) = chosen.outdated.files.pop() {
+            return Err(unfinished.message);
+        }
+        let output = kustomize::build(folder).map_err(|message| fallback_message(message.fact(), true));
+        // The next look finds the change, and has Kustomize run again.
+        if self.stamps.is_stale() {
+            return Ok(None);
+        }
+        self.failure = output.as_ref().err().map(|why| (why.clone(), began + began.elapsed() * PAUSE_FACTOR));
+        let output = output?;
+        self.is_due = false;
+        self.last.settle(&mut chosen.sources, BTreeSet::new());
+        Ok(Some(output))
     }
 }

@@ -5,6 +5,7 @@ mod options;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::replace;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
@@ -18,9 +19,9 @@ use tokio::sync::mpsc::{Receiver, channel};
 use self::build::Build;
 use self::options::OptionFiles;
 use super::last_valid::{Candidate, Held, copies};
-use super::platform::REPORTS_CLOSES;
+use super::platform::{REPORTS_CLOSES, find_written};
 use super::texts::{Chosen, LastTexts, fallback_message};
-use super::watch::{self, Demand, FileWatcher, QUIET_TIME, SETTLING_TIME, Trigger};
+use super::watch::{Demand, FileWatcher, QUIET_TIME, SETTLING_TIME, Trigger};
 use crate::input::options::Options;
 use crate::input::repository::{Purpose, Reading, Texts};
 use crate::input::source::{self, Argument, Files, InputFile, Kind};
@@ -101,7 +102,7 @@ impl Follower {
         watcher.watch(&versions.iter().flat_map(Files::folders).collect());
         let mut options = versions.first().map(|files| files.options.clone()).unwrap_or_default();
         let option_files = OptionFiles::new(&mut options);
-        let read = |files| Sources::read(files, purpose, &watcher);
+        let read = |files| Sources::read(files, purpose);
         let versions: Vec<_> = versions.into_iter().map(read).collect::<Result<_, Failure>>()?;
         let (namespace, (cache, open, orphans)) = (namespace.into(), Default::default());
         let mut follower =
@@ -127,7 +128,7 @@ impl Follower {
             }
         }
         let builds = self.versions.iter().flat_map(|version| version.builds.values());
-        files.extend(builds.flat_map(|build| build.inputs().paths()).cloned());
+        files.extend(builds.flat_map(|build| build.stamps.paths()).cloned());
         self.watcher.compare(files);
     }
 
@@ -138,19 +139,12 @@ impl Follower {
 
     /// Waits for the generators that were started together with `serve`.
     fn await_writers(&mut self) {
-        let announce = |path: &Path| {
-            output::stderr(&format!("waiting for `{}`, which is still open for writing", path.display()))
-        };
-        for path in self.versions.iter().flat_map(Sources::empty_files).filter(|path| watch::has_writer(path))
-        {
-            announce(path);
-            while watch::has_writer(path) {
-                thread::sleep(10 * EVENT_DELAY);
-            }
-        }
+        await_writers(&Vec::from_iter(
+            self.versions.iter().flat_map(Sources::empty_files).map(Path::to_owned),
+        ));
         self.settle(|version| version.empty_files().next().is_some());
         while let Some(path) = self.open.first() {
-            announce(path);
+            output::stderr(&format!("waiting for `{}`, which is still open for writing", path.display()));
             self.wait();
         }
         for path in self.versions.iter().flat_map(Sources::empty_files) {
@@ -166,10 +160,10 @@ impl Follower {
                 !self.option_files.problems.is_empty() || self.versions.iter().any(Sources::has_failed);
             let demand = self.watcher.wait(has_failed);
             let (was_open, mut has_changed) = (self.open.clone(), self.look(demand == Some(Demand::Rebuild)));
-            if self.purpose == Purpose::Serving {
-                has_changed |= self.settle(|version| version.last.has_shrunk(version.input_files()));
-                has_changed |= !was_open.is_subset(&self.open);
-            }
+            has_changed |= match self.purpose {
+                Purpose::Serving => self.settle(Sources::has_shrunk) || !was_open.is_subset(&self.open),
+                Purpose::Analysis => self.build(),
+            };
             if has_changed || demand.is_some() {
                 return has_changed;
             }
@@ -177,7 +171,7 @@ impl Follower {
     }
 
     /// Reads the files until they stop changing, which takes [`SETTLING_TIME`] while they look `is_unfinished`. Then notes which
-    /// are open for writing. Returns whether anything changed.
+    /// are open for writing, and runs Kustomize. Returns whether anything changed.
     fn settle(&mut self, is_unfinished: impl Fn(&Sources) -> bool) -> bool {
         let (began, mut has_changed) = (Instant::now(), false);
         let mut last_change = began;
@@ -192,7 +186,7 @@ impl Follower {
             self.open = self
                 .versions
                 .iter()
-                .flat_map(Sources::input_files)
+                .flat_map(Sources::written_files)
                 .filter(|_| !open.is_empty())
                 .filter_map(|file| file.path.canonicalize().ok())
                 .filter(|path| open.contains(path))
@@ -201,13 +195,25 @@ impl Follower {
             let has_event = has_event || self.watcher.has_event_within(Duration::ZERO);
             if (has_event || self.watcher.has_difference()) && self.look(false) {
                 (has_changed, last_change) = (true, Instant::now());
-            } else if !is_waiting {
-                return has_changed;
+                if began.elapsed() < LONGEST_SETTLING {
+                    continue;
+                }
+            } else if is_waiting {
+                continue;
             }
-            if began.elapsed() > LONGEST_SETTLING {
+            has_changed |= self.build();
+            // A build whose inputs have changed meanwhile is discarded.
+            let mut builds = self.versions.iter().flat_map(|version| version.builds.values());
+            if !builds.any(|build| build.stamps.is_stale()) || began.elapsed() > LONGEST_SETTLING {
                 return has_changed;
             }
         }
+    }
+
+    /// Runs the builds that are due, and returns whether their results have changed.
+    fn build(&mut self) -> bool {
+        let is_open = |path: &Path| is_among(path, &self.open);
+        self.versions.iter_mut().fold(false, |has_changed, version| version.build(is_open) | has_changed)
     }
 
     fn look(&mut self, is_forced: bool) -> bool {
@@ -219,14 +225,14 @@ impl Follower {
 
     /// Reads the files again, and returns whether anything changed.
     pub fn reread(&mut self) -> bool {
-        self.read(false)
+        self.read(false) | self.build()
     }
 
-    /// Does the same. With `is_forced`, Kustomize runs although its inputs seem unchanged.
+    /// Does the same without the builds. With `is_forced`, those are due although their inputs seem unchanged.
     fn read(&mut self, is_forced: bool) -> bool {
         let mut has_changed = self.option_files.reread(&mut self.options, is_forced);
         for version in &mut self.versions {
-            has_changed |= version.reread(&self.options, &self.watcher, is_forced);
+            has_changed |= version.reread(&self.options, is_forced);
         }
         has_changed
     }
@@ -273,7 +279,7 @@ impl Follower {
 
     fn choose(&self) -> Vec<Chosen> {
         self.cache.borrow_mut().sweep();
-        let is_open = |path: &Path| path.canonicalize().is_ok_and(|path| self.open.contains(&path));
+        let is_open = |path: &Path| is_among(path, &self.open);
         let mut chosen = Vec::from_iter(self.versions.iter().map(|version| version.choose(is_open)));
         chosen.iter_mut().for_each(|it| it.outdated.files.extend(self.option_files.problems.clone()));
         chosen
@@ -293,70 +299,56 @@ struct Sources {
     arguments: Vec<Argument>,
     /// By the folder of `-k`.
     builds: BTreeMap<PathBuf, Build>,
-    /// The arguments that cannot be read now, and are as they were.
-    missing: Vec<Held>,
+    /// Why arguments cannot be read now, by their index. They are as they were.
+    missing: BTreeMap<usize, Option<String>>,
     last: LastTexts,
 }
 
 impl Sources {
-    /// Reads the files for the first time. `serve` gets only builds whose inputs were complete from start to end.
-    fn read(files: Files, purpose: Purpose, watcher: &FileWatcher) -> Result<Self, Failure> {
-        let prepare = |folder: &Path| match purpose {
-            Purpose::Serving => Build::after_writers(folder, watcher),
-            Purpose::Analysis => Build::new(folder),
-        };
-        let mut builds =
-            BTreeMap::from_iter(files.kustomize.iter().map(|folder| (folder.clone(), prepare(folder))));
-        let mut arguments = files.read()?;
-        for Argument { path, files, .. } in
-            arguments.iter_mut().filter(|argument| argument.kind == Kind::Built)
-        {
-            if let Some((build, Err(why))) =
-                builds.get_mut(path.as_path()).zip(files.first().map(|it| &it.text))
-            {
-                build.fail(why);
-            }
-            while purpose == Purpose::Serving
-                && builds.get(path.as_path()).is_some_and(|it| it.inputs().is_stale())
-            {
-                builds.insert(path.clone(), prepare(path));
-                *files = vec![kustomize::build(path).map_err(Failure::Unreadable)?];
-            }
+    /// Reads the files for the first time.
+    fn read(files: Files, purpose: Purpose) -> Result<Self, Failure> {
+        let inputs = files.kustomize.iter().flat_map(|folder| kustomize::inputs(folder).paths);
+        if purpose == Purpose::Serving {
+            await_writers(&Vec::from_iter(inputs.filter(|path| path.is_file())));
+        }
+        let mut builds = BTreeMap::from_iter(files.kustomize.iter().map(|it| (it.clone(), Build::new(it))));
+        let arguments = files.read()?;
+        for failed in arguments.iter().flat_map(|it| &it.files).filter(|file| file.text.is_err()) {
+            builds.entry(failed.path.clone()).and_modify(|build| build.is_due = true);
         }
         let (missing, last) = Default::default();
         Ok(Self { files, arguments, builds, missing, last })
     }
 
-    /// Reads the files again, and returns whether anything changed.
-    ///
-    /// A file or folder can be missing, or a folder empty, in the middle of a change: its last files are kept.
-    fn reread(&mut self, options: &Options, watcher: &FileWatcher, is_forced: bool) -> bool {
-        let mut missing = Vec::new();
-        let mut has_changed = false;
-        let built = BTreeMap::from_iter(
-            self.builds.iter_mut().map(|(folder, build)| (folder, build.renew(folder, watcher, is_forced))),
-        );
-        for argument in self.arguments.iter_mut().filter(|argument| !argument.is_stream) {
-            let read = match built.get(&argument.path).filter(|_| argument.kind == Kind::Built) {
-                Some(Ok(None)) => continue,
-                Some(output) => output.clone().map(Vec::from_iter),
-                None => source::read(&argument.path, options)
-                    .and_then(|files| test_files::skip(&argument.path, files)),
-            };
-            match read {
-                Ok(files) if files == argument.files => {}
-                Ok(files) => {
-                    argument.files = files;
-                    has_changed = true;
-                }
-                Err(error) => {
-                    missing.push(Held::file(argument.path.display(), fallback_message(&error, true)))
-                }
-            }
-        }
-        has_changed |= missing != self.missing;
-        self.missing = missing;
-        has_changed
+    /// Reads the files of `-f` and the inputs of `-k` again, and returns whether anything changed.
+    fn reread(&mut self, options: &Options, is_forced: bool) -> bool {
+        let has_changed =
+            self.builds.iter_mut().fold(false, |any, (folder, it)| it.look(folder, is_forced) | any);
+        let read = |path: &Path| source::read(path, options).and_then(|files| test_files::skip(path, files));
+        let followed =
+            self.arguments.iter_mut().enumerate().filter(|(_, it)| !it.is_stream && it.kind != Kind::Built);
+        followed.fold(has_changed, |any, (index, argument)| {
+            let files = read(&argument.path).map_err(|why| fallback_message(&why, true));
+            update(argument, self.missing.entry(index).or_default(), files.map(Some)) | any
+        })
+    }
+
+    fn build(&mut self, is_open: impl Fn(&Path) -> bool) -> bool {
+        let built = self.arguments.iter_mut().enumerate().filter(|(_, it)| it.kind == Kind::Built);
+        built.fold(false, |any, (index, argument)| {
+            let output =
+                self.builds.get_mut(&argument.path).map_or(Ok(None), |it| it.renew(&argument.path, &is_open));
+            update(
+                argument,
+                self.missing.entry(index).or_default(),
+                output.map(|it| it.map(|file| vec![file])),
+            ) | any
+        })
+    }
+
+    /// Returns whether a file is gone or has lost its end.
+    fn has_shrunk(&self) -> bool {
+        self.last.has_shrunk(self.input_files()) || self.builds.values().any(Build::has_shrunk)
     }
 
     /// Returns whether a read has failed. Its cause may pass without any change of a file, as a lack of file descriptors does.
@@ -364,22 +356,31 @@ impl Sources {
         let followed = self.arguments.iter().filter(|argument| !argument.is_stream);
         let mut reasons = followed.flat_map(|it| &it.files).filter_map(|file| file.text.as_ref().err());
         // Repositories keep the files of git-crypt for good.
-        !self.missing.is_empty() || reasons.any(|reason| reason != ENCRYPTED)
+        self.missing.values().any(Option::is_some) || reasons.any(|reason| reason != ENCRYPTED)
     }
 
     fn input_files(&self) -> impl Iterator<Item = &InputFile> {
         self.arguments.iter().flat_map(|argument| &argument.files)
     }
 
+    /// Returns the same, and the inputs of builds.
+    fn written_files(&self) -> impl Iterator<Item = &InputFile> {
+        self.input_files().chain(self.builds.values().flat_map(|build| &build.inputs))
+    }
+
     fn empty_files(&self) -> impl Iterator<Item = &Path> {
-        self.input_files()
+        self.written_files()
             .filter(|file| file.text.as_ref().is_ok_and(String::is_empty))
             .map(|file| &*file.path)
     }
 
     fn choose(&self, is_open: impl Fn(&Path) -> bool) -> Chosen {
         let mut chosen = self.last.choose(self.input_files(), is_open);
-        chosen.outdated.files.splice(0..0, self.missing.iter().cloned());
+        for (index, why) in self.missing.iter().filter_map(|(index, why)| Some((*index, why.clone()?))) {
+            let held = Held::file(self.arguments[index].path.display(), why);
+            chosen.outdated.unreadable.get_or_insert_with(|| held.clone());
+            chosen.outdated.files.insert(0, held);
+        }
         chosen
     }
 
@@ -393,6 +394,35 @@ impl Sources {
         chosen.outdated.files.extend(restored.iter().map(held));
         errors().filter(|error| restored.contains(&error.source)).cloned().collect()
     }
+}
+
+/// Takes the new files of an argument if there are any, and returns whether they or its `problem` have changed.
+///
+/// A file or folder can be missing, or a folder empty, in the middle of a change: its last files are kept.
+fn update(
+    argument: &mut Argument,
+    problem: &mut Option<String>,
+    read: Result<Option<Vec<InputFile>>, String>,
+) -> bool {
+    let has_other_problem = replace(problem, read.as_ref().err().cloned()) != *problem;
+    read.ok().flatten().is_some_and(|files| replace(&mut argument.files, files) != argument.files)
+        || has_other_problem
+}
+
+/// Waits until no process has one of these files open for writing, also since before it was watched. The system shows that only for the
+/// processes of the same user.
+fn await_writers(paths: &[PathBuf]) {
+    let mut announced = None;
+    while let Some(path) = find_written(paths.iter().map(PathBuf::as_path)) {
+        if announced.replace(path) != Some(path) {
+            output::stderr(&format!("waiting for `{}`, which is still open for writing", path.display()));
+        }
+        thread::sleep(QUIET_TIME);
+    }
+}
+
+fn is_among(path: &Path, real_paths: &BTreeSet<PathBuf>) -> bool {
+    path.canonicalize().is_ok_and(|path| real_paths.contains(&path))
 }
 
 /// Returns whether a path is the mount of a file that has been deleted.

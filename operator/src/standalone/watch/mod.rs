@@ -13,8 +13,8 @@ use std::time::{Duration, Instant};
 use notify::event::{AccessKind, AccessMode, ModifyKind};
 use notify::{Event, EventKind, RecommendedWatcher, RecursiveMode, Watcher};
 
-pub use self::stamps::{Stamps, still_open};
-use super::platform::{REPORTS_CLOSES, find_written, mounted_files};
+pub use self::stamps::Stamps;
+use super::platform::{REPORTS_CLOSES, mounted_files};
 
 /// Editors and ConfigMap mounts change files in several steps: events this close together are one change.
 const DEBOUNCE: Duration = Duration::from_millis(50);
@@ -222,10 +222,4 @@ fn follow_writers(open: &mut BTreeSet<PathBuf>, closed: &mut BTreeMap<PathBuf, u
         _ => {}
     }
     true
-}
-
-/// Returns whether a process has a file open for writing, also since before it was watched. The system shows that only for
-/// the processes of the same user.
-pub fn has_writer(path: &Path) -> bool {
-    find_written([path].into_iter()).is_some()
 }

@@ -56,7 +56,7 @@ impl Stamps {
         let before = |path: &Path| last.0.get(path).copied().flatten();
         let changed = self.0.iter().filter(|(path, stamp)| before(path) != **stamp);
         if let Some(path) = find_written(changed.clone().map(|(path, _)| path.as_path())) {
-            return Err(still_open(path));
+            return Err(format!("`{}` is still open for writing", path.display()));
         }
         let size = |stamp: Option<Stamp>| stamp.map_or(0, |stamp| stamp.size);
         let waits = changed.map(|(path, stamp)| {
@@ -66,9 +66,4 @@ impl Stamps {
         std::thread::sleep(waits.max().unwrap_or_default());
         Ok(())
     }
-}
-
-/// Returns the message about a file whose writer has not finished.
-pub fn still_open(path: &Path) -> String {
-    format!("`{}` is still open for writing", path.display())
 }

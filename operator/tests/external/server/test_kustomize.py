@@ -58,7 +58,7 @@ class Kustomize(Machine):
             file.write(FIRST_HALF)
 
             def finish() -> None:
-                self.says("policy.yaml` is still open for writing")
+                self.says("policy.yaml`, which is still open for writing")
                 file.write(POLICY)
                 file.close()
 
@@ -74,6 +74,15 @@ class Kustomize(Machine):
         self.sh(f"echo false >afterwards; kill -HUP {server}")
         self.says("`kustomize build overlay` failed")
         self.assertEqual([get(), get_as("ada")], [401, "old"])
+
+    def test_failed_build_is_repeated_without_a_change(self) -> None:
+        self.serve(SERVE)
+        self.write("afterwards", "false\n")
+        self.sh("sed -i s/127.0.0.2/127.0.0.3/ base/postern.yaml")
+        self.says("`kustomize build overlay` failed")
+        self.assertEqual(get_as("ada"), "old")
+        self.write("afterwards", "")
+        self.until(lambda: get_as("ada") == "new")
 
     def test_script_runs_again_for_the_patch_of_a_plugin(self) -> None:
         self.write("base/kustomization.yaml", BASE + "transformers: [plugin.yaml]\n")
