@@ -48,7 +48,11 @@ impl LastTexts {
             let last = self.texts.get(&name);
             let problem = match text {
                 Err(reason) => format!("cannot read `{name}`: {reason}"),
-                Ok(text) if last.is_none_or(|last| !ends_like(text, last)) && is_open(path) => {
+                Ok(text)
+                    if last.is_none_or(|last| !ends_like(text, last))
+                        && is_open(path)
+                        && [text].into_iter().chain(last).any(|text| may_be_manifest(text)) =>
+                {
                     format!("`{name}` is still open for writing")
                 }
                 Ok(text) if last.is_some_and(|last| is_emptied(text, last)) => {
@@ -101,6 +105,11 @@ impl LastTexts {
             None => true,
         })
     }
+}
+
+/// Returns whether a text has objects, or nothing yet. A log that stays open in the folder must not stop all reloads.
+fn may_be_manifest(text: &str) -> bool {
+    !has_content(text) || text.contains("apiVersion") || text.contains("kind")
 }
 
 /// Returns the warning about a file that is not used as it is now.

@@ -33,8 +33,11 @@ pub(super) fn is_guard(copy: &Duplicate) -> bool {
 /// Lets the targets of all definitions of a guard refuse requests, and leaves out Secrets with credentials, which does the same for
 /// their guards. Of other objects, the last definition counts.
 pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
-    for (index, copy @ Duplicate { kind, key, kept, replaced, lost }) in copies.iter().enumerate() {
+    let mut counts = BTreeMap::new();
+    for copy @ Duplicate { kind, key, kept, replaced, lost } in copies {
         let name = (*kind, key.clone());
+        // Counted for each object, so that fixing one renames no stand-in of another.
+        let index = *counts.entry(name.clone()).and_modify(|count| *count += 1).or_insert(0);
         if is_guard(copy) {
             let why = format!("it has different definitions at {replaced} and {kept}: rename or delete one");
             for (object, origin, index) in

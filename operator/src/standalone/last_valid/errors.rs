@@ -85,6 +85,15 @@ impl Errors {
         tolerable.map(|(place, (count, _))| (place.clone(), *count)).collect()
     }
 
+    /// Adds these errors to the `known` ones. Returns whether any was new.
+    pub(super) fn tolerate(&self, known: &mut Known) -> bool {
+        let mut new = self.counts();
+        new.retain(|place, count| known.get(place).is_none_or(|before| *count > *before));
+        let has_new = !new.is_empty();
+        known.append(&mut new);
+        has_new
+    }
+
     /// Returns the objects and files that have more errors than are `known`.
     pub(super) fn beyond(&self, known: &Known) -> Vec<Held> {
         let worse =

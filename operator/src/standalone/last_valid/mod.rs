@@ -68,6 +68,9 @@ pub struct LastValid {
     known: Known,
     /// Its guards with their missing targets.
     missing_targets: BTreeSet<(Name, Name)>,
+    /// Those that went missing while this process ran, with the plans from before. A rename can take several saves, of which only
+    /// the last serves the requests again.
+    losses: Vec<(BTreeSet<(Name, Name)>, targets::Plans)>,
     /// Whether it has objects that refuse requests because of an error. Those cannot be saved.
     has_stand_ins: bool,
     /// The files for which the last reload has waited.
@@ -100,26 +103,41 @@ impl LastValid {
             let (mut translated, findings) = translate(loaded.clone()).await;
             errors.extend(&findings.errors);
             held = self.obstacles(&errors)?;
+            let mut losses = self.losses.clone();
+            losses.retain(|(targets, _)| !targets.is_disjoint(&findings.missing_targets));
             let newly_missing = &findings.missing_targets - &self.missing_targets;
             if held.is_empty() && self.is_serving && !newly_missing.is_empty() {
                 let (_, before) = translate(self.load(&candidate.loaded)).await;
-                held = self.obstacles(&targets::lost(&newly_missing, &before.plans, &findings.plans))?;
+                losses.push((newly_missing, before.plans));
                 (translated, _) = translate(loaded.clone()).await;
+            }
+            for (targets, before) in &losses {
+                let missing = targets & &findings.missing_targets;
+                held.extend(self.obstacles(&targets::lost(&missing, before, &findings.plans))?);
             }
             if held.is_empty() {
                 self.apply(candidate, &loaded, &errors, findings);
+                self.losses = losses;
                 return Ok(Choice { loaded, translated, held });
             }
         }
         self.held_files = held.iter().filter(|it| it.kind == Held::FILE).map(|it| it.name.clone()).collect();
         let mut loaded = self.load(&candidate.loaded);
-        for (name, version) in
-            urgent::changes(&loaded, &candidate.loaded, &candidate.copies, &self.held_files)
-        {
+        for (name, version) in urgent::changes(
+            &loaded,
+            &candidate.loaded,
+            &candidate.copies,
+            &candidate.outdated.files,
+            &self.held_files,
+        ) {
             set(&mut loaded, &name, version.clone());
             self.overrides.insert(name, version);
         }
-        let (translated, _) = translate(loaded.clone()).await;
+        let (translated, findings) = translate(loaded.clone()).await;
+        // An error that a Secret has brought, as by losing its last key, is served now, and blocks nothing.
+        if findings.errors.tolerate(&mut self.known) {
+            return Box::pin(self.choose(candidate, translate)).await;
+        }
         Ok(Choice { loaded, translated, held })
     }
 

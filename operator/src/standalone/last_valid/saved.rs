@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::errors::{Cause, Known, file};
-use super::{Held, LastValid, Version};
+use super::{Held, LastValid, Version, targets};
 use crate::standalone::state::{StateError, StateFolder};
 
 const FILE: &str = "input";
@@ -123,7 +123,7 @@ impl LastValid {
             let key = ObjectKey::new(namespace, name);
             Foreign { group, kind, key, origin: None, value: object, flaw: None }.into_entry()
         });
-        Self {
+        let restored = Self {
             is_serving: true,
             foreign: foreign.collect(),
             overrides: overrides.collect(),
@@ -131,7 +131,8 @@ impl LastValid {
             known,
             held_files,
             ..Self::default()
-        }
+        };
+        Self { missing_targets: targets::missing(&restored.load(&Loaded::default()).objects), ..restored }
     }
 
     /// Saves the objects of the last choice, unless it has stand-ins. An earlier input that differs and cannot be replaced is marked

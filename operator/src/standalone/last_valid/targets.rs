@@ -11,7 +11,7 @@ use postern_translate::kinds::{KindInfo, ObjectSet};
 use super::Name;
 use super::errors::{Cause, Errors, label};
 
-type Plans = SharedMap<ObjectKey, Plan>;
+pub(super) type Plans = SharedMap<ObjectKey, Plan>;
 
 /// Returns each guard that is enforced, with each target that it names.
 fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Name, &PolicyTargetReference)> {

@@ -10,17 +10,20 @@ use postern_translate::REVOCATION_ENTRY;
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use postern_translate::manifest::{Duplicate, Loaded};
 
-use super::{Name, Version, get};
+use super::{Held, Name, Version, get};
 use crate::input::{kustomize, slices};
 use crate::standalone::backends::{SERVE_AT, served_at};
 
 const KINDS: [&str; 4] = ["ConfigMap", "EndpointSlice", "Secret", "Service"];
 
 /// Returns the new versions of the `served` Secrets, revocation lists and endpoints. `None` removes an object.
+///
+/// Nothing of the `unread_files` changes. An object that is missing from one of the `broken_files` may be hidden by its error.
 pub(super) fn changes(
     served: &Loaded,
     now: &Loaded,
     copies: &[Duplicate],
+    unread_files: &[Held],
     broken_files: &BTreeSet<String>,
 ) -> Vec<(Name, Option<Version>)> {
     if now.is_too_large {
@@ -30,15 +33,17 @@ pub(super) fn changes(
     doubtful.extend(copies.iter().map(|it| (it.kind, it.key.clone())));
     let cut_files =
         BTreeSet::from_iter(now.rejections.iter().filter(|it| it.is_last).map(|it| &it.place.source));
-    // The error can be about a folder or a kustomization.
-    let is_broken = |version: &Version| {
-        let source = Path::new(version.origin.source.trim_end_matches(kustomize::BUILT));
-        broken_files.iter().any(|path| source.starts_with(path))
+    let is_unread = |version: &Version| unread_files.iter().any(|file| is_from(version, &file.name));
+    let may_be_hidden = |version: &Version| {
+        cut_files.contains(&version.origin.source) || broken_files.iter().any(|path| is_from(version, path))
     };
     let change = |name: &Name| {
         let (old, new) = (get(served, name), get(now, name));
-        let may_be_cut_off = new.is_none() && old.iter().any(|it| cut_files.contains(&it.origin.source));
-        if old == new || doubtful.contains(name) || may_be_cut_off || old.iter().chain(&new).any(is_broken) {
+        if old == new
+            || doubtful.contains(name)
+            || new.is_none() && old.iter().any(may_be_hidden)
+            || old.iter().chain(&new).any(is_unread)
+        {
             return None;
         }
         let is_settled =
@@ -57,6 +62,13 @@ pub(super) fn changes(
     };
     let names = served.origins.keys().chain(now.origins.keys()).filter(|(kind, _)| KINDS.contains(kind));
     BTreeSet::from_iter(names).into_iter().filter_map(change).collect()
+}
+
+/// Returns whether an object is from a file, a folder or a kustomization. An earlier process may have spelled the path otherwise.
+fn is_from(version: &Version, path: &str) -> bool {
+    let source = Path::new(version.origin.source.trim_end_matches(kustomize::BUILT));
+    let real = source.canonicalize().ok().zip(Path::new(path).canonicalize().ok());
+    source.starts_with(path) || real.is_some_and(|(source, path)| source.starts_with(path))
 }
 
 fn has_revocation_list(map: &ConfigMap) -> bool {
@@ -111,7 +123,7 @@ mod tests {
         };
         let served = load("ca.crt: a, ca.crl: first");
         for (data, count) in [("ca.crt: a, ca.crl: second", 1), ("ca.crt: a", 0), ("ca.crt: b", 0)] {
-            assert_eq!(changes(&served, &load(data), &[], &BTreeSet::new()).len(), count, "{data}");
+            assert_eq!(changes(&served, &load(data), &[], &[], &BTreeSet::new()).len(), count, "{data}");
         }
     }
 }

@@ -323,3 +323,41 @@ fn no_route_is_served_without_its_guard_in_a_chart() {
         assert_eq!(statuses(start(&Folder::with("chart-guard", &files)).1), [status, 200, 200]);
     }
 }
+
+#[test]
+fn rename_in_two_saves_opens_nothing() {
+    let site = SITE.to_owned() + "---" + &POLICY.replace("name: admin", "name: blog");
+    let only_for_blog = site.replace(
+        "spec: {parentRefs: [{name: web}], rules",
+        "spec: {parentRefs: [{name: web}], hostnames: [shop.test], rules",
+    );
+    let folder = Folder::with(
+        "held-rename",
+        &[("site.yaml", &only_for_blog), ("blog.yaml", &route("blog", "blog.test"))],
+    );
+    let (mut server, web) = start(&folder);
+    let status = || get(web, "blog.test", "/admin", &[]).status;
+    assert_eq!(status(), 403);
+    fs::remove_file(folder.0.join("blog.yaml")).expect("removable");
+    eventually("the deletion", status, |status| *status == 404);
+    folder.write("news.yaml", route("news", "blog.test"));
+    server.says("has lost its target HTTPRoute default/blog");
+    assert_eq!(status(), 404);
+    folder.write("site.yaml", only_for_blog.replace("name: blog", "name: news"));
+    eventually("the new target", status, |status| *status == 403);
+}
+
+#[test]
+fn revoked_key_stops_working_beside_a_broken_document_and_blocks_no_later_edit() {
+    let keys = POLICY.replace("addresses: {allow: [192.0.2.0/24]}", KEYS);
+    let (folder, _server, web) = serve("held-revoked", &[ROUTE, &keys].concat());
+    let status = || get(web, "shop.test", "/admin", &["x-api-key: key"]).status;
+    assert_eq!(status(), 200);
+    let nameless = "\n---\n{apiVersion: v1, kind: Service, metadata: {}}\n";
+    folder.write("admin.yaml", [ROUTE, &keys.replace("ada: key", "bob: other"), nameless].concat());
+    eventually("the revocation", status, |status| *status == 401);
+    folder.write("admin.yaml", [ROUTE, &keys.replace("ada: key", "")].concat());
+    eventually("the last key", status, |status| *status == 500);
+    folder.write("blog.yaml", route("blog", "blog.test"));
+    eventually("a valid route", || taker(web, "blog.test"), |name| name == "blog");
+}
