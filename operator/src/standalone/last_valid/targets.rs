@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::{ObjectKey, SharedMap};
 use postern_explain::describe::shields;
 use postern_translate::Plan;
-use postern_translate::api::{GuardMode, PolicyTargetReference};
+use postern_translate::api::{GuardMode, PolicyTargetReference, TargetSelector};
 use postern_translate::kinds::{KindInfo, ObjectSet};
 
 use super::Name;
@@ -28,8 +28,21 @@ fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Name, &PolicyT
     })
 }
 
-/// Adds an error for each guard that covers a whole Gateway because the listener that it names does not exist.
+/// Adds an error for each guard that covers a whole Gateway because the listener that it names does not exist, or a whole namespace
+/// because its file may be cut off within a selector.
 pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Errors) {
+    for (key, policy) in objects.access_policies.iter().filter(|(_, policy)| !policy.spec.has_check()) {
+        let selects_all = |it: &TargetSelector| it.match_labels.is_none() && it.match_expressions.is_empty();
+        let refuses = |plan: &Plan| {
+            plan.config.access_policies.get(&key.to_string()).is_some_and(|it| it.fault.is_some() && !it.audits)
+        };
+        if policy.spec.target_selectors.iter().any(selects_all) && plans.values().any(refuses) {
+            let guard = ("AccessPolicy", key.clone());
+            let sentence =
+                format!("{} has no check and a selector without labels, so it would close its namespace", label(&guard));
+            errors.add_fatal(guard, sentence, "complete the policy, or delete it");
+        }
+    }
     for (guard, (kind, key), reference) in references(objects) {
         let gateway = objects.gateways.get(&key).filter(|_| kind == "Gateway" && plans.contains_key(&key));
         let Some((gateway, section)) = gateway.zip(reference.section()) else { continue };
