@@ -34,12 +34,17 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
     for (key, policy) in objects.access_policies.iter().filter(|(_, policy)| !policy.spec.has_check()) {
         let selects_all = |it: &TargetSelector| it.match_labels.is_none() && it.match_expressions.is_empty();
         let refuses = |plan: &Plan| {
-            plan.config.access_policies.get(&key.to_string()).is_some_and(|it| it.fault.is_some() && !it.audits)
+            plan.config
+                .access_policies
+                .get(&key.to_string())
+                .is_some_and(|it| it.fault.is_some() && !it.audits)
         };
         if policy.spec.target_selectors.iter().any(selects_all) && plans.values().any(refuses) {
             let guard = ("AccessPolicy", key.clone());
-            let sentence =
-                format!("{} has no check and a selector without labels, so it would close its namespace", label(&guard));
+            let sentence = format!(
+                "{} has no check and a selector without labels, so it would close its namespace",
+                label(&guard)
+            );
             errors.add_fatal(guard, sentence, "complete the policy, or delete it");
         }
     }
