@@ -74,6 +74,18 @@ class Batch:
     def is_in_force(self, phase: int) -> bool:
         return send(self.world, get(f"phase-{phase}.test/"))["status"] == "302"
 
+    def reload(self, phase: int, errors: Path) -> None:
+        """Waits until a phase is in force, or, if it adds an error, until `serve` has named that and changed nothing."""
+        self.write(phase)
+        first = self.scenarios[0]
+        if names := first.errors_added_by(phase):
+            line = f"the reload waits: Ingress {first.namespace}/{names[0]} has an error"
+            wait_until(f"`{line}`", lambda: line in errors.read_text(), TIMEOUT, pause=0.02, log=errors)
+            if self.is_in_force(phase):
+                raise SystemExit(f"{first.name}: phase {phase} is in force, although it adds an error")
+        else:
+            wait_until(f"phase {phase}", partial(self.is_in_force, phase), TIMEOUT, pause=0.02, log=errors)
+
     def run(self) -> None:
         self.write(0)
         self.install()
@@ -82,8 +94,7 @@ class Batch:
             wait_for_ports("Postern", 80 + OFFSET, 443 + OFFSET, seconds=TIMEOUT, process=process, log=errors)
             for phase in range(max(len(scenario.phases) for scenario in self.scenarios)):
                 if phase:
-                    self.write(phase)
-                    wait_until(f"phase {phase}", partial(self.is_in_force, phase), TIMEOUT, pause=0.02, log=errors)
+                    self.reload(phase, errors)
                 with ThreadPoolExecutor(4) as pool:
                     list(pool.map(Visitor.go_through, self.visitors, [phase] * len(self.visitors)))
         if any(objects.ages for objects in self.objects) and any(visitor.differences for visitor in self.visitors):
@@ -122,7 +133,7 @@ def main() -> int:
         parser.error("no scenario has such a name")
     batches: dict[str, list[Scenario]] = {}
     for scenario in chosen:
-        key = scenario.name if scenario.controller.is_alone else scenario.filled(repr(scenario.controller))
+        key = scenario.name if scenario.is_alone else scenario.filled(repr(scenario.controller))
         batches.setdefault(key, []).append(scenario)
     if arguments.keep:
         arguments.keep.mkdir()

@@ -18,6 +18,8 @@ class Ingress:
     name: str = "main"
     # Replaces fields of the spec. None removes one.
     spec: dict[str, Any] = field(default_factory=dict)
+    # A reload that adds it has to wait, and so would the edits of other scenarios in the same process.
+    has_error: bool = False
 
     def named(self, name: str) -> "Ingress":
         """The name may begin with a namespace."""
@@ -28,6 +30,9 @@ class Ingress:
 
     def annotated(self, **annotations: object) -> "Ingress":
         return replace(self, annotations=self.annotations | dashed(annotations))
+
+    def with_error(self) -> "Ingress":
+        return replace(self, has_error=True)
 
     def tls(self, *hosts: str, secret: str = "own") -> "Ingress":
         """The Secret `own` exists without being declared, and is valid for the scenario's host and its subdomains."""
@@ -125,6 +130,15 @@ class Scenario:
     @property
     def namespace(self) -> str:
         return self.name.translate(str.maketrans("/_ ", "---"))
+
+    def errors_added_by(self, phase: int) -> list[str]:
+        """Returns the names of the Ingresses for which the reload of a phase has to wait."""
+        changes = [change for changes, _ in self.phases[phase : phase + 1] for change in changes]
+        return [change.name for change in changes if phase and isinstance(change, Ingress) and change.has_error]
+
+    @property
+    def is_alone(self) -> bool:
+        return self.controller.is_alone or any(map(self.errors_added_by, range(len(self.phases))))
 
     def filled(self, text: str) -> str:
         return text.replace("@ns", self.namespace).replace("@host", f"{self.namespace}.test")

@@ -283,9 +283,9 @@ case(
 )
 case("uri", "a variable in the target", ingress(rewrite_target="/bucket$uri"), get("/a").gives(200, "target = /bucket/a"))
 case("rate", "no effect without buffering", ingress(limit_rate=100), OK)
-case(
-    "typo", "spares the older Ingress", SNIPPETS, ingress(), OK, ingress("/b", server_snippet="add_heder A b;").named("typo"), OK
-)
+TYPO = ingress("/b", server_snippet="add_heder A b;").named("typo").with_error()
+case("typo", "spares the older Ingress", SNIPPETS, ingress(), TYPO, OK, get("/b").gives(500))
+case("later-typo", "and its reload waits", SNIPPETS, ingress(), OK, TYPO, OK, get("/b").gives(200, "service = app"))
 
 case = Source("operation/log")
 case(
