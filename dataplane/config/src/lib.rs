@@ -10,6 +10,7 @@ pub mod durations;
 pub mod htpasswd;
 #[cfg(feature = "wire")]
 pub mod ledger;
+pub mod lingering;
 mod model;
 pub mod parameters;
 pub mod percent;

@@ -106,6 +106,10 @@ pub(crate) enum Fault {
 }
 
 impl Fault {
+    /// The request would get past what another rule demands.
+    pub(crate) const AMBIGUOUS_PATH: Self =
+        Self::Malformed("the path is ambiguous: a backend could interpret it as a path of another rule");
+
     /// Returns whether there was no connection, so that the endpoint has read nothing of the request.
     pub(crate) fn is_refused(&self) -> bool {
         matches!(self, Self::Connect(_) | Self::Tls(_))

@@ -67,7 +67,9 @@ pub(super) fn choose(
 ) -> Result<Arc<Backend>, Fault> {
     let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
     record.rule = Some(Arc::clone(&route.action.rule));
-    if let Some(chain) = state.guards.chain(listener, route.action.guards.as_deref()) {
+    let old = state.lingering.as_ref().and_then(|tables| tables.layer4.select(listener, server_name));
+    let routes = [route].into_iter().chain(old.filter(|old| old.name != route.name));
+    for chain in routes.filter_map(|route| state.guards.chain(listener, route.action.guards.as_deref())) {
         chain.screen(client.ip(), metrics, &mut record.refusal).map_err(|fault| match fault {
             RequestFault::AddressDenied => Fault::AddressDenied,
             _ => Fault::InvalidPolicy,

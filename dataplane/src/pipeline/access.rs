@@ -24,21 +24,26 @@ use crate::guards::limits::{Clients, Phase};
 use crate::guards::login::Doubt;
 use crate::guards::withheld::Withheld;
 use crate::guards::{Chain, OwnService, Policy};
-use crate::state::{Behavior, State};
+use crate::state::{Action, Behavior, State};
 
 impl<E: Effects> Pipeline<'_, '_, E> {
-    /// Checks a request against the policies of its rule, or of its listener if it matches none. Returns the authorization service
+    /// Checks a request against the policies of a rule, or of its listener if it matches none. Returns the authorization service
     /// that gets it instead of a backend, if one owns its path.
-    pub(super) async fn guard(&mut self, chain: &Chain, state: &State) -> Result<Option<OwnService>, Stop> {
+    pub(super) async fn guard(
+        &mut self,
+        chain: &Chain,
+        rule: Option<&Action>,
+        state: &State,
+    ) -> Result<Option<OwnService>, Stop> {
         self.begin(Step::Guards);
         self.doubt_address(state);
-        let mut limits = self.limits(chain, state, &self.shared.metrics);
+        let mut limits = self.limits(chain, rule, state, &self.shared.metrics);
         self.screen(chain)?;
         if let Some(limits) = &mut limits {
             self.limit(limits, Phase::Anonymous, Clients::unknown(chain), state).await?;
         }
         let limits = limits.as_mut().filter(|limits| limits.usage.has(Phase::Identified));
-        let redirects = self.passage.matched.is_some_and(|matched| matched.action.only_redirects_to_https);
+        let redirects = rule.is_some_and(|rule| rule.only_redirects_to_https);
         if redirects && self.passage.filters.arrival.scheme == Scheme::Http {
             self.effects.note(Event::Waived(Waiver::RedirectToHttps));
         } else if chain.reads_requests || limits.is_some() {

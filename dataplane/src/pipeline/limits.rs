@@ -14,7 +14,7 @@ use crate::guards::Chain;
 use crate::guards::counters::Permit;
 use crate::guards::limits::{Clients, CountedRequest, Phase, Tally, Usage};
 use crate::guards::withheld::Withheld;
-use crate::state::State;
+use crate::state::{Action, State};
 use crate::telemetry::metrics::Metrics;
 
 /// The limits that cover a request.
@@ -71,13 +71,14 @@ impl<E: Effects> Pipeline<'_, '_, E> {
     pub(super) fn limits<'s>(
         &self,
         chain: &Chain,
+        rule: Option<&Action>,
         state: &'s State,
         metrics: &'s Metrics,
     ) -> Option<Limits<'s>> {
         let table = state.limits.as_ref()?;
         let matched = self.passage.matched;
         let listener = matched.map(|matched| &*matched.listener).or(self.passage.listener.as_deref())?;
-        let covering = table.covering(listener, matched.map(|matched| &*matched.action.rule))?;
+        let covering = table.covering(listener, rule.map(|action| &*action.rule))?;
         // A rule's policies may remove, replace or add these headers, and none of that may reach the listener's limits.
         let needs_head = !chain.written_by_rule.is_empty() && covering.has_listener();
         let at_listener = needs_head.then(|| Box::new(self.effects.head().clone()));

@@ -16,6 +16,7 @@ mod head;
 mod identity;
 mod ingresses;
 mod limits;
+mod lingering;
 mod login;
 pub(crate) mod response;
 mod select;
@@ -110,7 +111,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
             let chain = self.guards_of_listener(state, listener).ok_or(Fault::NoRoute)?;
             hold_for_long(state);
             self.prepare_response(Some(&chain));
-            let service = self.guard(&chain, state).await?.ok_or(Fault::NoRoute)?;
+            let service = self.guard(&chain, None, state).await?.ok_or(Fault::NoRoute)?;
             return self.send_to_service(service);
         };
         if matched.may_wait(state) {
@@ -120,8 +121,14 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         if self.forwarding.follows_nginx {
             self.forward_as_nginx();
         }
+        if state.lingering.is_some() {
+            hold_for_long(state);
+            if let Some(service) = Box::pin(self.check_lingering(matched, state)).await? {
+                return self.send_to_service(service);
+            }
+        }
         if let Some(chain) = &matched.guards
-            && let Some(service) = self.guard(chain, state).await?
+            && let Some(service) = self.guard(chain, Some(&matched.action), state).await?
         {
             return self.send_to_service(service);
         }

@@ -77,9 +77,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         }
         let Some(selected) = selected else { return Ok(None) };
         if listener.is_ambiguous(&request, selected.candidate) {
-            return Err(Fault::Malformed(
-                "the path is ambiguous: a backend could interpret it as a path of another rule",
-            ));
+            return Err(Fault::AMBIGUOUS_PATH);
         }
         if let Some(table) = &state.traffic
             && let Some(traffic) =
@@ -87,8 +85,7 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         {
             self.passage.filters.traffic = Some(traffic);
         }
-        let guards = (state.guards.chain(listener.name(), selected.action.guards.as_deref()))
-            .or_else(|| state.limits.as_ref()?.open_chain(listener.name(), Some(&selected.action.rule)));
+        let guards = state.chain_of_rule(listener.name(), selected.action);
         self.passage.after_prefix = selected.candidate.after_prefix(path).map(str::len);
         let matched = &*slot.insert(MatchedRoute {
             listener: local::name(listener.name()),

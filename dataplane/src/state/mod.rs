@@ -26,7 +26,7 @@ use crate::filters::traffic::TrafficTable;
 use crate::filters::{Filters, PassedFilters};
 use crate::guards::limits::LimitTable;
 use crate::guards::login::{Jar, Visit};
-use crate::guards::{GuardTable, RuleGuards};
+use crate::guards::{Chain, GuardTable, RuleGuards};
 use crate::net::Inbound;
 use crate::settings::Settings;
 use crate::telemetry::observation::Observer;
@@ -49,6 +49,8 @@ pub(crate) struct State {
     pub(crate) limits: Option<Arc<LimitTable>>,
     /// The routes of connections that are forwarded as they are.
     pub(crate) layer4: Arc<Layer4Table<Arc<Forwarding>>>,
+    /// The tables with the lingering routes, while there are any. The two tables above have only the current routes.
+    pub(crate) lingering: Option<Arc<LingeringTables>>,
     pub(crate) tls: Arc<HashMap<u16, TlsPort>>,
     /// Whether any listener offers HTTP/3.
     pub(crate) has_http3: bool,
@@ -66,6 +68,12 @@ pub(crate) struct State {
     pub(crate) span_destination: Option<Destination>,
     /// The collector of the access log, if it is exported.
     pub(crate) log_destination: Option<Destination>,
+}
+
+/// The current routes together with the [lingering](postern_config::lingering) ones.
+pub(crate) struct LingeringTables {
+    pub(crate) table: RouteTable<Arc<Action>>,
+    pub(crate) layer4: Layer4Table<Arc<Forwarding>>,
 }
 
 /// The addresses of endpoints, each with the TLS settings of backends that it serves, and how many these are.
@@ -174,6 +182,13 @@ impl State {
             // A port that switched to TLS must not serve its old cleartext connections, and vice versa.
             _ => Err(NoListener::Misdirected),
         }
+    }
+
+    /// Returns the AccessPolicies that cover a rule on a listener; `None` if neither they nor RateLimitPolicies do.
+    #[inline]
+    pub(crate) fn chain_of_rule(&self, listener: &str, action: &Action) -> Option<Arc<Chain>> {
+        (self.guards.chain(listener, action.guards.as_deref()))
+            .or_else(|| self.limits.as_ref()?.open_chain(listener, Some(&action.rule)))
     }
 
     /// Returns the certificate of a connection's client, if the handshake has verified it and its listener still trusts it.

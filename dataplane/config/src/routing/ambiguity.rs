@@ -95,7 +95,7 @@ impl<A> ListenerTable<A> {
     }
 
     /// Returns whether a rule can refuse requests in a way in which the selected one does not.
-    fn demands_more(&self, other: &Rule<A>, selected: &Rule<A>) -> bool {
+    pub fn demands_more(&self, other: &Rule<A>, selected: &Rule<A>) -> bool {
         let guards = &other.rule().guards;
         !is_same(other, selected)
             && (!guards.is_empty() && *guards != selected.rule().guards

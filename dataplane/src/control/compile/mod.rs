@@ -7,11 +7,12 @@ mod backends;
 mod rule_names;
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
 use std::sync::Arc;
 
-use postern_config::routing::Layer4Table;
+use postern_config::lingering::is_lingering;
+use postern_config::routing::{Layer4Table, RouteTable};
 use postern_config::{
     self as config, BackendKey, CertificateKey, Config, Layer4Route, Protocol, RouteName, RouteRule,
     RuleAction, SessionPersistence,
@@ -31,7 +32,8 @@ use crate::guards::limits::LimitTable;
 use crate::guards::provider::Providers;
 use crate::settings::Location;
 use crate::state::{
-    Action, BackendRef, Behavior, Destination, Forward, Forwarding, ListenerFilters, State, Target,
+    Action, BackendRef, Behavior, Destination, Forward, Forwarding, LingeringTables, ListenerFilters, State,
+    Target,
 };
 use crate::telemetry::metrics::Served;
 use crate::telemetry::observation::Observer;
@@ -51,6 +53,8 @@ pub(crate) struct Compiler {
     /// The parts of the latest state that the next one may reuse. It has no backends and no telemetry.
     kept: State,
     rules: RuleNames,
+    /// The lingering routes of the latest configuration.
+    lingering: BTreeSet<RouteName>,
     backends: Backends,
     credentials: Credentials,
     server_configs: ServerConfigs,
@@ -69,6 +73,7 @@ impl Compiler {
             counters: Arc::default(),
             kept: State { session_keys: Arc::clone(&own_session_keys), ..State::default() },
             rules: RuleNames::default(),
+            lingering: BTreeSet::new(),
             backends: Backends::default(),
             credentials: Credentials::new(),
             server_configs: ServerConfigs::new()?,
@@ -175,7 +180,7 @@ impl Compiler {
         let renumber = self.backends.is_stale(config);
         if renumber {
             self.backends.forget_indices();
-            self.kept.table = Arc::default();
+            (self.kept.table, self.kept.lingering) = Default::default();
         }
         for change in before.routes.changes(&config.routes) {
             if let (Some(old), Some(new)) = (change.old, change.new) {
@@ -183,11 +188,11 @@ impl Compiler {
             }
         }
         let new_listeners = renumber || before.listeners != config.listeners;
-        if new_listeners || before.routes != config.routes || before.route_limits != config.route_limits {
-            let table = Arc::clone(&self.kept.table);
-            self.kept.table = Arc::new(table.rebuild(config, |name, route, rule| {
-                Arc::new(self.action(name, rule, config::acme::is_plain_solver(route)))
-            }));
+        let current = self.without_lingering(before, config);
+        let new_rules =
+            new_listeners || before.routes != config.routes || before.route_limits != config.route_limits;
+        if new_rules {
+            self.kept.table = Arc::new(self.table(&Arc::clone(&self.kept.table), &current));
         }
         if new_listeners {
             self.kept.listener_filters = Arc::new(self.listener_filters(before, config));
@@ -198,14 +203,47 @@ impl Compiler {
         self.kept.guards = Arc::new(self.kept.guards.updated(config, renumber, &self.providers, index));
         self.kept.limits =
             LimitTable::updated(self.kept.limits.as_ref(), config, renumber, &self.counters, index);
-        if renumber || before.layer4_routes != config.layer4_routes {
-            self.kept.layer4 =
-                Arc::new(Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route))));
+        let new_layer4 = renumber || before.layer4_routes != config.layer4_routes;
+        if new_layer4 {
+            self.kept.layer4 = Arc::new(self.layer4_table(&current));
+        }
+        if self.lingering.is_empty() {
+            self.kept.lingering = None;
+        } else if new_rules || new_layer4 {
+            let (previous, current) = (self.kept.lingering.take(), Arc::clone(&self.kept.table));
+            let table = self.table(previous.as_ref().map_or(&current, |it| &it.table), config);
+            self.kept.lingering =
+                Some(Arc::new(LingeringTables { table, layer4: self.layer4_table(config) }));
         }
         let of_layer4 = before.layer4_routes.changed_keys(&config.layer4_routes);
         for route in before.routes.changed_keys(&config.routes).chain(of_layer4) {
             self.rules.prune(route, |index| has_rule(config, route, index));
         }
+    }
+
+    /// Follows the names of the lingering routes, and returns the configuration without those routes.
+    fn without_lingering<'c>(&mut self, before: &Config, config: &'c Config) -> Cow<'c, Config> {
+        let of_layer4 = before.layer4_routes.changed_keys(&config.layer4_routes);
+        let changed = before.routes.changed_keys(&config.routes).chain(of_layer4);
+        self.lingering.extend(changed.filter(|name| is_lingering(&name.key.name)).cloned());
+        self.lingering
+            .retain(|name| config.routes.contains_key(name) || config.layer4_routes.contains_key(name));
+        let mut current = Cow::Borrowed(config);
+        for name in &self.lingering {
+            current.to_mut().routes.remove(name);
+            current.to_mut().layer4_routes.remove(name);
+        }
+        current
+    }
+
+    fn table(&mut self, previous: &RouteTable<Arc<Action>>, config: &Config) -> RouteTable<Arc<Action>> {
+        previous.rebuild(config, |name, route, rule| {
+            Arc::new(self.action(name, rule, config::acme::is_plain_solver(route)))
+        })
+    }
+
+    fn layer4_table(&mut self, config: &Config) -> Layer4Table<Arc<Forwarding>> {
+        Layer4Table::build(config, |name, route| Arc::new(self.forwarding(name, route)))
     }
 
     fn action(&mut self, route: &RouteName, rule: &RouteRule, solves_challenges: bool) -> Action {

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use http::{HeaderValue, header};
-use postern_config::Oidc;
+use postern_config::{Oidc, lingering};
 
 use super::seal;
 use crate::codec::RequestHeader;
@@ -50,7 +50,10 @@ pub(in crate::guards) fn owner(policy: &str) -> String {
 }
 
 fn hexadecimal(policy: &str, domain: &str) -> String {
-    seal::digest([policy, domain])[..ID_LEN / 2].iter().map(|byte| format!("{byte:02x}")).collect()
+    seal::digest([lingering::original(policy), domain])[..ID_LEN / 2]
+        .iter()
+        .map(|byte| format!("{byte:02x}"))
+        .collect()
 }
 
 impl Jar {

@@ -19,7 +19,7 @@ use std::sync::{Arc, OnceLock};
 
 use http::{HeaderValue, StatusCode};
 use postern_config::access::Claims;
-use postern_config::{Config, ForwardedToken, LoginEndpoints, Oidc};
+use postern_config::{Config, ForwardedToken, LoginEndpoints, Oidc, lingering};
 use tokio::sync::Semaphore;
 
 use self::cookies::Cookies;
@@ -268,6 +268,8 @@ fn binding(policy: &str, settings: &Oidc) -> [u8; 32] {
         Some(ForwardedToken::Access) => "access",
     };
     let scopes = settings.scopes.join(" ");
+    // Sessions stay valid while their policy lingers.
+    let policy = lingering::original(policy);
     let fixed = [policy, &settings.provider.issuer, &settings.client_id, &scopes, forwards];
     let parameters = settings.parameters.iter().flat_map(|(name, value)| [&**name, &**value]);
     seal::digest(fixed.into_iter().chain(parameters).chain(settings.session.cookie_domain.as_deref()))

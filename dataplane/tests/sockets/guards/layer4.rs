@@ -11,6 +11,7 @@ use postern_dataplane_support::client_hello::ClientHello;
 use postern_dataplane_support::{apply, await_metric, serve, settings};
 use serde_json::{Value, json};
 
+use super::lingering::with_lingering;
 use super::{api_key, closed, logging, outcomes, refusals, with};
 
 const LISTENER: &str = "/listeners/l";
@@ -74,6 +75,18 @@ fn refused_tls_connection_is_logged_with_its_policy() {
     drop(gateway);
     assert_eq!(outcomes(&log), json!([["address_denied", "test/p"]]));
     assert_eq!(backend.connections(), 0);
+}
+
+#[test]
+fn lost_server_name_refuses_as_before_beside_a_route_for_all_names() {
+    let backend = greeter();
+    let for_all = forwarding(80, Protocol::TlsPassthrough, backend.address());
+    let mut before = guarded(for_all.clone(), ROUTE, "test/p", closed());
+    before.pointer_mut(ROUTE).expect("a route")["attachments"][0]["hostnames"] = json!(["admin.test"]);
+    let gateway = Gateway::with(|_| (), with_lingering(before, for_all));
+    let answers =
+        ["admin.test", "other.test"].map(|it| is_answered(&gateway, &ClientHello::to(it).records(1000)));
+    assert_eq!(answers, [false, true]);
 }
 
 #[tokio::test]

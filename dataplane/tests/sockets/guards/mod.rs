@@ -11,6 +11,7 @@ mod external;
 mod header_patterns;
 mod layer4;
 pub(crate) mod limits;
+mod lingering;
 pub(crate) mod program;
 mod refusals;
 mod rules;

@@ -4,6 +4,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use http::Request;
+use postern_config::lingering;
 use postern_dataplane_support::blocking::collector::{Behavior, Collector};
 use postern_dataplane_support::blocking::guards::on_listener;
 use postern_dataplane_support::blocking::traces::traced;
@@ -26,6 +27,19 @@ fn session_moves_to_a_new_key() {
     config["sessionKeys"] = keys(&[2]);
     gateway.apply(config);
     assert_eq!([browser.fetch(&gateway).status, old.fetch(&gateway).status], [200, 401]);
+}
+
+#[test]
+fn session_stays_valid_while_its_policy_lingers() {
+    let world = World::new();
+    let mut gateway = world.gateway(json!({}));
+    let (mut browser, config) = (world.logged_in(&gateway), world.config(json!({})));
+    let name = config["accessPolicies"].as_object().and_then(|all| all.keys().next()).expect("a policy");
+    let old = lingering::of_policy(&name.parse().expect("a name"));
+    let renamed = config.to_string().replace(&format!("\"{name}\""), &format!("\"{old}\""));
+    assert_ne!(renamed, config.to_string());
+    gateway.apply(serde_json::from_str(&renamed).expect("JSON"));
+    assert_eq!(browser.fetch(&gateway).status, 200);
 }
 
 #[test]

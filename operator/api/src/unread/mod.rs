@@ -20,6 +20,7 @@ use postern_config::ObjectKey;
 use serde_json::Value;
 
 pub use self::bodies::SMALLEST_BODY_LIMIT;
+pub use self::caches::protecting_part;
 pub(crate) use self::config_maps::misplaced_data;
 pub(crate) use self::ingresses::invalid_guarded_hosts;
 pub use self::ingresses::{GUARD_KEYS, adds_hosts, may_be_guard_annotation};

@@ -141,6 +141,7 @@ impl Changed {
             .map(|it| it.key);
         let planned = before.translation.plans.changed_keys(&now.translation.plans);
         let planned = planned
+            .chain(before.lingering.changed_keys(&now.lingering))
             .chain(before.translation.policy_generations.changed_keys(&now.translation.policy_generations));
         let namespaces = old.namespaces.changes(&new.namespaces);
         let deleted = namespaces.filter(|it| it.differs_in(|it| it.metadata.deletion_timestamp.is_some()));
@@ -174,7 +175,7 @@ impl Changed {
                 _ => sets.get(key).cloned().unwrap_or_default(),
             };
             let old = old.unwrap_or_default();
-            let translated = old.translated.updated(plan.config.clone());
+            let translated = old.translated.updated(state.config(key)?.clone());
             let metadata = objects.gateways.get(key).map(|gateway| &gateway.metadata);
             let listeners = old.listeners.updated(&plan.config.listeners);
             let mut config = listeners.put_into(secrets.add_to(key, &translated));
@@ -266,7 +267,11 @@ mod tests {
             let cluster = state.wait_for(has_them).await.expect("it is watched").clone().expect("a state");
             let snapshot = Snapshot { objects: cluster.objects.clone(), ..Snapshot::default() };
             let translation = Arc::new(translate(&snapshot));
-            current_to.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
+            current_to.send_replace(Some(Arc::new(DesiredState {
+                cluster,
+                translation,
+                ..DesiredState::default()
+            })));
             sleep(Duration::from_millis(1)).await;
             desired
                 .borrow_and_update()

@@ -6,7 +6,7 @@
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use postern_config::{Config, DomainLogin, ObjectKey, SecretKey, SessionKey};
+use postern_config::{Config, DomainLogin, ObjectKey, SecretKey, SessionKey, lingering};
 use ring::hkdf::{HKDF_SHA256, Prk, Salt};
 
 /// The secrets from which each Gateway's keys are derived.
@@ -65,6 +65,7 @@ impl SessionSecrets {
     fn of_policy(&self, policy: &str) -> Vec<SecretKey> {
         let mut secrets = Vec::from_iter(&self.0);
         secrets.sort_by_key(|secret| !secret.is_current);
+        let policy = lingering::original(policy);
         // No Gateway has a space in its name.
         secrets.iter().map(|secret| derive(&secret.secret, &format!("AccessPolicy {policy}"))).collect()
     }

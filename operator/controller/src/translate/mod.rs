@@ -4,6 +4,7 @@ pub mod cpu_share;
 pub mod daemon_sets;
 mod failures;
 pub mod guarded;
+mod lingering;
 pub mod names;
 pub mod observe;
 
@@ -11,18 +12,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
-use postern_config::{ObjectKey, SharedMap};
+use postern_config::{Config, ObjectKey, SharedMap};
 use postern_translate::api::{Kind, XBackendSpec};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
 use postern_translate::{LastGood, Notes, Translation, Translator};
 use tokio::sync::watch;
 use tokio::sync::watch::error::RecvError;
-use tokio::time::{self, timeout};
+use tokio::time::{self, sleep_until, timeout};
 
 use crate::telemetry::Telemetry;
 use crate::translate::cpu_share::CpuShare;
 use crate::translate::guarded::{Suspects, guarded};
+use crate::translate::lingering::LingeringRoutes;
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
@@ -36,6 +38,15 @@ pub struct DesiredState {
     pub cluster: Arc<ClusterState>,
     /// Configurations, workloads and statuses.
     pub translation: Arc<Translation>,
+    /// The configurations of the Gateways that have lingering routes, with those routes. Statuses know nothing of them.
+    pub lingering: SharedMap<ObjectKey, Arc<Config>>,
+}
+
+impl DesiredState {
+    /// Returns the configuration for the data planes of a Gateway.
+    pub fn config(&self, gateway: &ObjectKey) -> Option<&Arc<Config>> {
+        self.lingering.get(gateway).or_else(|| Some(&self.translation.plans.get(gateway)?.config))
+    }
 }
 
 /// The inputs of translation. Each change of one starts another.
@@ -59,7 +70,8 @@ pub async fn run(
 ) {
     let (mut last, mut seen, mut observed) = (Last::default(), Reports::default(), SharedMap::default());
     let mut last_good = LastGood::default();
-    while let Some(namespaces) = inputs.next(&seen, &cpu_share).await {
+    let (mut lingering, mut deadline) = (LingeringRoutes::default(), None);
+    while let Some(namespaces) = inputs.next(&seen, &cpu_share, deadline.take()).await {
         let Some(cluster) = inputs.cluster.borrow_and_update().clone() else { continue };
         let reports = Reports {
             cluster: cluster.clone(),
@@ -98,14 +110,25 @@ pub async fn run(
             }
         }
         let Some(translation) = last.translation.clone() else { continue };
-        desired.send_replace(Some(Arc::new(DesiredState { cluster, translation })));
+        deadline = lingering.follow(&translation.plans, &cluster);
+        let lingering = lingering.configs.clone();
+        desired.send_replace(Some(Arc::new(DesiredState { cluster, translation, lingering })));
     }
 }
 
 impl Inputs {
-    /// Waits for changes until it is their turn; returns the namespaces that they are in, or `None` once an input has ended.
-    async fn next(&mut self, seen: &Reports, cpu_share: &CpuShare) -> Option<BTreeSet<String>> {
-        self.changed().await.ok()?;
+    /// Waits for changes or a deadline, and then for the turn of those changes. Returns the namespaces that they are in, or `None`
+    /// once an input has ended.
+    async fn next(
+        &mut self,
+        seen: &Reports,
+        cpu_share: &CpuShare,
+        deadline: Option<time::Instant>,
+    ) -> Option<BTreeSet<String>> {
+        tokio::select! {
+            changed = self.changed() => changed.ok()?,
+            () = sleep_until(deadline.unwrap_or_else(time::Instant::now)), if deadline.is_some() => {}
+        }
         loop {
             let namespaces = self.changed_namespaces(seen);
             let wait = cpu_share.wait(&namespaces, time::Instant::now());

@@ -28,6 +28,12 @@ impl Debounce {
         self.last = Some(now);
     }
 
+    /// Records the end of the lists that changes have waited for. Those changes are batched already, so they wait no longer.
+    pub fn confirmed(&mut self, now: Instant) {
+        self.changed(now);
+        self.last_flush = None;
+    }
+
     /// Records a change of a sort that never stops in a large cluster. In a burst, it neither ends a batch nor prolongs one.
     pub fn churned(&mut self, now: Instant) {
         self.first.get_or_insert(now);

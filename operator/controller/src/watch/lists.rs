@@ -27,7 +27,31 @@ const LISTS_PER_KIND: usize = 8;
 /// A position in the sequence of arrivals and lists. A clock can show the same time for two of them.
 pub type Tick = u64;
 
-/// What is known of a collection as of some [`Tick`].
+/// What one list confirms: a collection, or one object in it.
+#[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
+pub struct Scope {
+    pub collection: Collection,
+    name: Option<String>,
+}
+
+impl Scope {
+    /// Returns the scope of one object.
+    pub fn object(kind: &'static str, key: &ObjectKey) -> Self {
+        Self { collection: Collection::of(&(kind, key.clone())), name: Some(key.name.clone()) }
+    }
+
+    fn has(&self, name: &str) -> bool {
+        self.name.as_ref().is_none_or(|only| only == name)
+    }
+}
+
+impl From<Collection> for Scope {
+    fn from(collection: Collection) -> Self {
+        Self { collection, name: None }
+    }
+}
+
+/// What is known of a scope as of some [`Tick`].
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Verdict {
     /// Its watch has delivered all older changes.
@@ -46,13 +70,13 @@ pub struct Lists {
     /// The kinds of guards whose objects could not be served yet, if there were any.
     pub missing: BTreeMap<&'static str, MissingKind>,
     delivered: BTreeMap<Collection, Versions>,
-    checks: BTreeMap<Collection, Check>,
-    requests: FuturesUnordered<BoxFuture<'static, (Vec<Collection>, Option<Listed>)>>,
+    checks: BTreeMap<Scope, Check>,
+    requests: FuturesUnordered<BoxFuture<'static, (Vec<Scope>, Option<Listed>)>>,
     running: BTreeMap<&'static str, usize>,
     tick: Tick,
 }
 
-/// The comparison of one collection with its lists.
+/// The comparison of one scope with its lists.
 #[derive(Default)]
 struct Check {
     /// The latest tick that was asked about since [`Lists::start`].
@@ -101,9 +125,9 @@ impl Lists {
     /// revealed has no `version`.
     pub fn deliver(&mut self, name: &ObjectRef, version: Option<u64>, exists: bool) -> bool {
         let collection = Collection::of(name);
-        let of_kind = self.checks.range_mut(Collection::default().with(name.0)..);
-        for (checked, check) in of_kind.take_while(|(checked, _)| checked.kind == name.0) {
-            if *checked == collection {
+        let of_kind = self.checks.range_mut(Scope::from(Collection::default().with(name.0))..);
+        for (checked, check) in of_kind.take_while(|(checked, _)| checked.collection.kind == name.0) {
+            if checked.collection == collection && checked.has(&name.1.name) {
                 check.events.insert(name.1.name.clone(), version.unwrap_or(u64::MAX));
             }
             // The watch is working through a backlog, possibly that of other namespaces.
@@ -124,7 +148,8 @@ impl Lists {
 
     /// Returns whether a list of an object's collection has shown changes that are still awaited.
     pub fn is_catching_up(&self, name: &ObjectRef) -> bool {
-        self.checks.get(&Collection::of(name)).is_some_and(|it| matches!(it.phase, Phase::CatchingUp(_)))
+        let check = self.checks.get(&Collection::of(name).into());
+        check.is_some_and(|it| matches!(it.phase, Phase::CatchingUp(_)))
     }
 
     /// Returns the watches that deliver a collection.
@@ -132,13 +157,14 @@ impl Lists {
         self.sources.get(collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
     }
 
-    /// Returns whether a collection is known as of a tick. If not, the next [`Self::start`] lists it.
-    pub fn verdict(&mut self, collection: &Collection, tick: Tick) -> Verdict {
+    /// Returns whether a scope is known as of a tick. If not, the next [`Self::start`] lists it.
+    pub fn verdict(&mut self, scope: &Scope, tick: Tick) -> Verdict {
+        let collection = &scope.collection;
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
         if sources.is_empty() && !self.missing.contains_key(collection.kind) {
             return Verdict::Current;
         }
-        let check = self.checks.entry(collection.clone()).or_default();
+        let check = self.checks.entry(scope.clone()).or_default();
         let is_overdue = check.until.take_if(|until| *until <= Instant::now()).is_some();
         let is_first_question = check.wanted.is_none();
         check.wanted = check.wanted.max(Some(tick));
@@ -146,8 +172,10 @@ impl Lists {
             && (is_first_question || is_overdue)
         {
             let known = self.delivered.entry(collection.clone()).or_default();
-            if check.has_caught_up(known, listed) {
-                known.newest = known.by_name.values().copied().fold(listed.newest, u64::max);
+            if check.has_caught_up(scope, known, listed) {
+                if scope.name.is_none() {
+                    known.newest = known.by_name.values().copied().fold(listed.newest, u64::max);
+                }
                 *check = Check { wanted: check.wanted, confirmed: check.began, ..Check::default() };
             } else if is_overdue {
                 sources.iter().filter(|_| check.failures > 0).for_each(|source| source.restart());
@@ -162,41 +190,42 @@ impl Lists {
         if check.is_unreadable { Verdict::Unreadable } else { Verdict::Pending }
     }
 
-    /// Starts the lists that verdicts have needed since the last call, and forgets the other collections. Returns when a verdict
+    /// Starts the lists that verdicts have needed since the last call, and forgets the other scopes. Returns when a verdict
     /// can change without an event or a response.
     pub fn start(&mut self) -> Option<Instant> {
         let (mut due, mut deadlines) = (BTreeMap::<_, BTreeSet<_>>::new(), Vec::new());
-        self.checks.retain(|collection, check| {
+        self.checks.retain(|scope, check| {
             let Some(wanted) = check.wanted.take() else { return matches!(check.phase, Phase::Listing) };
             if matches!(check.phase, Phase::Idle) && check.until.is_none() && check.confirmed <= wanted {
-                due.entry(collection.kind).or_default().insert((wanted, collection.clone()));
+                due.entry(scope.collection.kind).or_default().insert((wanted, scope.clone()));
             }
             deadlines.extend(check.until);
             true
         });
         for (kind, oldest_first) in due {
-            let all = Vec::from_iter(oldest_first.into_iter().map(|(_, collection)| collection));
+            let all = Vec::from_iter(oldest_first.into_iter().map(|(_, scope)| scope));
             let missing = self.missing.get(kind).cloned();
             let is_whole = missing.is_some()
                 || all.len() > LISTS_PER_KIND && self.sources[kind].iter().all(|it| it.covers(""));
             let free = LISTS_PER_KIND - self.running.get(kind).unwrap_or(&0);
-            for collections in all.chunks(if is_whole { all.len() } else { 1 }).take(free) {
+            for scopes in all.chunks(if is_whole { all.len() } else { 1 }).take(free) {
                 let (began, until) = (self.tick(), Some(Instant::now() + SLOW_LIST));
-                for collection in collections {
-                    let check = self.checks.entry(collection.clone()).or_default();
+                for scope in scopes {
+                    let check = self.checks.entry(scope.clone()).or_default();
                     (check.phase, check.began, check.until) = (Phase::Listing, began, until);
                     check.events.clear();
                 }
                 deadlines.extend(until);
                 *self.running.entry(kind).or_default() += 1;
-                let sources = Vec::from_iter(self.sources_of(&collections[0]).cloned());
-                let namespace = if is_whole { String::new() } else { collections[0].namespace.clone() };
-                let collections = collections.to_vec();
+                let sources = Vec::from_iter(self.sources_of(&scopes[0].collection).cloned());
+                let Scope { collection, name } =
+                    if is_whole { Collection::default().into() } else { scopes[0].clone() };
+                let scopes = scopes.to_vec();
                 let list = match missing.clone() {
                     Some(missing) => missing.list(kind).boxed(),
-                    None => Source::list(sources, namespace).map(Result::ok).boxed(),
+                    None => Source::list(sources, collection.namespace, name).map(Result::ok).boxed(),
                 };
-                self.requests.push(list.map(|it| (collections, it)).boxed());
+                self.requests.push(list.map(|it| (scopes, it)).boxed());
             }
         }
         deadlines.into_iter().min()
@@ -204,15 +233,15 @@ impl Lists {
 
     /// Waits for the end of a list. Returns whether it was the last one under way. It is cancel safe.
     pub async fn progress(&mut self) -> bool {
-        let Some((collections, mut listed)) = self.requests.next().await else {
+        let Some((scopes, listed)) = self.requests.next().await else {
             return std::future::pending().await;
         };
-        *self.running.entry(collections[0].kind).or_default() -= 1;
-        for collection in collections {
-            let check = self.checks.entry(collection.clone()).or_default();
-            match &mut listed {
+        *self.running.entry(scopes[0].collection.kind).or_default() -= 1;
+        for scope in scopes {
+            let check = self.checks.entry(scope.clone()).or_default();
+            match &listed {
                 Some(listed) => {
-                    check.phase = Phase::CatchingUp(listed.take(&collection));
+                    check.phase = Phase::CatchingUp(listed.part(&scope.collection, |name| scope.has(name)));
                     check.until = Some(Instant::now() + MAX_SILENCE);
                 }
                 None => check.fail(),
@@ -225,8 +254,8 @@ impl Lists {
 impl Check {
     /// An object may differ from the list only by an event that is newer. One that was newer before the list began, as after a
     /// restore of etcd, shows that the watch is wrong.
-    fn has_caught_up(&self, known: &Versions, listed: &Versions) -> bool {
-        known.by_name.keys().chain(listed.by_name.keys()).all(|name| {
+    fn has_caught_up(&self, scope: &Scope, known: &Versions, listed: &Versions) -> bool {
+        known.by_name.keys().chain(listed.by_name.keys()).filter(|name| scope.has(name)).all(|name| {
             let version = listed.by_name.get(name);
             known.by_name.get(name) == version || self.events.get(name) > version.or(Some(&listed.newest))
         })

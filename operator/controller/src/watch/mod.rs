@@ -31,6 +31,7 @@ use debounce::Debounce;
 use kube::Client;
 use kube::core::discovery::ApiResource;
 pub use managed::ManagedObject;
+pub use order::LINGER;
 use order::Order;
 use postern_config::ObjectKey;
 use postern_convert::foreign::kinds::WATCHED;
@@ -106,7 +107,11 @@ pub async fn run(
         client,
         discovery,
         has_annotations: settings.annotations.is_some(),
-        view: View { index: Index::new(&settings), ..View::default() },
+        view: View {
+            index: Index::new(&settings),
+            controller: settings.controller_name.clone(),
+            ..View::default()
+        },
         settings,
         events: events_to,
         watches: BTreeMap::new(),
@@ -135,7 +140,8 @@ pub async fn run(
             },
             () = store.contents.progress(&mut store.view.latest) => debounce.changed(Instant::now()),
             is_last = store.view.lists.progress() => {
-                if is_last { debounce.changed(Instant::now()) } else { debounce.churned(Instant::now()) }
+                store.has_edit |= is_last;
+                if is_last { debounce.confirmed(Instant::now()) } else { debounce.churned(Instant::now()) }
             }
             () = debounce::until(deadline, store.has_edit) => {
                 // Events that are queued already belong to this batch.
@@ -163,7 +169,7 @@ struct Store {
     view: View,
     contents: Contents,
     order: Order,
-    /// Whether a route has changed since the last flush.
+    /// Whether a route has changed, or the last list has ended, since the last flush.
     has_edit: bool,
     epoch: u64,
     /// Whether the kinds for the first state have been listed.
@@ -211,6 +217,7 @@ impl Store {
             self.order.release(&mut self.view, &self.contents);
         }
         self.order.export(&self.view.latest, &self.telemetry);
+        self.view.served.waiting_since = self.order.waiting_since();
         self.view.served.add_arrival(arrived);
         self.order.is_serving.then(|| self.publishable(self.view.served.clone()))
     }

@@ -74,9 +74,12 @@ pub fn version_number(version: Option<&str>) -> u64 {
 }
 
 impl Listed {
-    /// Takes out the part for one collection.
-    pub fn take(&mut self, collection: &Collection) -> Versions {
-        Versions { by_name: self.collections.remove(collection).unwrap_or_default(), newest: self.version }
+    /// Returns the part for some objects of one collection.
+    pub fn part(&self, collection: &Collection, is_wanted: impl Fn(&str) -> bool) -> Versions {
+        let wanted =
+            self.collections.get(collection).into_iter().flatten().filter(|(name, _)| is_wanted(name));
+        let by_name = wanted.map(|(name, version)| (name.clone(), *version)).collect();
+        Versions { by_name, newest: self.version }
     }
 }
 
@@ -94,11 +97,16 @@ impl Source {
         self.restart.notify_waiters();
     }
 
-    /// Lists what some watches read of a namespace, or of all if that is empty. The result has every write that was complete before.
-    pub async fn list(sources: Vec<Arc<Self>>, namespace: String) -> kube::Result<Listed> {
+    /// Lists what some watches read of a namespace, or of all if that is empty. With a `name`, the API server reads only that object.
+    /// The result has every write that was complete before.
+    pub async fn list(
+        sources: Vec<Arc<Self>>,
+        namespace: String,
+        name: Option<String>,
+    ) -> kube::Result<Listed> {
         let mut listed = Listed::default();
         for source in sources {
-            source.add_to(&mut listed, &namespace).await.inspect_err(|error| {
+            source.add_to(&mut listed, &namespace, name.as_deref()).await.inspect_err(|error| {
                 tracing::debug!(kind = source.kind, namespace, %error, "cannot confirm that a watch is current");
                 // The watch would not notice the loss of this permission, since it is resumed without a list.
                 if matches!(error, kube::Error::Api(status) if status.code == 403) {
@@ -118,12 +126,16 @@ impl Source {
         timeout(VERSION_WAIT, page).await.ok()?.ok()?.metadata.resource_version?.parse().ok()
     }
 
-    async fn add_to(&self, listed: &mut Listed, namespace: &str) -> kube::Result<()> {
+    async fn add_to(&self, listed: &mut Listed, namespace: &str, name: Option<&str>) -> kube::Result<()> {
         // `kubectl apply` copies the contents of an object into its metadata.
         let mut params =
             ListParams::default().limit(if CONTENT_KINDS.contains(&self.kind) { 100 } else { 500 });
         let mut namespace = Some(namespace).filter(|namespace| !namespace.is_empty());
-        let by_name = namespace.take_if(|_| self.kind == "Namespace").map(|it| format!("metadata.name={it}"));
+        // A tenant can write any text into a reference, and a list with a malformed selector would fail for ever.
+        let name =
+            name.filter(|name| name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-.".contains(&it)));
+        let name = namespace.take_if(|_| self.kind == "Namespace").or(name);
+        let by_name = name.map(|name| format!("metadata.name={name}"));
         params.field_selector = by_name.or_else(|| self.field_selector.clone());
         let request = Request::new(DynamicObject::url_path(&self.resource, namespace));
         loop {

@@ -29,6 +29,8 @@ pub struct ClusterState {
     pub objects: ObjectSet,
     /// The objects whose latest versions are not among them, if that has lasted for a while.
     pub waiting: Option<Arc<Overdue>>,
+    /// When the oldest change of each namespace arrived that is not among `objects` yet.
+    pub waiting_since: BTreeMap<String, Instant>,
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
     pub managed: SharedMap<ObjectRef, Arc<ManagedObject>>,
     /// The API resource of each kind that the cluster serves.

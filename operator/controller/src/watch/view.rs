@@ -25,6 +25,8 @@ pub struct View {
     pub lists: Lists,
     /// The watched namespaces that do not permit to read a kind.
     pub refused: BTreeMap<WatchTarget, BTreeSet<String>>,
+    /// The `controllerName` of our GatewayClasses.
+    pub controller: String,
     /// Gets a trace of each served change, once the operator has started.
     pub telemetry: Option<Telemetry>,
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use postern_config::lingering::is_lingering;
 use postern_config::{Guards, ObjectKey};
 
 use super::{Merge, Policy, Scope, target};
@@ -176,7 +177,8 @@ impl<'i, P: Policy> Attached<'i, P> {
     /// Makes the policies that name a missing section cover the whole target.
     fn widen(&mut self, inputs: &Inputs<'_>) {
         let sections = self.existing_sections(inputs);
-        for policy in &mut self.0 {
+        // A lingering policy has covered only its section, and the release that removes the policy often removes that too.
+        for policy in self.0.iter_mut().filter(|policy| !is_lingering(&policy.key.name)) {
             policy.is_widened = policy.section.take_if(|name| !sections.contains(name)).is_some();
         }
         self.sort();

@@ -46,7 +46,7 @@ fn desired(routes: usize) -> Arc<DesiredState> {
         plural: "gateways".into(),
     };
     cluster.resources.insert("Gateway", resource);
-    let mut desired = DesiredState { cluster: Arc::new(cluster), translation: Arc::default() };
+    let mut desired = DesiredState { cluster: Arc::new(cluster), ..DesiredState::default() };
     let statuses = &mut Arc::make_mut(&mut desired.translation).statuses;
     let status = GatewayStatus { attached_listener_sets: Some(1), ..GatewayStatus::default() };
     statuses.gateways.insert(gateway().1, Arc::new(status));

@@ -8,20 +8,16 @@ use postern_config::ObjectKey;
 use postern_translate::kinds::ObjectSet;
 use tokio::time::Instant;
 
-use super::grace::Grace;
 use super::needs::needs;
 use super::waits::Hosts;
 use crate::object::ObjectRef;
 use crate::watch::contents::{CONTENT_KINDS, Contents};
-use crate::watch::lists::{Tick, Verdict};
+use crate::watch::lists::{Scope, Tick, Verdict};
 use crate::watch::references::{Collection, references};
 use crate::watch::view::{View, copy};
 
 /// How often a batch takes in the changes that have arrived during its lists. A namespace that never pauses is then cut.
 const MAX_ROUNDS: u32 = 3;
-/// The sum of grace periods after which deleted targets prolong the wait no more, and after which nothing else waits for it.
-const MAX_GRACE_OF_DELETED: Duration = Duration::from_secs(10);
-const MAX_SHARED_GRACE: Duration = Duration::from_secs(20);
 /// How long edits, and batches of only new objects, wait for Secrets and ConfigMaps that cannot be read (design/operator.md).
 const CONTENTS_WAIT: Duration = Duration::from_secs(120);
 const CONTENTS_WAIT_OF_NEW: Duration = Duration::from_secs(5);
@@ -51,10 +47,10 @@ pub struct Batch {
     /// The resource version at which the batch ends while its lists are under way, and the changes after that.
     pub cut: Option<u64>,
     pub later: BTreeMap<ObjectRef, Change>,
-    /// The collections that can affect the changes, and as of when lists have to confirm them.
-    pub needs: BTreeMap<Collection, Option<Tick>>,
+    /// The objects that can affect the changes, and as of when lists have to confirm them.
+    pub needs: BTreeMap<Scope, Option<Tick>>,
     /// More of them, if it completes the first state.
-    pub first_needs: Option<BTreeMap<Collection, Option<Tick>>>,
+    pub first_needs: Option<BTreeMap<Scope, Option<Tick>>>,
     /// Since when it waits only for other batches.
     pub confirmed: Option<Tick>,
     /// The kinds that keep it from being confirmed, or the batches that it waits for.
@@ -65,12 +61,10 @@ pub struct Batch {
     pub is_isolated: bool,
     /// When it can advance without an event or a list.
     pub deadline: Option<Instant>,
+    /// The tick after the last end of a lingering guard. Only a later list shows all that was written while it lingered.
+    pub after_lingering: Tick,
     has_needs: bool,
     rounds: u32,
-    /// The sum of its grace periods, when the last one ends, and the tick after that.
-    grace_time: Duration,
-    grace_end: Option<Instant>,
-    after_grace: Tick,
     lacks_contents_since: Option<Instant>,
 }
 
@@ -136,13 +130,12 @@ impl Batch {
     }
 
     /// Finds out what it is waiting for.
-    pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents, grace: &mut Grace) {
+    pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents) {
         let own = ("Namespace", ObjectKey::new("", namespace));
         let is_deleted = self.has(&own) && !view.latest.namespaces.contains_key(&own.1);
         self.unreadable = if is_deleted { BTreeSet::new() } else { view.freezing_kinds(namespace) };
         (self.is_isolated, self.deadline) = (!self.unreadable.is_empty(), None);
-        if self.is_isolated || self.later.is_empty() && self.is_in_grace(view, grace) {
-            self.is_isolated |= self.grace_time > MAX_SHARED_GRACE;
+        if self.is_isolated {
             return self.reopen(&view.latest, 0);
         }
         self.cut = self.cut.or_else(|| Some(self.newest()));
@@ -155,31 +148,21 @@ impl Batch {
         let must_reopen = if is_confirmed { !self.may_be_cut(view) } else { !self.unreadable.is_empty() };
         if must_reopen && !self.later.is_empty() {
             self.reopen(&view.latest, if is_confirmed { self.rounds + 1 } else { 0 });
-            return self.advance(namespace, view, contents, grace);
+            return self.advance(namespace, view, contents);
         }
         self.confirmed = is_confirmed.then(|| self.confirmed.unwrap_or_else(|| view.lists.tick()));
-    }
-
-    fn is_in_grace(&mut self, view: &mut View, grace: &mut Grace) -> bool {
-        let now = Instant::now();
-        let remaining = self.grace_end.take().map_or(Duration::ZERO, |end| end - now);
-        self.grace_time -= remaining;
-        let Some(end) = grace.end(&view.latest, self.grace_time < MAX_GRACE_OF_DELETED) else { return false };
-        // Only a list from after the period shows all that was written during it.
-        (self.after_grace, self.has_needs, self.rounds) = (view.lists.tick(), false, 0);
-        self.grace_time += end - now;
-        (self.grace_end, self.deadline) = (Some(end), Some(end).filter(|end| *end > now));
-        end > now
     }
 
     fn find_needs(&mut self, view: &View) {
         self.needs = self.first_needs.clone().unwrap_or_default();
         for (name, change) in &self.changes {
             let mut all = needs(view, &self.objects, name);
-            all.extend((change.versions.is_none() && !all.is_empty()).then(|| (Collection::of(name), true)));
-            for (collection, is_listed) in all {
-                let tick = self.needs.entry(collection).or_default();
-                *tick = is_listed.then_some(change.last.max(self.after_grace)).max(*tick);
+            all.extend(
+                (change.versions.is_none() && !all.is_empty()).then(|| (Collection::of(name).into(), true)),
+            );
+            for (scope, is_listed) in all {
+                let tick = self.needs.entry(scope).or_default();
+                *tick = is_listed.then_some(change.last.max(self.after_lingering)).max(*tick);
             }
         }
     }
@@ -188,9 +171,9 @@ impl Batch {
         let is_first = self.first_needs.is_some();
         let mut verdicts =
             contents.verdicts(&view.served.objects, is_first, |it| self.changes.contains_key(it));
-        for (collection, tick) in &self.needs {
-            if let Some(tick) = tick.filter(|_| !view.is_refused(collection)) {
-                verdicts.push((collection.kind, view.lists.verdict(collection, tick)));
+        for (scope, tick) in &self.needs {
+            if let Some(tick) = tick.filter(|_| !view.is_refused(&scope.collection)) {
+                verdicts.push((scope.collection.kind, view.lists.verdict(scope, tick)));
             }
         }
         self.unreadable

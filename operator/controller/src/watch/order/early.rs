@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_config::lingering::is_lingering;
 use postern_translate::api::{AccessPolicy, AccessPolicySpec, EndpointSlice};
 use postern_translate::credential::TLS_SECRET_TYPE;
 use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
@@ -11,7 +12,7 @@ use postern_translate::unread::may_be_guard_annotation;
 use postern_translate::{AUTHORITY_ENTRY, REVOCATION_ENTRY, Referred};
 
 use super::batch::Batch;
-use super::grace::{attachments, guards_of};
+use super::guards::{is_protected, targets_of};
 use super::needs::GUARD_KINDS;
 use super::waits::Hosts;
 use crate::object::ObjectRef;
@@ -61,7 +62,10 @@ fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
 pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hosts: &BTreeSet<String>) {
     let (served, latest) = (view.served.objects.clone(), view.latest.clone());
     // The guards that a deleted route still has may have been deleted too.
-    let loses_guard = |name: &ObjectRef| !attachments(&served, name).is_subset(&attachments(&latest, name));
+    let loses_guard = |name: &ObjectRef| {
+        let kept = targets_of(&latest, name);
+        targets_of(&served, name).keys().any(|target| !kept.contains_key(target))
+    };
     let keeps_routes = batch.names().any(loses_guard)
         || batch.unreadable.is_empty()
         || batch.unreadable.iter().any(|kind| is_route(kind));
@@ -69,7 +73,8 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     let lacks_only_contents =
         !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| CONTENT_KINDS.contains(kind));
     let mut abandoned = 0;
-    for name @ (kind, key) in batch.names() {
+    // The guard that a lingering version comes from is still served.
+    for name @ (kind, key) in batch.names().filter(|(_, key)| !is_lingering(&key.name)) {
         let (old, new) = (served.get(kind, key), latest.get(kind, key));
         let is_urgent = match (&old, &new) {
             (_, Some(AnyObject::AccessPolicy(new))) => {
@@ -83,7 +88,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
             }
             (Some(_), _) if is_route(kind) && !is_same_object(old.as_ref(), new.as_ref()) => {
                 let is_replaced = new.is_none() && !Hosts::of(&[&served], name).own.is_disjoint(new_hosts);
-                if !keeps_routes && !is_replaced && guards_of(&served, name).is_empty() {
+                if !keeps_routes && !is_replaced && !is_protected(&served, name) {
                     serve(view, name, None);
                 }
                 continue;

@@ -3,7 +3,8 @@
 
 mod batch;
 mod early;
-mod grace;
+mod guards;
+mod lingering;
 mod needs;
 mod overdue;
 mod waits;
@@ -11,17 +12,20 @@ mod waits;
 use std::collections::{BTreeMap, BTreeSet};
 
 use batch::{Batch, Change};
-use grace::Grace;
+pub use lingering::LINGER;
+use lingering::LingeringGuards;
 pub use needs::GUARD_KINDS;
 use needs::guards;
 pub use overdue::Overdue;
+use postern_config::ObjectKey;
+use postern_config::lingering::is_lingering;
 use postern_translate::Referred;
 use postern_translate::kinds::ObjectSet;
 use tokio::time::Instant;
 use waits::{Hosts, Waits};
 
-use super::contents::Contents;
-use super::references::Collection;
+use super::contents::{CONTENT_KINDS, Contents};
+use super::references::{Collection, Index};
 use super::view::View;
 use crate::object::ObjectRef;
 
@@ -30,7 +34,9 @@ use crate::object::ObjectRef;
 pub struct Order {
     /// By namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
     batches: BTreeMap<String, Batch>,
-    graces: BTreeMap<String, Grace>,
+    lingering: BTreeMap<String, LingeringGuards>,
+    /// The deleted Secrets and CAs that are still served, because lingering guards use them.
+    deleted: BTreeSet<ObjectRef>,
     /// Whether the first state is complete.
     pub is_serving: bool,
     /// When [`Self::release`] is due without an event or a list.
@@ -45,7 +51,8 @@ impl Order {
     pub fn begin(&mut self, view: &mut View) {
         let tick = Some(view.lists.tick());
         let all = view.index.collections().flat_map(|it| guards(it).chain([it.clone()]));
-        self.batches.entry(String::new()).or_default().first_needs = Some(all.map(|it| (it, tick)).collect());
+        self.batches.entry(String::new()).or_default().first_needs =
+            Some(all.map(|it| (it.into(), tick)).collect());
     }
 
     fn batch_name(&self, name: &ObjectRef) -> String {
@@ -81,42 +88,110 @@ impl Order {
         if name.0 == "Gateway" && !early::is_same_object(served.as_ref(), latest.as_ref()) {
             early::serve(view, &name, None);
         }
-        let (tick, versions) = (view.lists.tick(), version.map(|version| [version; 2]));
-        let hosts = Hosts::of(&[&view.served.objects, &view.latest], &name);
+        self.add(view, name.clone(), version);
+        if !self.is_serving {
+            return;
+        }
+        let guards = self.lingering.entry(namespace.clone()).or_default();
+        guards.note(before, &view.latest, &name);
+        // The operator may lose its permissions with a namespace, and could then never confirm the end.
+        if name.0 == "Namespace" && latest.is_none() {
+            guards.expire(Instant::now() + LINGER);
+        }
+        self.pass_on_lingering(view, &namespace, version);
+    }
+
+    /// Adds the latest version of an object to its batch.
+    fn add(&mut self, view: &mut View, name: ObjectRef, version: Option<u64>) {
+        let tick = view.lists.tick();
         let change = Change {
             since: Instant::now(),
             first: tick,
             last: tick,
-            versions,
-            was_served: served.is_some(),
-            hosts,
+            versions: version.map(|version| [version; 2]),
+            was_served: view.served.objects.get(name.0, &name.1).is_some(),
+            hosts: Hosts::of(&[&view.served.objects, &view.latest], &name),
         };
-        let batch = self.batches.entry(namespace.clone()).or_default();
-        let loses_guard =
-            self.is_serving && self.graces.entry(namespace).or_default().note(before, &view.latest, &name);
-        if loses_guard && !batch.is_after_cut(&change) {
+        self.batches.entry(self.batch_name(&name)).or_default().add(&view.latest, name, change);
+        self.has_changed = true;
+    }
+
+    /// Makes the changes of lingering guards part of the latest state. Returns whether there were any.
+    fn pass_on_lingering(&mut self, view: &mut View, namespace: &str, version: Option<u64>) -> bool {
+        let changes =
+            self.lingering.get_mut(namespace).map(LingeringGuards::take_changes).unwrap_or_default();
+        let has_changes = !changes.is_empty();
+        // A loss before the cut must not be served without a lingering guard whose own changes come after the cut.
+        if let Some(batch) = self.batches.get_mut(namespace)
+            && has_changes
+            && version <= batch.cut
+        {
             batch.reopen(&view.latest, 0);
         }
-        batch.add(&view.latest, name, change);
-        self.has_changed = true;
+        for (name, object) in changes {
+            view.latest_index.count(&view.latest, &name, -1);
+            view.latest.remove(name.0, &name.1);
+            object.into_iter().for_each(|object| _ = view.latest.insert(object));
+            view.latest_index.count(&view.latest, &name, 1);
+            self.add(view, name, version);
+        }
+        has_changes
     }
 
     /// Serves the batches that need not wait any longer, and starts the lists for the others.
     pub fn release(&mut self, view: &mut View, contents: &Contents) {
+        let now = Instant::now();
         loop {
+            self.end_lingering(view, now);
             for (namespace, batch) in &mut self.batches {
-                batch.advance(namespace, view, contents, self.graces.entry(namespace.clone()).or_default());
+                batch.advance(namespace, view, contents);
             }
             if !self.serve_confirmed(view) {
                 break;
             }
         }
-        self.graces.retain(|namespace, grace| {
-            self.batches.get(namespace).is_some_and(|it| !it.is_isolated) || grace.expire()
-        });
-        self.deadline =
-            self.batches.values().filter_map(|batch| batch.deadline).chain(view.lists.start()).min();
+        self.drop_deleted(view);
+        let ends = self.lingering.values().flat_map(LingeringGuards::ends).filter(|end| *end > now);
+        let of_batches = self.batches.values().filter_map(|batch| batch.deadline);
+        self.deadline = of_batches.chain(ends).chain(view.lists.start()).min();
         self.handle_stuck(view, contents);
+    }
+
+    /// Ends the lingering guards whose time is over. An end begins the lists of a batch anew, so it waits for those under way.
+    fn end_lingering(&mut self, view: &mut View, now: Instant) {
+        for namespace in Vec::from_iter(self.lingering.keys().cloned()) {
+            if self.batches.get(&namespace).is_some_and(|it| it.cut.is_some() && it.unreadable.is_empty()) {
+                continue;
+            }
+            self.lingering.entry(namespace.clone()).or_default().expire(now);
+            if self.pass_on_lingering(view, &namespace, None) {
+                self.batches.entry(namespace).or_default().after_lingering = view.lists.tick();
+            }
+        }
+        self.lingering.retain(|_, guards| !guards.is_empty());
+    }
+
+    /// Stops serving the deleted Secrets and CAs that no lingering guard uses, or that any other object does.
+    fn drop_deleted(&mut self, view: &mut View) {
+        if self.deleted.is_empty() {
+            return;
+        }
+        let (served, mut of_lingering) = (view.served.objects.clone(), Index::default());
+        for guard in served.descendants().filter(|it| is_lingering(&it.key.name)) {
+            of_lingering.count(&served, &(guard.kind, guard.key.clone()), 1);
+        }
+        let uses = |index: &Index, name: &ObjectRef| -> i32 {
+            let referrers = index.referrers(name).map(|it| (it.kind, ObjectKey::new(&it.namespace, "")));
+            referrers.map(|referrer| index.times(name, &referrer)).sum()
+        };
+        self.deleted.retain(|name| {
+            let all = uses(&view.index, name);
+            let is_kept = all > 0 && all == uses(&of_lingering, name);
+            if !is_kept {
+                view.serve(&ObjectSet::default(), name);
+            }
+            is_kept
+        });
     }
 
     /// Serves each confirmed batch together with those that it waits for. Returns whether any batch has changed.
@@ -149,7 +224,15 @@ impl Order {
         let latest = view.latest.clone();
         for name in batch.changes.keys() {
             // The latest version may have a newer status.
-            view.serve(if batch.later.contains_key(name) { &batch.objects } else { &latest }, name);
+            let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
+            let is_credential = CONTENT_KINDS.contains(&name.0) || name.0 == "ClusterTrustBundle";
+            if is_credential && objects.get(name.0, &name.1).is_none() && !objects.invalid.contains_key(name)
+            {
+                self.deleted.insert(name.clone());
+                continue;
+            }
+            self.deleted.remove(name);
+            view.serve(objects, name);
             early::version_names(name).for_each(|version| early::serve(view, &version, None));
         }
         self.has_changed = true;

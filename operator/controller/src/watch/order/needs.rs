@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
 
-use postern_config::ObjectKey;
+use postern_config::{ObjectKey, RouteName};
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, is_route};
 use serde_json::Value;
 
 use crate::object::ObjectRef;
 use crate::watch::contents::CONTENT_KINDS;
+use crate::watch::lists::Scope;
 use crate::watch::references::{Collection, PARENT_KINDS, Reference, backends_of, references, spec};
 use crate::watch::view::View;
 
@@ -55,9 +56,54 @@ pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
         .collect()
 }
 
-/// Returns the collections that can affect the change of an object from the served version to that in `next`, each with whether
-/// it has to be listed.
-pub fn needs(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
+/// Returns the objects that can affect the change of an object from the served version to that in `next`, each with whether they
+/// have to be listed.
+pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope, bool> {
+    let gateways = gateways_of([&view.served.objects, next], name);
+    if gateways.as_ref().is_some_and(|all| all.iter().all(|gateway| is_foreign(view, gateway))) {
+        return BTreeMap::new();
+    }
+    let mut scopes = BTreeMap::new();
+    for (collection, is_listed) in collections(view, next, name) {
+        match &gateways {
+            // A namespace can have hundreds of Gateways.
+            Some(gateways) if collection.kind == "Gateway" => {
+                scopes.extend(gateways.iter().map(|gateway| (Scope::object("Gateway", gateway), is_listed)));
+            }
+            _ => _ = scopes.insert(collection.into(), is_listed),
+        }
+    }
+    scopes
+}
+
+/// Returns the Gateways that a route names in both states; `None` for any other object, and if a ListenerSet leads to more.
+fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTreeSet<ObjectKey>> {
+    let name = RouteName { key: key.clone(), kind: kind.parse().ok()? };
+    let mut gateways = BTreeSet::new();
+    for parent in states.into_iter().filter_map(|objects| objects.route(&name)).flat_map(|it| it.parent_refs)
+    {
+        if parent.kind == "ListenerSet" {
+            return None;
+        }
+        if parent.kind == "Gateway" {
+            gateways
+                .insert(ObjectKey::new(parent.namespace.as_ref().unwrap_or(&key.namespace), &parent.name));
+        }
+    }
+    Some(gateways)
+}
+
+/// Returns whether a Gateway is known to be another controller's. The edit that makes it ours lists its routes and their guards.
+fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
+    [&view.served.objects, &view.latest].iter().all(|objects| {
+        let class = objects.gateways.get(gateway).map(|it| ObjectKey::new("", &it.spec.gateway_class_name));
+        let class = class.and_then(|class| objects.gateway_classes.get(&class));
+        class.is_some_and(|class| class.spec.controller_name != view.controller)
+    })
+}
+
+/// Returns the same as [`needs`], as whole collections.
+fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
     let (served, own) = (&view.served.objects, Collection::of(name));
     let (old, new) = (served.get(kind, key), next.get(kind, key));
     let mut subjects = [targets(served, name), targets(next, name)].concat();

@@ -6,8 +6,10 @@ use std::sync::Arc;
 use postern_config::ObjectKey;
 use postern_translate::kinds::{ObjectSet, is_route};
 use postern_translate::selects;
+use tokio::time::Instant;
 
 use super::Order;
+use super::batch::Batch;
 use super::early::serve_urgent;
 use super::needs::{GUARD_KINDS, targets};
 use super::waits::Hosts;
@@ -29,6 +31,15 @@ pub struct Overdue {
 }
 
 impl Order {
+    /// Returns when the oldest waiting change of each namespace arrived.
+    pub fn waiting_since(&self) -> BTreeMap<String, Instant> {
+        let oldest = |batch: &Batch| batch.changes.values().map(|change| change.since).min();
+        self.batches
+            .iter()
+            .filter_map(|(namespace, batch)| Some((namespace.clone(), oldest(batch)?)))
+            .collect()
+    }
+
     /// Exports how many routes wait, and since when anything does. No tenant can raise the alert on that age.
     pub fn export(&self, latest: &ObjectSet, telemetry: &Telemetry) {
         let routes = self
@@ -85,7 +96,7 @@ impl Order {
             // A version from before the cut must not replace a newer one that is served early.
             if !batch.later.is_empty() {
                 batch.reopen(&view.latest, 0);
-                self.deadline = Some(tokio::time::Instant::now());
+                self.deadline = Some(Instant::now());
             }
             serve_urgent(view, contents, batch, &new_hosts);
             // Objects that came and went must not pile up.

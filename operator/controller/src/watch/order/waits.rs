@@ -95,7 +95,13 @@ impl Waits {
                 batch.changes.values().filter(|_| is_listed).flat_map(|it| &it.hosts.own),
             );
             let of_hosts = hosts.into_iter().filter_map(|host| by_host.get(host));
-            for other in batch.needs.keys().filter_map(|it| by_collection.get(it)).chain(of_hosts).flatten() {
+            for other in batch
+                .needs
+                .keys()
+                .filter_map(|it| by_collection.get(&it.collection))
+                .chain(of_hosts)
+                .flatten()
+            {
                 let is_cut_off = other.is_later
                     && batches[other.batch].confirmed.is_some()
                     && batch.is_after_cut(other.change);

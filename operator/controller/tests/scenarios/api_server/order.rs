@@ -289,7 +289,8 @@ async fn policy_outlasts_the_route_that_was_deleted_before_it() {
     silence(&server, "httproutes").await;
     server.cluster.remove("httproutes", "shop", "app");
     server.cluster.remove(plural, "shop", "older");
-    pass(10).await;
+    // The watch is restarted after the second list that it does not catch up with.
+    pass(4).await;
     assert_eq!((served_generation(&running), policy_generation(&running)), (Some(1), Some(1)));
     pass(30).await;
     assert_eq!((served_generation(&running), policy_generation(&running)), (None, None));

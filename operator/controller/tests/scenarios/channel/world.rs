@@ -138,7 +138,11 @@ impl World {
                 .managed
                 .insert(("ServiceAccount", ObjectKey::new(namespace, name)), Arc::new(account.into()));
         }
-        let current = DesiredState { cluster: Arc::new(cluster), translation: Arc::new(translation) };
+        let current = DesiredState {
+            cluster: Arc::new(cluster),
+            translation: Arc::new(translation),
+            ..Default::default()
+        };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
@@ -150,7 +154,11 @@ impl World {
         let mut deployment = (**account).clone();
         deployment.data = json!({ "status": { "readyReplicas": count } });
         cluster.managed.insert(("Deployment", name), Arc::new(deployment));
-        let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
+        let current = DesiredState {
+            cluster: Arc::new(cluster),
+            translation: last.translation.clone(),
+            ..Default::default()
+        };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
@@ -159,7 +167,11 @@ impl World {
         let last = self.current.borrow().clone().expect("a published state");
         let mut translation = Translation::clone(&last.translation);
         translation.plans.insert(ObjectKey::new("shop", "web"), plan);
-        let current = DesiredState { cluster: last.cluster.clone(), translation: Arc::new(translation) };
+        let current = DesiredState {
+            cluster: last.cluster.clone(),
+            translation: Arc::new(translation),
+            ..Default::default()
+        };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
@@ -174,7 +186,11 @@ impl World {
         let (mut cluster, slice) =
             (ClusterState::clone(&last.cluster), serde_json::from_value(slice).expect("a slice"));
         cluster.objects.endpoint_slices.insert(ObjectKey::new("shop", "web-postern-1"), Arc::new(slice));
-        let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
+        let current = DesiredState {
+            cluster: Arc::new(cluster),
+            translation: last.translation.clone(),
+            ..Default::default()
+        };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
@@ -191,13 +207,17 @@ impl World {
         let namespace = serde_json::from_value(namespace).expect("a Namespace");
         let mut cluster = ClusterState::clone(&last.cluster);
         cluster.objects.namespaces.insert(ObjectKey::new("", name), Arc::new(namespace));
-        let current = DesiredState { cluster: Arc::new(cluster), translation: last.translation.clone() };
+        let current = DesiredState {
+            cluster: Arc::new(cluster),
+            translation: last.translation.clone(),
+            ..Default::default()
+        };
         self.current.send_replace(Some(Arc::new(current)));
     }
 
     /// Removes both Gateways.
     pub fn remove_all(&self) {
-        let current = DesiredState { cluster: Arc::default(), translation: Arc::default() };
+        let current = DesiredState::default();
         self.current.send_replace(Some(Arc::new(current)));
     }
 

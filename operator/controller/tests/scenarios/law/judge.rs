@@ -1,9 +1,11 @@
 //! The judge: translates each true state of the cluster, and compares what the operator publishes and writes with them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 use std::sync::Arc;
 use std::time::Duration;
 
+use postern_config::lingering::is_lingering;
 use postern_config::{Config, ObjectKey};
 use postern_controller::DesiredState;
 use postern_controller_support::{Key, is_managed};
@@ -21,6 +23,9 @@ use super::timeline::Timeline;
 /// A target that has been without its policy for less than this still counts as protected.
 const GRACE: Duration = Duration::from_secs(3);
 
+/// How long the operator may take to serve what it knows, in addition to the lag of healthy watches.
+const REACTION: Duration = Duration::from_millis(500);
+
 /// A part of the law.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Breach {
@@ -30,6 +35,8 @@ pub enum Breach {
     Grace,
     /// A request fails that every state serves.
     Outage,
+    /// A request is admitted or fails for longer than in the cluster, while the operator waits for no list and no watch.
+    Prolonged,
     /// A generated object is written or deleted as no state asks.
     Generated,
     /// The served state does not become the true one.
@@ -67,6 +74,8 @@ pub struct Judge {
     /// Until when a watch may be unhealthy.
     pub unhealthy_until: Instant,
     serves_since: Option<Instant>,
+    /// Since when requests are admitted or fail although the true state treats them otherwise, without a list in between.
+    outdated: BTreeMap<Probe, Instant>,
     pub published: Option<Arc<DesiredState>>,
     pub served: Arc<Verdicts>,
     pub timeline: Timeline,
@@ -86,6 +95,7 @@ impl Judge {
             concerns: BTreeSet::new(),
             unhealthy_until: Instant::now(),
             serves_since: None,
+            outdated: BTreeMap::new(),
             published: None,
             served: Arc::new(verdicts(&Config::default())),
             timeline: Timeline::new(),
@@ -163,6 +173,7 @@ impl Judge {
             }
             self.timeline.outcomes("  true", &last.verdicts, &verdicts);
         }
+        self.outdated.retain(|probe, _| is_outdated(&self.served[probe], &verdicts[probe]));
         self.states.push(TrueState { end: None, translation, verdicts, generated, unguarded });
     }
 
@@ -173,8 +184,8 @@ impl Judge {
         let waits = desired.cluster.waiting.is_some();
         self.timeline.publication(before.as_deref(), &desired);
         let before = before.unwrap_or_default();
-        let new = config(&desired.translation);
-        if config(&before.translation) != new {
+        let new = served_config(&desired);
+        if served_config(&before) != new {
             let known = self.states.iter().rfind(|state| config(&state.translation) == new);
             let served = known.map_or_else(|| Arc::new(verdicts(&new)), |state| state.verdicts.clone());
             self.timeline.outcomes("  served", &self.served, &served);
@@ -189,6 +200,30 @@ impl Judge {
             } else {
                 let route = verdict.route.as_ref().map_or("none".into(), ToString::to_string);
                 self.report(breach, format!("{probe:?} is {:?}, route {route}", verdict.outcome));
+            }
+        }
+    }
+
+    /// Judges how long the served state has lasted. Only refusals may outlast the true state by more than lists and watches take.
+    pub fn pass_time(&mut self, is_listing: bool, max_lag: Duration) {
+        let (now, before) = (Instant::now(), std::mem::take(&mut self.outdated));
+        let Some(truth) = self.states.last().map(|state| state.verdicts.clone()) else { return };
+        if is_listing
+            || now < self.unhealthy_until
+            || self.published.is_none()
+            || Arc::ptr_eq(&truth, &self.served)
+        {
+            return;
+        }
+        for (probe, served) in
+            self.served.clone().iter().filter(|(it, served)| is_outdated(served, &truth[it]))
+        {
+            let since = before.get(probe).copied().unwrap_or(now);
+            self.outdated.insert(*probe, since);
+            if now > since + max_lag + REACTION {
+                let what =
+                    format!("{probe:?} is still {:?} instead of {:?}", served.outcome, truth[probe].outcome);
+                self.report(Breach::Prolonged, what);
             }
         }
     }
@@ -266,6 +301,14 @@ impl Judge {
             && versions(&published.cluster.objects) == versions(&self.snapshot.objects)
     }
 
+    /// Returns whether the operator also has no lingering guard or route.
+    pub fn is_settled(&self) -> bool {
+        let Some(published) = &self.published else { return false };
+        self.is_current()
+            && served_config(published) == config(&published.translation)
+            && published.cluster.objects.descendants().all(|policy| !is_lingering(&policy.key.name))
+    }
+
     /// Returns whether the cluster has returned to an earlier state. An operator that serves it may still be before the detour.
     pub fn has_returned(&self) -> bool {
         let Some(last) = self.states.last() else { return false };
@@ -301,6 +344,15 @@ impl Judge {
 
 fn gateway() -> ObjectKey {
     ObjectKey::new("edge", "web")
+}
+
+fn is_outdated(served: &Verdict, truth: &Verdict) -> bool {
+    !matches!(served.outcome, Outcome::Refused(_))
+        && discriminant(&served.outcome) != discriminant(&truth.outcome)
+}
+
+fn served_config(desired: &DesiredState) -> Arc<Config> {
+    desired.config(&gateway()).cloned().unwrap_or_default()
 }
 
 fn config(translation: &Translation) -> Arc<Config> {

@@ -1,7 +1,8 @@
 //! The law of the order of changes, checked with seeded histories.
 //!
 //! A request that every state of the cluster refuses is never admitted. A request that every state serves never fails. No generated
-//! object is written in a form that no state asks for. `docs/internals/guarantees.md` lists the assumptions.
+//! object is written in a form that no state asks for. A request is admitted or fails no longer than in the cluster, plus the time of
+//! the lists: only refusals may outlast that. `docs/internals/guarantees.md` lists the assumptions.
 
 mod charts;
 mod directed;

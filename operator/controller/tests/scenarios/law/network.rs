@@ -58,6 +58,14 @@ impl Scope {
     }
 }
 
+/// A list that the operator has asked for.
+#[derive(Debug, PartialEq)]
+pub struct List {
+    pub scope: Scope,
+    /// The only object that it selects.
+    pub name: Option<String>,
+}
+
 /// A fault of some watches.
 #[derive(Clone, Debug)]
 pub struct Fault {
@@ -91,7 +99,7 @@ struct State {
     watches: Vec<(Scope, UnboundedSender<Effect>)>,
     /// The version up to which the watch of each collection has delivered.
     delivered: BTreeMap<Scope, u64>,
-    lists: Vec<Scope>,
+    lists: Vec<List>,
     /// Each list under way holds a clone.
     listing: Arc<()>,
 }
@@ -134,8 +142,18 @@ impl Network {
     }
 
     /// Takes the log of lists.
-    pub fn take_lists(&self) -> Vec<Scope> {
+    pub fn take_lists(&self) -> Vec<List> {
         std::mem::take(&mut self.state().lists)
+    }
+
+    /// Returns the length of that log.
+    pub fn lists_so_far(&self) -> usize {
+        self.state().lists.len()
+    }
+
+    /// Returns the longest lag of a watch without a fault.
+    pub fn max_lag(&self) -> Duration {
+        Duration::from_millis(self.state().pace.max_lag)
     }
 
     /// Returns whether a list is under way.
@@ -222,7 +240,9 @@ impl Network {
         let mut rng = self.rng((&scope, self.began.elapsed().as_secs()));
         let time = rng.u64(self.state().pace.lists.clone());
         let before = rng.u64(..=time);
-        self.state().lists.push(scope);
+        let query = request.uri().query().unwrap_or_default();
+        let name = query.split_once("metadata.name%3D").and_then(|(_, rest)| rest.split('&').next());
+        self.state().lists.push(List { scope, name: name.map(String::from) });
         sleep(Duration::from_millis(before)).await;
         let answer = self.cluster.clone().answer(request).await;
         sleep(Duration::from_millis(time - before)).await;

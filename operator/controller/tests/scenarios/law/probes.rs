@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use http::HeaderMap;
+use postern_config::lingering::is_lingering;
 use postern_config::routing::{Layer4Table, Request, RouteTable};
 use postern_config::{
     AccessPolicy, Backend, Config, Guards, Listener, Method, ObjectKey, Port, Protocol, RouteName,
@@ -101,22 +102,23 @@ pub type Verdicts = BTreeMap<Probe, Verdict>;
 
 /// Sends all probes.
 pub fn verdicts(config: &Config) -> Verdicts {
-    let tables = Tables {
-        config,
-        http: RouteTable::build(config, |_, _, _| ()),
-        streams: Layer4Table::build(config, |_, _| ()),
-    };
+    let mut current = config.clone();
+    current.routes.retain(|name, _| !is_lingering(&name.key.name));
+    current.layer4_routes.retain(|name, _| !is_lingering(&name.key.name));
+    let (tables, with_lingering) = (Tables::new(&current), (current != *config).then(|| Tables::new(config)));
     let outcome = Outcome::Refused("no route");
     let unmatched =
         Verdict { outcome, route: None, rule: 0, backend: None, has_policy: false, needs_key: false };
     let mut all = Verdicts::new();
     for url in URLS {
         let matched = tables.select(url);
+        let old = with_lingering.as_ref().and_then(|tables| tables.select(url));
+        let old = old.filter(|old| matched.is_some() && is_lingering(&old.route.key.name));
         for client in CLIENTS {
-            all.insert(
-                Probe(url, client),
-                matched.as_ref().map_or(unmatched.clone(), |it| it.verdict(client)),
-            );
+            let mut verdict = matched.as_ref().map_or(unmatched.clone(), |it| it.verdict(client));
+            verdict.outcome =
+                old.as_ref().and_then(|old| old.lingering_refusal(client)).unwrap_or(verdict.outcome);
+            all.insert(Probe(url, client), verdict);
         }
     }
     all
@@ -128,7 +130,13 @@ struct Tables<'c> {
     streams: Layer4Table<()>,
 }
 
-impl Tables<'_> {
+impl<'c> Tables<'c> {
+    fn new(config: &'c Config) -> Self {
+        let (http, streams) =
+            (RouteTable::build(config, |_, _, _| ()), Layer4Table::build(config, |_, _| ()));
+        Self { config, http, streams }
+    }
+
     fn select(&self, Url { port, host, path }: Url) -> Option<Matched<'_>> {
         let config = self.config;
         let table = self.http.port(port).or_else(|| self.http.port(Port::udp(port)))?.listener(host)?;
@@ -162,6 +170,15 @@ struct Matched<'c> {
 }
 
 impl Matched<'_> {
+    /// Returns why a lingering rule stops a client, whose request otherwise goes to the current rule.
+    fn lingering_refusal(&self, client: Client) -> Option<Outcome> {
+        let rules = self.config.routes.get(self.route).into_iter().flat_map(|route| &route.rules);
+        let blocks =
+            rules.filter(|it| it.index == self.rule).any(|it| matches!(it.action, RuleAction::Fail(_)));
+        let refusal = Some(self.verdict(client).outcome).filter(|it| matches!(it, Outcome::Refused(_)));
+        refusal.or(blocks.then_some(Outcome::Refused("blocked")))
+    }
+
     fn verdict(&self, client: Client) -> Verdict {
         let guards = self.config.guards(&self.listener.guards, self.guards);
         let is_limited = self.config.route_limits.contains_key(self.route);

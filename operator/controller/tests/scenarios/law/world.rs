@@ -93,6 +93,15 @@ impl World {
                 lock(&judge).publish(state);
             }
         });
+        let (network, judge) = (self.network.clone(), self.judge.clone());
+        tokio::spawn(async move {
+            loop {
+                let lists = network.lists_so_far();
+                sleep(Duration::from_millis(100)).await;
+                let has_listed = network.is_listing() || network.lists_so_far() > lists;
+                lock(&judge).pass_time(has_listed, network.max_lag());
+            }
+        });
         self.operator.replace(Some(running));
     }
 
@@ -154,14 +163,14 @@ impl World {
     /// Lets earlier states excuse nothing any more, if the operator has caught up.
     pub fn try_to_converge(&self) {
         let mut judge = self.judge();
-        if !self.network.is_listing() && judge.is_current() && !judge.has_returned() {
+        if !self.network.is_listing() && judge.is_settled() && !judge.has_returned() {
             judge.converge();
         }
     }
 
     /// Waits until the operator serves the true state.
     pub async fn settle(&self) {
-        if !eventually(|| self.judge().is_current()).await {
+        if !eventually(|| self.judge().is_settled()).await {
             let arrears = self.judge().arrears();
             self.judge().report(Breach::Stuck, arrears);
         }

@@ -1,13 +1,14 @@
 //! Directed histories: changes that are safe in the order written, and what they may cost in time and lists.
 
 mod early;
+mod lingering;
 
 use std::time::Duration;
 
 use http::StatusCode;
 use tokio::time::sleep;
 
-use super::network::{Effect, Fault, Pace, Scope};
+use super::network::{Effect, Fault, List, Pace, Scope};
 use super::objects::{
     INTERNAL, LIMITS, MEMBERS, Object, certificate, class, extension, filter, gateway, listeners, policy,
     route, rule, service, slice,
@@ -293,6 +294,30 @@ async fn new_route_costs_few_lists_with_thirty_watched_namespaces() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn new_route_reads_only_its_own_gateway_and_nothing_for_another_controller() {
+    let listener = "listeners: [{name: http, port: 80, protocol: HTTP}]";
+    let foreign = [
+        Object::with_spec("GatewayClass", "", "other", "controllerName: example.com/other"),
+        Object::with_spec("Gateway", "edge", "other", &format!("gatewayClassName: other, {listener}")),
+    ];
+    let world =
+        serving(ALL, 20, &[&foreign[..], &[slice(&app("edge"), 0, &["name: web"], 1), app("edge")]].concat())
+            .await;
+    for (namespace, gateway, reads) in [("edge", "web", 6), ("a", "web", 10), ("b", "other", 0)] {
+        let rule = rule("/", &app(namespace));
+        let spec = format!("parentRefs: [{{name: {gateway}, namespace: edge}}], rules: [{{{rule}}}]");
+        world.put(&Object::with_spec("HTTPRoute", namespace, "new", &spec));
+        pass(200).await;
+        assert!(world.judge().is_current());
+        let lists = world.network.take_lists();
+        assert_eq!(lists.len(), reads, "{lists:?}");
+        let mut of_gateways = lists.iter().filter(|list| list.scope.plural == "gateways");
+        assert!(of_gateways.all(|list| list.name.as_deref() == Some("web")), "{lists:?}");
+    }
+    world.finish().await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn services_that_nothing_refers_to_cost_no_list() {
     let world = serving(10, 20, &[home("a")]).await;
     for (number, namespace) in ["a", "a", "b", "edge", "team0"].into_iter().enumerate() {
@@ -311,7 +336,9 @@ async fn deleted_policy_costs_no_list_of_the_routes_of_other_namespaces() {
     world.delete(&guard(1));
     pass(20_000).await;
     let mut lists = world.network.take_lists();
-    lists.retain(|list| list.plural.ends_with("routes") && ["", "other"].contains(&list.namespace.as_str()));
+    lists.retain(|List { scope: list, .. }| {
+        list.plural.ends_with("routes") && ["", "other"].contains(&list.namespace.as_str())
+    });
     assert_eq!(lists, []);
     world.finish().await;
 }

@@ -1,0 +1,210 @@
+//! Finds the protected rules that a configuration has lost, and adds them to later configurations as routes that only refuse.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use crate::{
+    Attachment, BackendKey, Config, Fault, Filter, Guards, Layer4Route, ListenerParts, ObjectKey, PolicyName,
+    Route, RouteKind, RouteLimits, RouteName, RouteRule, RuleAction, Scheme, SharedMap, Timeouts,
+};
+
+/// The creation time of a lingering route that loses every tie against a current one.
+const NEWEST: i64 = i64::MAX;
+
+/// What a route has stopped protecting: the rules without their backends.
+#[derive(Clone, Debug)]
+pub struct LostRoute {
+    /// The name of the route.
+    pub name: RouteName,
+    remains: Remains,
+    /// The last configuration with that protection. Later ones may lack its policies and their services.
+    source: Arc<Config>,
+}
+
+#[derive(Clone, Debug)]
+enum Remains {
+    Http(Arc<Route>),
+    Tls(Arc<Layer4Route>),
+}
+
+impl LostRoute {
+    /// Returns the protected routes that are gone, have lost a host or a match, or have dropped a guard of their own. A policy that
+    /// leaves its target does not count, since that policy lingers itself.
+    pub fn between(before: &Arc<Config>, after: &Config) -> Vec<Self> {
+        let lost = |name: &RouteName, remains| Self { name: name.clone(), remains, source: before.clone() };
+        let changed = before.routes.changed_keys(&after.routes);
+        let changed =
+            BTreeSet::from_iter(changed.chain(before.route_limits.changed_keys(&after.route_limits)));
+        let of_http = changed
+            .into_iter()
+            .filter_map(|name| Some(lost(name, Remains::Http(lost_rules(before, after, name)?.into()))));
+        // Routes for TCP and UDP have no matches, so a lingering one would lose the tie against any other.
+        let of_tls = before.layer4_routes.changes(&after.layer4_routes).filter_map(|change| {
+            let old = change.old.filter(|old| change.key.kind == RouteKind::Tls && !old.guards.is_empty())?;
+            if change.new.is_some_and(|new| new.attachments == old.attachments) {
+                return None;
+            }
+            let (attachments, guards) = (with_origins(&old.attachments), old.guards.clone());
+            let route = Layer4Route { created: NEWEST, attachments, backends: Vec::new(), guards };
+            Some(lost(change.key, Remains::Tls(route.into())))
+        });
+        of_http.chain(of_tls).collect()
+    }
+
+    /// Adds the lingering version with this number to a configuration, with whatever its guards need and that configuration lacks.
+    pub fn add_to(&self, config: &mut Config, number: usize) {
+        let name = RouteName { key: super::of_route(&self.name.key, number), kind: self.name.kind };
+        if config.hidden_clients.is_empty() {
+            config.hidden_clients = self.source.hidden_clients.clone();
+        }
+        match &self.remains {
+            Remains::Tls(route) => {
+                self.add_policies(config, &route.guards);
+                config.layer4_routes.insert(name, route.clone());
+            }
+            Remains::Http(route) => {
+                let limits = self.source.route_limits.get(&self.name);
+                for rule in &route.rules {
+                    self.add_policies(config, &rule.guards);
+                    rule.backends().for_each(|backend| self.add_backend(config, backend));
+                    for policy in limits_of(limits, rule) {
+                        let added =
+                            fill(&mut config.rate_limit_policies, &self.source.rate_limit_policies, policy);
+                        added.and_then(|it| it.backend()).inspect(|key| self.add_backend(config, key));
+                    }
+                }
+                let of_rules = limits.map(|limits| {
+                    let mut limits = RouteLimits::clone(limits);
+                    limits.rules.retain(|index, _| route.rules.iter().any(|rule| rule.index == *index));
+                    Arc::new(limits)
+                });
+                config.route_limits.set(&name, of_rules);
+                config.routes.insert(name, route.clone());
+            }
+        }
+    }
+
+    fn add_policies(&self, config: &mut Config, guards: &Guards) {
+        for name in guards.levels.iter().flatten() {
+            if let Some(policy) = fill(&mut config.access_policies, &self.source.access_policies, name) {
+                config.domain_logins.set(name, self.source.domain_logins.get(name).cloned());
+                policy.backends().for_each(|backend| self.add_backend(config, backend));
+            }
+        }
+    }
+
+    fn add_backend(&self, config: &mut Config, key: &BackendKey) {
+        let backend = fill(&mut config.backends, &self.source.backends, key);
+        let Some(tls) = backend.and_then(|backend| backend.tls.as_ref()) else { return };
+        for authority in &tls.authorities {
+            fill(&mut config.authorities, &self.source.authorities, authority);
+        }
+        if let Some(certificate) = &tls.client_certificate {
+            fill(&mut config.certificates, &self.source.certificates, certificate);
+        }
+    }
+}
+
+/// Copies an entry that a map lacks, and returns that entry.
+fn fill<'s, K: Clone + Ord, V: Clone>(
+    map: &mut SharedMap<K, V>,
+    source: &'s SharedMap<K, V>,
+    key: &K,
+) -> Option<&'s V> {
+    let value = source.get(key).filter(|_| !map.contains_key(key))?;
+    map.insert(key.clone(), value.clone());
+    Some(value)
+}
+
+/// Returns the protected rules of a route with the matches that are gone or less protected; `None` if there are none.
+fn lost_rules(before: &Config, after: &Config, name: &RouteName) -> Option<Route> {
+    let (old, new) = (before.routes.get(name)?, after.routes.get(name));
+    let [old_limits, new_limits] = [before, after].map(|config| config.route_limits.get(name));
+    let keeps_hosts = new.is_some_and(|new| new.attachments == old.attachments);
+    let (mut rules, mut created) = (Vec::new(), NEWEST);
+    for rule in &old.rules {
+        let own = own_guards(rule, old_limits);
+        if own == 0 && rule.guards.levels.is_empty() && limits_of(old_limits, rule).next().is_none() {
+            continue;
+        }
+        let mut matches = Vec::new();
+        for wanted in &rule.matches {
+            let successor = new.iter().flat_map(|new| &new.rules).find(|it| it.matches.contains(wanted));
+            let is_weakened = successor.is_some_and(|successor| own_guards(successor, new_limits) < own);
+            if is_weakened {
+                // The old rule has to come before its own successor.
+                created = old.created.saturating_sub(1);
+            }
+            if is_weakened || successor.is_none() || !keeps_hosts {
+                matches.push(wanted.clone());
+            }
+        }
+        if !matches.is_empty() {
+            let guards = Guards { required: Vec::new(), ..rule.guards.clone() };
+            rules.push(RouteRule { index: rule.index, name: None, matches, action: refusing(rule), guards });
+        }
+    }
+    (!rules.is_empty()).then(|| Route { created, attachments: with_origins(&old.attachments), rules })
+}
+
+fn limits_of<'l>(
+    limits: Option<&'l Arc<RouteLimits>>,
+    rule: &RouteRule,
+) -> impl Iterator<Item = &'l PolicyName> + use<'l> {
+    let index = rule.index;
+    limits.into_iter().flat_map(move |limits| limits.of_rule(index)).map(|attached| &attached.policy)
+}
+
+/// Counts the guards of a rule that its own route or Ingress has defined.
+fn own_guards(rule: &RouteRule, limits: Option<&Arc<RouteLimits>>) -> usize {
+    let policies = rule.guards.levels.iter().flatten().chain(limits_of(limits, rule));
+    let of_annotations =
+        policies.filter(|name| name.parse::<ObjectKey>().is_ok_and(|key| key.is_converted()));
+    of_annotations.count() + rule.all_filters().filter(|it| is_guard(it)).count() + usize::from(blocks(rule))
+}
+
+/// Returns whether a filter can refuse a request, or its cleartext.
+fn is_guard(filter: &Filter) -> bool {
+    match filter {
+        Filter::ExternalAuth(_) | Filter::Claims(_) => true,
+        Filter::DirectResponse(response) => (400..500).contains(&response.status_code),
+        Filter::RequestRedirect(redirect) => redirect.scheme == Some(Scheme::Https),
+        Filter::RegexRedirect(redirect) => redirect.is_to_https(),
+        _ => false,
+    }
+}
+
+/// Returns whether a rule blocks its matches, by neither forwarding nor answering them.
+fn blocks(rule: &RouteRule) -> bool {
+    let answers = |filter: &Filter| {
+        matches!(filter, Filter::DirectResponse(_) | Filter::RequestRedirect(_) | Filter::RegexRedirect(_))
+    };
+    matches!(&rule.action, RuleAction::Forward { filters, backends, .. }
+        if backends.is_empty() && !filters.iter().any(answers))
+}
+
+/// Returns the part of a rule's action that can refuse a request.
+fn refusing(rule: &RouteRule) -> RuleAction {
+    if blocks(rule) {
+        let message = "a rule without backends has blocked this request until a few seconds ago".into();
+        return RuleAction::Fail(Fault { reason: "Lingering".into(), message });
+    }
+    // A guard may read what earlier filters write.
+    let sends_nothing = |it: &&Filter| !matches!(it, Filter::RequestMirror(_) | Filter::Credential(_));
+    let mut filters = Vec::from_iter(rule.all_filters().filter(sends_nothing).cloned());
+    filters.truncate(filters.iter().rposition(is_guard).map_or(0, |last| last + 1));
+    RuleAction::Forward { filters, backends: Vec::new(), timeouts: Timeouts::default(), retry: None }
+}
+
+/// Adds the Gateway's listeners to those that the hosts of an Ingress have to themselves, which go away with that Ingress.
+fn with_origins(attachments: &[Attachment]) -> Vec<Attachment> {
+    let mut all = attachments.to_vec();
+    for parts in attachments.iter().map(|attachment| ListenerParts::of(&attachment.listener)) {
+        if let Some(host) = parts.hostname()
+            && all.iter().all(|known| known.listener != parts.origin)
+        {
+            all.push(Attachment { listener: parts.origin.into(), hostnames: vec![host] });
+        }
+    }
+    all
+}

@@ -1,0 +1,106 @@
+//! Routes that linger after a change: they refuse as before, and the current routes serve what they admit.
+
+use std::sync::Arc;
+
+use postern_config::lingering::LostRoute;
+use postern_config::{Config, with_secrets_exposed};
+use postern_dataplane_support::blocking::guards::{limiting_route, on_rule};
+use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered, rule};
+use serde_json::{Value, json};
+
+use super::limits::hourly;
+use super::{KEY, WEB, api_key, send};
+
+const OLD: &str = "shop/old:80";
+const AUTH: &str = "shop/auth:80";
+
+/// Returns the configuration `after` a change, with what lingers from `before`.
+pub(super) fn with_lingering(before: Value, after: Value) -> Value {
+    let [before, mut after] =
+        [before, after].map(|it| serde_json::from_value::<Config>(it).expect("a configuration"));
+    LostRoute::between(&Arc::new(before), &after).iter().for_each(|route| route.add_to(&mut after, 1));
+    with_secrets_exposed(|| serde_json::to_value(after)).0.expect("JSON")
+}
+
+fn open(backend: &Backend) -> Value {
+    config(&[rule("/", WEB)], &[(WEB, backend.address())])
+}
+
+#[test]
+fn lost_match_refuses_as_before_and_admits_to_the_current_backend() {
+    let (old, current) = (Backend::echo(), Backend::echo());
+    let before =
+        config(&[rule("/", WEB), rule("/a:b", OLD)], &[(WEB, current.address()), (OLD, old.address())]);
+    let before = on_rule(before, 1, "shop/keys", api_key());
+    let mut gateway = Gateway::with(|_| (), with_lingering(before, open(&current)));
+    let statuses = ["GET /a:b", "GET /a%3Ab", "GET /other"].map(|it| send(&gateway, it, "").status);
+    assert_eq!(statuses, [401, 400, 200]);
+
+    let admitted = send(&gateway, "GET /a:b", KEY);
+    let received = admitted.body.to_lowercase();
+    assert!(
+        admitted.status == 200 && received.contains("x-api-key") && !received.contains("x-user"),
+        "{received}"
+    );
+    assert_eq!(old.connections(), 0);
+
+    gateway.apply(open(&current));
+    assert_eq!(send(&gateway, "GET /a:b", "").status, 200);
+}
+
+#[test]
+fn lost_match_without_a_current_rule_is_not_found() {
+    let backend = Backend::echo();
+    let with_rule = |path| config(&[rule(path, WEB)], &[(WEB, backend.address())]);
+    let before = on_rule(with_rule("/a"), 0, "shop/keys", api_key());
+    let gateway = Gateway::with(|_| (), with_lingering(before, with_rule("/b")));
+    assert_eq!(["", KEY].map(|headers| send(&gateway, "GET /a", headers).status), [404, 404]);
+}
+
+#[test]
+fn rule_keeps_the_filter_that_it_drops_and_the_service_of_that_filter() {
+    let backend = Backend::echo();
+    let service = Backend::start(|mut peer| {
+        while let Some(request) = peer.request() {
+            let status = if request.header("authorization").is_empty() { "403 Forbidden" } else { "200 OK" };
+            peer.send(format!("HTTP/1.1 {status}\r\nContent-Length: 0\r\n\r\n"));
+        }
+    });
+    let auth = json!([{ "type": "externalAuth", "backend": AUTH, "service": { "type": "http" } }]);
+    let before = config(&[filtered("/", WEB, auth)], &[(WEB, backend.address()), (AUTH, service.address())]);
+    let gateway = Gateway::with(|_| (), with_lingering(before, open(&backend)));
+    assert_eq!(
+        ["", "Authorization: x\r\n"].map(|headers| send(&gateway, "GET /", headers).status),
+        [403, 200]
+    );
+}
+
+#[test]
+fn redirect_to_https_and_a_blocking_rule_linger_and_an_open_rule_does_not() {
+    let backend = Backend::echo();
+    let without_backends = |mut rule: Value| {
+        rule["action"]["backends"] = json!([]);
+        rule
+    };
+    let redirect = |to| json!([{ "type": "requestRedirect", "scheme": to, "statusCode": 301 }]);
+    let rules = [
+        without_backends(filtered("/secure", WEB, redirect("https"))),
+        without_backends(rule("/blocked", WEB)),
+        without_backends(filtered("/moved", WEB, redirect("http"))),
+    ];
+    let gateway = Gateway::with(|_| (), with_lingering(config(&rules, &[]), open(&backend)));
+    let statuses = ["GET /secure", "GET /blocked", "GET /moved"].map(|it| send(&gateway, it, "").status);
+    assert_eq!(statuses, [301, 500, 200]);
+}
+
+#[test]
+fn limit_counts_a_request_once_whether_the_current_rule_has_it_or_not() {
+    let backend = Backend::echo();
+    let limited =
+        |config| limiting_route(config, None, "shop/p", json!({ "limits": [hourly("all", &[], 2)] }));
+    for after in [limited(open(&backend)), open(&backend)] {
+        let before = limited(config(&[rule("/a", WEB)], &[(WEB, backend.address())]));
+        let gateway = Gateway::with(|_| (), with_lingering(before, after));
+        assert_eq!([(); 3].map(|()| send(&gateway, "GET /a", "").status), [200, 200, 429]);
+    }
+}

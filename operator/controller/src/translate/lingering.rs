@@ -1,0 +1,66 @@
+//! Keeps the protected rules that a Gateway has lost beside its new configuration, for [`LINGER`].
+//!
+//! Tools delete a protected route just before the open route that gets its requests, so the cluster passes through an open state.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use postern_config::lingering::LostRoute;
+use postern_config::{Config, ObjectKey, RouteName, SharedMap};
+use postern_translate::Plan;
+use tokio::time::Instant;
+
+use crate::watch::{ClusterState, LINGER};
+
+/// How many versions of one route linger at a time.
+const MAX_VERSIONS: usize = 8;
+
+/// The lingering routes of all Gateways.
+#[derive(Default)]
+pub struct LingeringRoutes {
+    /// The plans of the last translation.
+    plans: SharedMap<ObjectKey, Plan>,
+    by_gateway: BTreeMap<ObjectKey, Versions>,
+    /// The configurations of those Gateways, with their lingering routes.
+    pub configs: SharedMap<ObjectKey, Arc<Config>>,
+}
+
+/// Lost routes by name and number, each with its end.
+type Versions = BTreeMap<(RouteName, usize), (LostRoute, Instant)>;
+
+impl LingeringRoutes {
+    /// Follows a translation of a state of the cluster, and the clock. Returns when the next route ends.
+    pub fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>, cluster: &ClusterState) -> Option<Instant> {
+        let (before, now) = (std::mem::replace(&mut self.plans, plans.clone()), Instant::now());
+        for change in before.changes(plans) {
+            self.configs.remove(change.key);
+            let Some((old, new)) = change.old.zip(change.new) else { continue };
+            for route in LostRoute::between(&old.config, &new.config) {
+                let versions = self.by_gateway.entry(change.key.clone()).or_default();
+                let mut names = (1..=MAX_VERSIONS).map(|number| (route.name.clone(), number));
+                if let Some(name) = names.find(|name| !versions.contains_key(name)) {
+                    versions.insert(name, (route, now + LINGER));
+                }
+            }
+        }
+        self.by_gateway.retain(|gateway, versions| {
+            let count = versions.len();
+            // A change from before the end may be the one that closes the gap.
+            versions.retain(|(route, _), (_, end)| {
+                *end > now || cluster.waiting_since.get(&route.key.namespace).is_some_and(|since| since < end)
+            });
+            let Some(plan) = plans.get(gateway).filter(|_| !versions.is_empty()) else {
+                self.configs.remove(gateway);
+                return false;
+            };
+            if versions.len() < count || !self.configs.contains_key(gateway) {
+                let mut config = Config::clone(&plan.config);
+                versions.iter().for_each(|((_, number), (route, _))| route.add_to(&mut config, *number));
+                self.configs.insert(gateway.clone(), Arc::new(config));
+            }
+            true
+        });
+        let ends = self.by_gateway.values().flat_map(BTreeMap::values).map(|(_, end)| *end);
+        ends.filter(|end| *end > now).min()
+    }
+}

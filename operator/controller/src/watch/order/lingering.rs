@@ -1,0 +1,142 @@
+//! Keeps the old version of a guard on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just before its route,
+//! so the cluster itself passes through an open state.
+//!
+//! A lingering guard is one more object of the latest state. It comes and goes by the same order as all others.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
+use k8s_openapi::jiff::Timestamp;
+use postern_config::lingering;
+use postern_translate::kinds::{AnyObject, ObjectSet};
+use tokio::time::Instant;
+
+use super::guards::{Target, Targets, guards_of, refusing_part, targets_of};
+use crate::object::ObjectRef;
+
+/// How long lost protection stays.
+pub const LINGER: Duration = Duration::from_secs(5);
+
+/// The recent changes of guards in one namespace.
+#[derive(Default)]
+pub struct LingeringGuards {
+    lost: BTreeMap<ObjectRef, LostGuard>,
+    /// The guards that a target has lately gained, by their kind and that target, and until when they can replace one that it loses.
+    gained: BTreeMap<(&'static str, String), (Vec<ObjectRef>, Instant)>,
+    /// The guards whose lingering versions have changed.
+    changed: BTreeSet<ObjectRef>,
+}
+
+struct LostGuard {
+    /// The last version that has lost a target.
+    object: AnyObject,
+    /// Those targets, each with its end.
+    targets: BTreeMap<String, (Target, Instant)>,
+}
+
+impl LingeringGuards {
+    /// Notes the change of a guard, or of the labels that guards select, from `before` to the latest state.
+    pub fn note(&mut self, before: &ObjectSet, latest: &ObjectSet, name: &ObjectRef) {
+        let [old, new] = [before, latest]
+            .map(|objects| if refuses(objects, name) { targets_of(objects, name) } else { Targets::new() });
+        for (text, target) in old.iter().filter(|(text, _)| !new.contains_key(*text)) {
+            self.lose(before, name, text, target);
+        }
+        new.keys().filter(|text| !old.contains_key(*text)).for_each(|text| self.gain(name, text));
+
+        let [Some(old), Some(new)] = [before, latest].map(|objects| objects.get(name.0, &name.1)) else {
+            return;
+        };
+        if old.metadata().labels != new.metadata().labels {
+            let (text, target) = Target::naming(name).into_entry();
+            let [old, new] = [before, latest].map(|objects| {
+                BTreeSet::from_iter(guards_of(objects, name).into_iter().filter(|it| refuses(objects, it)))
+            });
+            old.difference(&new).for_each(|guard| self.lose(before, guard, &text, &target));
+            new.difference(&old).for_each(|guard| self.gain(guard, &text));
+        }
+    }
+
+    /// A guard that another has replaced does not linger, since clients may be unable to pass both.
+    fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target) {
+        let now = Instant::now();
+        if let Some((gained, end)) = self.gained.get_mut(&(guard.0, text.to_owned())) {
+            // Guards that came together do not replace each other.
+            if *end <= now || gained.contains(guard) {
+                gained.clear();
+            }
+            if gained.pop().is_some() {
+                return;
+            }
+        }
+        let Some(object) = before.get(guard.0, &guard.1) else { return };
+        let mut targets = self.lost.remove(guard).map(|lost| lost.targets).unwrap_or_default();
+        targets.insert(text.to_owned(), (target.clone(), now + LINGER));
+        self.lost.insert(guard.clone(), LostGuard { object, targets });
+        self.changed.insert(guard.clone());
+    }
+
+    fn gain(&mut self, guard: &ObjectRef, text: &str) {
+        let rivals =
+            self.lost.iter_mut().filter(|(it, lost)| it.0 == guard.0 && lost.targets.contains_key(text));
+        if let Some((replaced, lost)) = rivals.max_by_key(|(name, _)| *name == guard) {
+            lost.targets.remove(text);
+            self.changed.insert(replaced.clone());
+            return;
+        }
+        let end = Instant::now() + LINGER;
+        let gained = self.gained.entry((guard.0, text.to_owned())).or_insert((Vec::new(), end));
+        gained.0.push(guard.clone());
+        gained.1 = end;
+    }
+
+    /// Ends what has lasted until a time.
+    pub fn expire(&mut self, time: Instant) {
+        self.gained.retain(|_, (_, end)| *end > time);
+        for (guard, lost) in &mut self.lost {
+            if lost.targets.extract_if(.., |_, (_, end)| *end <= time).count() > 0 {
+                self.changed.insert(guard.clone());
+            }
+        }
+    }
+
+    /// Returns when each lost target ends.
+    pub fn ends(&self) -> impl Iterator<Item = Instant> {
+        self.lost.values().flat_map(|lost| lost.targets.values()).map(|(_, end)| *end)
+    }
+
+    /// Returns whether it remembers nothing.
+    pub fn is_empty(&self) -> bool {
+        self.lost.is_empty() && self.gained.is_empty()
+    }
+
+    /// Takes the lingering versions that have changed, each with its name. `None` is one that has ended.
+    pub fn take_changes(&mut self) -> Vec<(ObjectRef, Option<AnyObject>)> {
+        let mut changes = Vec::new();
+        for guard in std::mem::take(&mut self.changed) {
+            if self.lost.get(&guard).is_some_and(|lost| lost.targets.is_empty()) {
+                self.lost.remove(&guard);
+            }
+            let key = lingering::of_policy(&guard.1);
+            // The newest policy loses every conflict, and is the first to exceed a quota.
+            let metadata = ObjectMeta {
+                name: Some(key.name.clone()),
+                namespace: Some(key.namespace.clone()),
+                creation_timestamp: Some(Time(Timestamp::MAX)),
+                ..ObjectMeta::default()
+            };
+            let object = self.lost.get(&guard).and_then(|lost| {
+                refusing_part(&lost.object, lost.targets.values().map(|(target, _)| target))
+            });
+            changes.push(((guard.0, key), object.map(|object| object.with_metadata(metadata))));
+        }
+        changes
+    }
+}
+
+/// Returns whether an object is a guard of the cluster that can refuse a request.
+fn refuses(objects: &ObjectSet, (kind, key): &ObjectRef) -> bool {
+    !lingering::is_lingering(&key.name)
+        && objects.get(kind, key).is_some_and(|object| refusing_part(&object, [].iter()).is_some())
+}
