@@ -3,7 +3,8 @@
 //! A condition that selects or admits requests is served as it is written. One that denies or limits would let the requests that it
 //! misses pass, so it is widened to its likely meaning, which includes the literal one.
 
-use postern_api::types::{AccessPolicySpec, AuthorizationRuleSettings, ClaimMatchType};
+use postern_api::nearest::is_within;
+use postern_api::types::{AccessPolicySpec, AuthorizationRuleSettings, ClaimMatchType, HTTP_METHODS};
 use postern_config::{
     AccessPolicy, AuthorizationRule, ClaimComparison, ClaimCondition, ComputedHeader, Filter, PathMatch,
     RateLimitPolicy, RouteMatch, TrafficPolicy, ValueMatch,
@@ -80,6 +81,16 @@ impl<'a> Pattern<'a> {
                 ),
                 "write `/.*`, or add `$` if slashes are meant",
             ),
+            Self::PathExpression(text)
+                if purpose == Purpose::Restrict && with_final_wildcard(text).is_some() =>
+            {
+                (
+                    format!(
+                        "only repeats the last letter of `{text}`, because `*` is no wildcard in an expression"
+                    ),
+                    "write `.*`, or add `$` if that letter is meant",
+                )
+            }
             Self::PathExpression(text) if is_search(text, true, purpose) => {
                 (format!("compares `{text}` with the whole path, and does not search for it"), ANCHOR)
             }
@@ -97,6 +108,11 @@ fn is_glob(text: &str) -> bool {
     text != "*/*" && (text.starts_with('*') || text.ends_with('*'))
 }
 
+/// Returns a literal text with `*` for each `.*`, which is the wildcard of an expression whose `type` was forgotten.
+fn as_glob(text: &str) -> String {
+    text.replace(".*", "*")
+}
+
 /// Returns an expression for a text in which each `*` stands for any text.
 fn of_glob(text: &str) -> String {
     Vec::from_iter(text.split('*').map(regex_syntax::escape)).join(ANY)
@@ -110,11 +126,20 @@ fn with_wildcards(expression: &str) -> String {
     }
     let mut pieces = expression.split("/*");
     let mut widened = String::from_iter(pieces.next());
-    for piece in pieces {
+    for piece in pieces.map(|piece| piece.trim_start_matches('*')) {
         let is_wildcard = piece.is_empty() || piece.starts_with(['/', '|', ')']);
         widened += &if is_wildcard { format!("/*(?:/{ANY})?{piece}") } else { format!("/*{piece}") };
     }
     widened
+}
+
+/// Returns an expression in which a final `*` after a word stands for any text too; `None` if there is no such asterisk.
+fn with_final_wildcard(expression: &str) -> Option<String> {
+    let word = expression.strip_suffix('*')?;
+    let mut letters = word.char_indices().rev().take_while(|(_, sign)| sign.is_alphanumeric());
+    // A single letter may be a class such as `\d`.
+    let ((at, last), _) = letters.next().zip(letters.next())?;
+    Some(format!("{}(?:{last}{ANY})?", &word[..at]))
 }
 
 /// Returns an expression that finds another one anywhere in a text. The anchors of that one still hold.
@@ -136,6 +161,12 @@ pub(crate) fn split_flags(expression: &str) -> (&str, &str) {
 /// Returns whether an expression is written as for nginx or grep, which accept any text around a match.
 fn is_search(expression: &str, is_path: bool, purpose: Purpose) -> bool {
     let (_, text) = split_flags(expression);
+    let has_plain_alternatives = text.contains('|') && !text.contains(['(', '[']) && !text.contains(r"\|");
+    if has_plain_alternatives
+        && text.split('|').any(|it| it.starts_with('^') && is_search(it, is_path, purpose))
+    {
+        return true;
+    }
     let (start, end) =
         (text.trim_start_matches(['^', '(', '?', ':']), text.trim_end_matches(['$', ')', '?', '|']));
     let is_start_open = start.starts_with(".*") || start.starts_with(".+");
@@ -225,10 +256,12 @@ impl Widened {
         *path = match &*path {
             PathMatch::RegularExpression(text) => {
                 let meant = with_wildcards(text);
+                let meant = with_final_wildcard(&meant).unwrap_or(meant);
                 let is_search = is_search(text, true, Purpose::Restrict);
                 PathMatch::RegularExpression(if is_search { searching(&meant) } else { meant })
             }
             PathMatch::Exact(text) | PathMatch::PathPrefix(text) => {
+                let text = &as_glob(text);
                 match text.trim_end_matches('*').strip_suffix('/') {
                     Some(folder) if !folder.contains('*') => {
                         PathMatch::PathPrefix(if folder.is_empty() { "/".into() } else { folder.into() })
@@ -246,7 +279,7 @@ impl Widened {
     fn value(&mut self, field: &str, value: &mut ValueMatch) {
         if self.check(field, Pattern::of_value(value)) {
             *value = ValueMatch::RegularExpression(match &*value {
-                ValueMatch::Exact(text) => of_glob(text),
+                ValueMatch::Exact(text) => of_glob(&as_glob(text)),
                 ValueMatch::RegularExpression(text) => searching(text),
             });
         }
@@ -256,6 +289,7 @@ impl Widened {
         let Some(index) = claim.any_of.iter().position(|value| is_glob(value)) else { return };
         self.check(&format!("{field}.anyOf[{index}]"), Pattern::Claim(&claim.any_of[index]));
         for value in &mut claim.any_of {
+            *value = as_glob(value);
             match claim.comparison {
                 ClaimComparison::Prefix if !value.ends_with('*') => value.push('*'),
                 ClaimComparison::Suffix if !value.starts_with('*') => value.insert(0, '*'),
@@ -275,6 +309,13 @@ impl Widened {
     }
 
     fn rule(&mut self, field: &str, rule: &mut AuthorizationRule, written: &AuthorizationRuleSettings) {
+        // A misspelled method would deny nothing. TRACK, which Microsoft's servers know, is no misspelling of TRACE.
+        let typos = rule
+            .methods
+            .iter()
+            .filter(|method| *method != "TRACK" && !HTTP_METHODS.contains(&method.as_str()));
+        let meant = typos.flat_map(|typo| HTTP_METHODS.iter().filter(|method| is_within(1, typo, method)));
+        rule.methods.extend(Vec::from_iter(meant.map(|method| (*method).to_owned())));
         for (index, path) in rule.paths.iter_mut().enumerate() {
             self.path(&format!("{field}.paths[{index}]"), path);
         }

@@ -52,7 +52,10 @@ pub(super) fn patterns_that_deny() {
     let rules = "authorization: {deny: [{paths: [{value: /admin/*}, {type: Exact, value: '/*.bak'}, \
                  {type: RegularExpression, value: ^/internal}, \
                  {type: RegularExpression, value: '^/users/(?<id>[0-9]+)(?x) # staff'}, \
-                 {type: RegularExpression, value: '/a/*|/api/*/admin/*'}]}, {headers: [{name: user-agent, anyOf: [curl*]}]}]}";
+                 {type: RegularExpression, value: '/a/*|/api/*/admin/*'}, {value: /staff/.*}, \
+                 {type: RegularExpression, value: '/debug/**'}, {type: RegularExpression, value: '/backup*'}, \
+                 {type: RegularExpression, value: '^/trace|^/x/.*'}]}, {methods: [GTE], paths: [{value: /orders}]}, \
+                 {headers: [{name: user-agent, anyOf: [curl*, '.*bot.*']}]}]}";
     let site =
         Site::serve("also covers the requests that it seems to mean", &[], &[&policy("rules", APP, rules)]);
     for (path, status) in [
@@ -69,12 +72,22 @@ pub(super) fn patterns_that_deny() {
         ("/administration", 200),
         ("/site.bak/page", 200),
         ("/not/internal", 200),
+        ("/staff/1", 403),
+        ("/staffing", 200),
+        ("/debug/vars/1", 403),
+        ("/debugger", 200),
+        ("/backups/1", 403),
+        ("/not/backup", 200),
+        ("/trace/1", 403),
+        ("/not/trace", 200),
+        ("/orders", 403),
     ] {
         assert_eq!(site.status(path, &[]), status, "{path}");
     }
     assert_eq!(
-        ["curl/8", "libcurl"].map(|agent| site.status("/", &[&format!("user-agent: {agent}")])),
-        [403, 200]
+        ["curl/8", "googlebot/2", "libcurl"]
+            .map(|agent| site.status("/", &[&format!("user-agent: {agent}")])),
+        [403, 403, 200]
     );
 }
 
