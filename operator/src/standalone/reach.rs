@@ -3,13 +3,18 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 
+use postern_config::access::SourceRanges;
 use postern_config::{ObjectKey, Port};
 use postern_translate::Plan;
-use postern_translate::api::{GatewayAddress, ServiceKind};
+use postern_translate::api::{GatewaySpec, ServiceKind};
 use postern_translate::workload::Wanted;
 
 use crate::output::notice::Notice;
 
+/// Kubernetes reads this annotation of a Service that has no `loadBalancerSourceRanges`.
+const RANGES_ANNOTATION: &str = "service.beta.kubernetes.io/load-balancer-source-ranges";
+/// A network that no peer is in.
+const NO_PEER: &str = "0.0.0.0/32";
 /// Stands for all addresses of IPv4 and IPv6.
 const EVERYWHERE: IpAddr = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
 /// Stands for an address of the cluster: only neighbors reach it.
@@ -22,6 +27,8 @@ pub struct Reach {
     requests: Vec<Request>,
     /// The networks that peers have to be in; empty if all are admitted.
     pub source_ranges: Vec<String>,
+    /// Whether an annotation names something else than networks, so that no peer is admitted.
+    has_invalid_ranges: bool,
 }
 
 /// An address that a field asks for.
@@ -33,8 +40,9 @@ struct Request {
 }
 
 impl Reach {
-    /// Finds it for a Gateway with these `spec.addresses`.
-    pub fn new(addresses: &[GatewayAddress], plan: &Plan) -> Self {
+    /// Finds it for a Gateway and its plan.
+    pub fn new(spec: Option<&GatewaySpec>, plan: &Plan) -> Self {
+        let addresses = spec.map_or(&[][..], |spec| &spec.addresses);
         let service = plan.parameters.service.clone().unwrap_or_default();
         let parse = |text: &str| text.parse().ok().map(|ip: IpAddr| ip.to_canonical());
         // Host ports and an existing Service lead to a Gateway whatever the type of its own Service is.
@@ -72,12 +80,34 @@ impl Reach {
             requests.push(any("`spec.addresses`".into()));
         }
         let mut source_ranges = service.load_balancer_source_ranges.clone().unwrap_or_default();
+        if source_ranges.is_empty() {
+            let of_gateway =
+                spec.and_then(|it| it.infrastructure.as_ref()?.annotations.get(RANGES_ANNOTATION));
+            let annotation = of_gateway.or(service.annotations.get(RANGES_ANNOTATION));
+            let networks = annotation.into_iter().flat_map(|list| list.split(',')).map(str::trim);
+            source_ranges.extend(networks.filter(|network| !network.is_empty()).map(String::from));
+        }
+        // Nothing has validated the annotation.
+        let has_invalid_ranges = SourceRanges::new(&source_ranges).is_err();
+        if has_invalid_ranges {
+            source_ranges = vec![NO_PEER.into()];
+        }
         // No load balancer is in front of a cluster IP, so the ranges of a class must not lock out the neighbors.
         let has_cluster_ip = wanted.first().map_or(is_internal, |(_, it)| matches!(it, Wanted::Cluster(_)));
         if has_cluster_ip && !source_ranges.is_empty() {
             source_ranges.extend(["127.0.0.0/8".into(), "::1/128".into()]);
         }
-        Self { requests, source_ranges }
+        Self { requests, source_ranges, has_invalid_ranges }
+    }
+
+    /// Returns an error if its source ranges apply and cannot be read.
+    pub fn invalid_ranges(&self, gateway: &ObjectKey) -> Option<Notice> {
+        (self.has_invalid_ranges && !self.source_ranges.is_empty()).then(|| {
+            Notice::error(format!(
+                "Gateway {gateway} admits no peer, because `{RANGES_ANNOTATION}` is invalid"
+            ))
+            .hint("write networks such as `192.0.2.0/24`, with commas between them")
+        })
     }
 
     /// Returns the address for its ports; `None` if they have to stay closed.

@@ -192,6 +192,7 @@ impl Reloader {
             lines.extend(missing::warnings(&snapshot, &plans, self.acme.is_some()));
         }
         let reaches = self.reaches(&snapshot.objects, &plans);
+        lines.extend(reaches.iter().filter_map(|(gateway, reach)| reach.invalid_ranges(gateway)));
         let served = self.gateways.lock().await.apply(&plans, &reaches).await;
         let served =
             served.map_err(|error| Failure::Failed(Message::new(format!("cannot serve: {error}"))))?;
@@ -291,8 +292,7 @@ impl Reloader {
     /// Returns who may reach each Gateway.
     fn reaches(&self, objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> BTreeMap<ObjectKey, Reach> {
         let one = |(gateway, plan): (&ObjectKey, &Plan)| {
-            let addresses = objects.gateways.get(gateway).map_or(&[][..], |it| &it.spec.addresses);
-            let mut reach = Reach::new(addresses, plan);
+            let mut reach = Reach::new(objects.gateways.get(gateway).map(|it| &it.spec), plan);
             // Those of a cluster would lock out the clients on a laptop.
             if !self.all_parameters {
                 reach.source_ranges.clear();

@@ -60,7 +60,10 @@ fn ranges(network: &str) -> String {
 #[test]
 fn each_gateway_listens_only_where_it_asks_for() {
     let elsewhere = ranges("192.0.2.0/24");
-    let cases: [(&str, &str, &[u8]); 10] = [
+    let [other, own, invalid] = ["192.0.2.0/24", "192.0.2.0/24, 127.0.0.1/32", "office"].map(|networks| {
+        format!("service: {{annotations: {{service.beta.kubernetes.io/load-balancer-source-ranges: '{networks}'}}}}")
+    });
+    let cases: [(&str, &str, &[u8]); 13] = [
         ("", "", &[1, 5, 6]),
         ("{value: 127.0.0.5}", "", &[5]),
         ("{routability: Cluster}", "", &[1]),
@@ -71,6 +74,9 @@ fn each_gateway_listens_only_where_it_asks_for() {
         ("{value: 127.0.0.5}", "service: {type: ClusterIP}", &[5]),
         ("", "service: {type: NodePort}", &[1, 5, 6]),
         ("", &elsewhere, &[]),
+        ("", &other, &[]),
+        ("", &own, &[1, 5, 6]),
+        ("", &invalid, &[]),
     ];
     let ports = cases.map(|_| free_port());
     let all =
@@ -80,6 +86,7 @@ fn each_gateway_listens_only_where_it_asks_for() {
     for ((addresses, parameters, expected), port) in cases.into_iter().zip(ports) {
         assert_eq!(responding(port), expected, "{addresses} {parameters}");
     }
+    server.says("Gateway shop/g12 admits no peer");
     server.says("Gateway shop/g5 listens only on 127.0.0.6, and not at `spec.addresses[1]`");
     server.terminate();
     server.wait();
