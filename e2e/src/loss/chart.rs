@@ -4,7 +4,8 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use k8s_openapi::api::core::v1::Pod;
+use k8s_openapi::api::core::v1::{Pod, Service};
+use kube::Api;
 
 use super::disruptions::address_of;
 use super::fixture::{DATA_PLANE, Fixture, NAMESPACE, TIMEOUT};
@@ -61,7 +62,10 @@ async fn check(
     earlier.install().await?;
     wait_for_image(fixture, earlier.image).await?;
     fixture.cluster.wait_for_rollout(NAMESPACE, DATA_PLANE).await?;
+    let before = traffic_policy(fixture).await?;
     change_release(fixture, report, "upgrade", this.image, this.install()).await?;
+    let what = format!("upgrade: the Service's externalTrafficPolicy goes from {before} to Local");
+    report.equal(what, traffic_policy(fixture).await?.as_str(), "Local");
     change_release(fixture, report, "rollback", earlier.image, release::undo()).await
 }
 
@@ -110,6 +114,12 @@ async fn follow(fixture: &Fixture, route: &str, data_planes: &[Pod]) -> Result<(
         wait_for_response(&target, TIMEOUT).await?;
     }
     Ok(())
+}
+
+async fn traffic_policy(fixture: &Fixture) -> Result<String, Error> {
+    let service =
+        Api::<Service>::namespaced(fixture.cluster.client.clone(), NAMESPACE).get(DATA_PLANE).await?;
+    Ok(service.spec.and_then(|spec| spec.external_traffic_policy).unwrap_or_default())
 }
 
 async fn pause_rollout(fixture: &Fixture, paused: bool) -> Result<(), Error> {
