@@ -78,7 +78,14 @@ impl<E: Effects> Pipeline<'_, '_, E> {
         let table = state.limits.as_ref()?;
         let matched = self.passage.matched;
         let listener = matched.map(|matched| &*matched.listener).or(self.passage.listener.as_deref())?;
-        let covering = table.covering(listener, rule.map(|action| &*action.rule))?;
+        let mut covering = table.covering(listener, rule.map(|action| &*action.rule))?;
+        // A limit that covers both a lingering rule and the current one must count the request once.
+        if let Some((current, rule)) = matched.zip(rule)
+            && !std::ptr::eq(&*current.action, rule)
+            && let Some(counted) = table.covering(listener, Some(&current.action.rule))
+        {
+            covering = covering.without(counted);
+        }
         // A rule's policies may remove, replace or add these headers, and none of that may reach the listener's limits.
         let needs_head = !chain.written_by_rule.is_empty() && covering.has_listener();
         let at_listener = needs_head.then(|| Box::new(self.effects.head().clone()));

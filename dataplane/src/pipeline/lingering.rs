@@ -8,6 +8,7 @@ use postern_config::lingering::is_lingering;
 use super::{Effects, MatchedRoute, Pipeline, Step, Stop};
 use crate::codec::fault::{Fault, invalid};
 use crate::codec::target::routed;
+use crate::guards::withheld::Withheld;
 use crate::guards::{Chain, OwnService};
 use crate::state::{Action, Behavior, State};
 
@@ -39,8 +40,8 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         let added_headers = self.passage.filters.added_headers.len();
         let after_prefix = std::mem::replace(&mut self.passage.after_prefix, after_prefix);
 
-        if let Some(chain) = chain
-            && let Some(service) = self.guard(&chain, Some(action), state).await?
+        if let Some(chain) = &chain
+            && let Some(service) = self.guard(chain, Some(action), state).await?
         {
             return Ok(Some(service));
         }
@@ -55,6 +56,14 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
         self.passage.filters.added_headers.truncate(added_headers);
         self.passage.filters.policies.clear();
         self.passage.permits.clear();
+        // The backend may still believe the headers that those policies wrote.
+        if let Some(chain) = chain {
+            Withheld::take(
+                &chain.written_by_rule,
+                self.effects.head_mut(),
+                &mut self.passage.filters.extensions,
+            );
+        }
         Ok(None)
     }
 
@@ -67,7 +76,8 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
                 return Ok(None);
             };
             let [old, current] = [listener, current].map(|it| it.select(request));
-            let (Ok(Some(old)), Ok(Some(current))) = (old, current) else { return Err(Fault::HeadTooLarge) };
+            let (Ok(old), Ok(current)) = (old, current) else { return Err(Fault::HeadTooLarge) };
+            let Some(old) = old else { return Ok(None) };
             if listener.is_ambiguous(request, old.candidate) {
                 return Err(Fault::AMBIGUOUS_PATH);
             }
@@ -75,8 +85,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
                 return Ok(None);
             }
             let mut chain = None;
-            // A limit that both rules have must count the request once.
-            if listener.demands_more(old.candidate.rule(), current.candidate.rule()) {
+            if current
+                .is_none_or(|current| listener.demands_more(old.candidate.rule(), current.candidate.rule()))
+            {
                 chain = state.chain_of_rule(listener.name(), old.action);
             }
             let after_prefix = old.candidate.after_prefix(request.path).map(str::len);

@@ -11,8 +11,8 @@ use crate::ObjectKey;
 const MARK: &str = "(lingering";
 
 /// Returns the name of the lingering version of a policy.
-pub fn of_policy(policy: &ObjectKey) -> ObjectKey {
-    ObjectKey::new(&policy.namespace, format!("{}{MARK})", policy.name))
+pub fn of_policy(policy: &str) -> String {
+    format!("{policy}{MARK})")
 }
 
 /// Returns the name of one of the lingering versions of a route.

@@ -17,6 +17,8 @@ pub struct LostRoute {
     /// The name of the route.
     pub name: RouteName,
     remains: Remains,
+    /// The routes that have stopped removing identity headers with the same change. One lost route of a change has them all.
+    exposed: Vec<RouteName>,
     /// The last configuration with that protection. Later ones may lack its policies and their services.
     source: Arc<Config>,
 }
@@ -31,7 +33,12 @@ impl LostRoute {
     /// Returns the protected routes that are gone, have lost a host or a match, or have dropped a guard of their own. A policy that
     /// leaves its target does not count, since that policy lingers itself.
     pub fn between(before: &Arc<Config>, after: &Config) -> Vec<Self> {
-        let lost = |name: &RouteName, remains| Self { name: name.clone(), remains, source: before.clone() };
+        let lost = |name: &RouteName, remains| Self {
+            name: name.clone(),
+            remains,
+            exposed: Vec::new(),
+            source: before.clone(),
+        };
         let changed = before.routes.changed_keys(&after.routes);
         let changed =
             BTreeSet::from_iter(changed.chain(before.route_limits.changed_keys(&after.route_limits)));
@@ -48,7 +55,11 @@ impl LostRoute {
             let route = Layer4Route { created: NEWEST, attachments, backends: Vec::new(), guards };
             Some(lost(change.key, Remains::Tls(route.into())))
         });
-        of_http.chain(of_tls).collect()
+        let mut all = Vec::from_iter(of_http.chain(of_tls));
+        if let Some(first) = all.first_mut() {
+            first.exposed.extend(before.identity_headers.changed_keys(&after.identity_headers).cloned());
+        }
+        all
     }
 
     /// Adds the lingering version with this number to a configuration, with whatever its guards need and that configuration lacks.
@@ -57,6 +68,7 @@ impl LostRoute {
         if config.hidden_clients.is_empty() {
             config.hidden_clients = self.source.hidden_clients.clone();
         }
+        self.add_identity_headers(config);
         match &self.remains {
             Remains::Tls(route) => {
                 self.add_policies(config, &route.guards);
@@ -73,13 +85,18 @@ impl LostRoute {
                         added.and_then(|it| it.backend()).inspect(|key| self.add_backend(config, key));
                     }
                 }
-                let of_rules = limits.map(|limits| {
-                    let mut limits = RouteLimits::clone(limits);
-                    limits.rules.retain(|index, _| route.rules.iter().any(|rule| rule.index == *index));
-                    Arc::new(limits)
-                });
-                config.route_limits.set(&name, of_rules);
+                config.route_limits.set(&name, limits.cloned());
                 config.routes.insert(name, route.clone());
+            }
+        }
+    }
+
+    /// Lets other routes go on removing the headers that its guards wrote, so that no client it admits can forge them.
+    fn add_identity_headers(&self, config: &mut Config) {
+        for name in &self.exposed {
+            // The entries name rules by their index.
+            if config.routes.get(name) == self.source.routes.get(name) {
+                fill(&mut config.identity_headers, &self.source.identity_headers, name);
             }
         }
     }
@@ -116,19 +133,21 @@ fn fill<'s, K: Clone + Ord, V: Clone>(
     Some(value)
 }
 
-/// Returns the protected rules of a route with the matches that are gone or less protected; `None` if there are none.
+/// Returns the rules of a route if a protected one has lost a match or a guard. The other rules refuse nothing, and are there only to
+/// keep their requests away from that one.
 fn lost_rules(before: &Config, after: &Config, name: &RouteName) -> Option<Route> {
     let (old, new) = (before.routes.get(name)?, after.routes.get(name));
     let [old_limits, new_limits] = [before, after].map(|config| config.route_limits.get(name));
     let keeps_hosts = new.is_some_and(|new| new.attachments == old.attachments);
-    let (mut rules, mut created) = (Vec::new(), NEWEST);
+    let (mut lost, mut created) = (BTreeSet::new(), NEWEST);
     for rule in &old.rules {
         let own = own_guards(rule, old_limits);
-        if own == 0 && rule.guards.levels.is_empty() && limits_of(old_limits, rule).next().is_none() {
-            continue;
-        }
-        let mut matches = Vec::new();
-        for wanted in &rule.matches {
+        // A rule may fail because one of its guards does.
+        let is_protected = own > 0
+            || !rule.guards.levels.is_empty()
+            || limits_of(old_limits, rule).next().is_some()
+            || matches!(rule.action, RuleAction::Fail(_));
+        for wanted in rule.matches.iter().filter(|_| is_protected) {
             let successor = new.iter().flat_map(|new| &new.rules).find(|it| it.matches.contains(wanted));
             let is_weakened = successor.is_some_and(|successor| own_guards(successor, new_limits) < own);
             if is_weakened {
@@ -136,15 +155,22 @@ fn lost_rules(before: &Config, after: &Config, name: &RouteName) -> Option<Route
                 created = old.created.saturating_sub(1);
             }
             if is_weakened || successor.is_none() || !keeps_hosts {
-                matches.push(wanted.clone());
+                lost.insert(rule.index);
             }
         }
-        if !matches.is_empty() {
-            let guards = Guards { required: Vec::new(), ..rule.guards.clone() };
-            rules.push(RouteRule { index: rule.index, name: None, matches, action: refusing(rule), guards });
-        }
     }
-    (!rules.is_empty()).then(|| Route { created, attachments: with_origins(&old.attachments), rules })
+    let remains = |rule: &RouteRule| {
+        let (mut action, mut guards) = (checking(Vec::new()), Guards::default());
+        if lost.contains(&rule.index) {
+            (action, guards) = (refusing(rule), Guards { required: Vec::new(), ..rule.guards.clone() });
+        }
+        RouteRule { index: rule.index, name: None, matches: rule.matches.clone(), action, guards }
+    };
+    (!lost.is_empty()).then(|| Route {
+        created,
+        attachments: with_origins(&old.attachments),
+        rules: old.rules.iter().map(remains).collect(),
+    })
 }
 
 fn limits_of<'l>(
@@ -168,31 +194,44 @@ fn is_guard(filter: &Filter) -> bool {
     match filter {
         Filter::ExternalAuth(_) | Filter::Claims(_) => true,
         Filter::DirectResponse(response) => (400..500).contains(&response.status_code),
-        Filter::RequestRedirect(redirect) => redirect.scheme == Some(Scheme::Https),
+        // An old redirect to another URL could form a loop with a new one.
+        Filter::RequestRedirect(to) => {
+            to.scheme == Some(Scheme::Https) && to.hostname.is_none() && to.path.is_none()
+        }
         Filter::RegexRedirect(redirect) => redirect.is_to_https(),
         _ => false,
     }
 }
 
+fn answers(filter: &Filter) -> bool {
+    matches!(filter, Filter::DirectResponse(_) | Filter::RequestRedirect(_) | Filter::RegexRedirect(_))
+}
+
 /// Returns whether a rule blocks its matches, by neither forwarding nor answering them.
 fn blocks(rule: &RouteRule) -> bool {
-    let answers = |filter: &Filter| {
-        matches!(filter, Filter::DirectResponse(_) | Filter::RequestRedirect(_) | Filter::RegexRedirect(_))
-    };
     matches!(&rule.action, RuleAction::Forward { filters, backends, .. }
         if backends.is_empty() && !filters.iter().any(answers))
 }
 
 /// Returns the part of a rule's action that can refuse a request.
 fn refusing(rule: &RouteRule) -> RuleAction {
+    if matches!(rule.action, RuleAction::Fail(_)) {
+        return rule.action.clone();
+    }
     if blocks(rule) {
         let message = "a rule without backends has blocked this request until a few seconds ago".into();
         return RuleAction::Fail(Fault { reason: "Lingering".into(), message });
     }
     // A guard may read what earlier filters write.
-    let sends_nothing = |it: &&Filter| !matches!(it, Filter::RequestMirror(_) | Filter::Credential(_));
-    let mut filters = Vec::from_iter(rule.all_filters().filter(sends_nothing).cloned());
+    let only_prepares =
+        |it: &Filter| !answers(it) && !matches!(it, Filter::RequestMirror(_) | Filter::Credential(_));
+    let mut filters =
+        Vec::from_iter(rule.all_filters().filter(|it| is_guard(it) || only_prepares(it)).cloned());
     filters.truncate(filters.iter().rposition(is_guard).map_or(0, |last| last + 1));
+    checking(filters)
+}
+
+fn checking(filters: Vec<Filter>) -> RuleAction {
     RuleAction::Forward { filters, backends: Vec::new(), timeouts: Timeouts::default(), retry: None }
 }
 

@@ -6,6 +6,7 @@ use std::num::NonZeroU64;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use foldhash::HashMap;
+use postern_config::lingering::is_lingering;
 use postern_config::{BackendKey, Config, PolicyName, RouteName, SharedMap, TrafficField, TrafficPolicy};
 
 use super::Traffic;
@@ -138,11 +139,22 @@ impl TrafficTable {
     fn inherited(&self, listener: &str, rule: Option<(&RouteName, usize)>) -> Traffic {
         // A policy that this data plane has refused is missing, and the others still hold.
         let compiled = |name: &PolicyName| self.policies.get(name).map(Arc::as_ref);
-        let mut policies = Vec::new();
-        for (level, names) in self.config.traffic_levels(listener, rule).enumerate() {
-            policies.extend(names.iter().filter_map(compiled).map(|policy| (level, policy)));
+        let of = |is_wanted: fn(&&PolicyName) -> bool| {
+            let mut policies = Vec::new();
+            for (level, names) in self.config.traffic_levels(listener, rule).enumerate() {
+                policies.extend(
+                    names.iter().filter(is_wanted).filter_map(compiled).map(|policy| (level, policy)),
+                );
+            }
+            Traffic::inherited(&policies)
+        };
+        let mut traffic = of(|_| true);
+        // A lingering policy only refuses, so it raises no limit.
+        if self.config.traffic_levels(listener, rule).flatten().any(|name| is_lingering(name)) {
+            let limits = [traffic.body_limit(), of(|name| !is_lingering(name)).body_limit()];
+            traffic.request_body = limits.into_iter().flatten().min().map(NonZeroU64::get);
         }
-        Traffic::inherited(&policies)
+        traffic
     }
 }
 

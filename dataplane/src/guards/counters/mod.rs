@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use foldhash::HashMap;
 use postern_common::lock;
-use postern_config::{Config, Limit, PolicyName, Quota, RateLimitPolicy, SharedMap};
+use postern_config::{Config, Limit, PolicyName, Quota, RateLimitPolicy, SharedMap, lingering};
 use siphasher::sip::SipHasher13;
 
 use self::concurrency::InProgress;
@@ -110,8 +110,11 @@ impl Counters {
         }
         let Known { policies, counters } = &mut *lock(&self.known);
         for change in policies.changes(&config.rate_limit_policies) {
-            let stays =
-                |name| change.new.is_some_and(|new| new.limits.iter().any(|limit| limit.name == name));
+            // Counting goes on while a policy lingers.
+            let name = lingering::original(change.key);
+            let versions = [name.to_owned(), lingering::of_policy(name)];
+            let current = versions.iter().filter_map(|version| config.rate_limit_policies.get(version));
+            let stays = |name| current.clone().flat_map(|it| &it.limits).any(|limit| limit.name == name);
             for limit in change.old.iter().flat_map(|old| &old.limits).filter(|it| !stays(it.name.as_str())) {
                 counters.remove(&id(change.key, limit));
             }
@@ -188,7 +191,7 @@ impl Counter {
 /// Returns the number by which all replicas know a limit.
 fn id(policy: &PolicyName, limit: &Limit) -> u64 {
     let mut hasher = KeyHasher::new([0; 2]);
-    hasher.write(policy.as_bytes());
+    hasher.write(lingering::original(policy).as_bytes());
     hasher.write(limit.name.as_bytes());
     hasher.finish()
 }

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use foldhash::HashMap;
+use postern_config::lingering::original;
 use postern_config::{AttachedLimits, BackendKey, Config, PolicyName, RouteLimits, SharedMap};
 
 use super::policy::{Attached, LimitPolicy};
@@ -70,8 +71,14 @@ impl LimitTable {
         }
         // A policy that this data plane has refused is missing, and the others still hold.
         let attach = |own: &[AttachedLimits], above: &[AttachedLimits], is_of_listener| -> Box<[Attached]> {
-            let new =
-                own.iter().enumerate().filter(|(at, it)| !above.contains(it) && !own[..*at].contains(it));
+            // A lingering policy shares the counters of its current version.
+            let is_same = |one: &AttachedLimits, other: &AttachedLimits| {
+                one.target == other.target && original(&one.policy) == original(&other.policy)
+            };
+            let new = own
+                .iter()
+                .enumerate()
+                .filter(|(at, it)| !above.iter().chain(&own[..*at]).any(|known| is_same(known, it)));
             new.filter_map(|(_, it)| {
                 Some(Attached::new(policies.get(&it.policy)?, &it.target, is_of_listener))
             })
@@ -116,6 +123,15 @@ impl<'t> Covering<'t> {
     /// Returns whether any of them cover the whole listener.
     pub(crate) fn has_listener(self) -> bool {
         !self.0[0].is_empty()
+    }
+
+    /// Leaves out the levels whose attachments `other` has too.
+    #[cold]
+    pub(crate) fn without(self, other: Self) -> Self {
+        let is_shared = |own: &Attached| {
+            other.iter().any(|it| Arc::ptr_eq(&it.policy, &own.policy) && it.target == own.target)
+        };
+        Self(self.0.map(|level| if level.iter().all(is_shared) { &[] } else { level }))
     }
 
     /// Returns the attachments. Of a policy whose targets count together, it returns only the first.

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use postern_config::lingering::LostRoute;
+use postern_config::lingering::{LostRoute, of_policy};
 use postern_config::{Config, with_secrets_exposed};
-use postern_dataplane_support::blocking::guards::{limiting_route, on_rule};
+use postern_dataplane_support::blocking::guards::{limiting_listener, limiting_route, on_rule};
 use postern_dataplane_support::blocking::{Backend, Gateway, config, filtered, rule};
 use serde_json::{Value, json};
 
@@ -36,7 +36,7 @@ fn lost_match_refuses_as_before_and_admits_to_the_current_backend() {
     let statuses = ["GET /a:b", "GET /a%3Ab", "GET /other"].map(|it| send(&gateway, it, "").status);
     assert_eq!(statuses, [401, 400, 200]);
 
-    let admitted = send(&gateway, "GET /a:b", KEY);
+    let admitted = send(&gateway, "GET /a:b", &format!("{KEY}X-User: forged\r\n"));
     let received = admitted.body.to_lowercase();
     assert!(
         admitted.status == 200 && received.contains("x-api-key") && !received.contains("x-user"),
@@ -83,14 +83,22 @@ fn redirect_to_https_and_a_blocking_rule_linger_and_an_open_rule_does_not() {
         rule
     };
     let redirect = |to| json!([{ "type": "requestRedirect", "scheme": to, "statusCode": 301 }]);
+    let (mut elsewhere, mut failing) = (redirect("https"), rule("/failing", WEB));
+    elsewhere[0]["hostname"] = "www.test".into();
+    failing["action"] =
+        json!({ "type": "fail", "reason": "BackendNotFound", "message": "its service is missing" });
     let rules = [
         without_backends(filtered("/secure", WEB, redirect("https"))),
         without_backends(rule("/blocked", WEB)),
         without_backends(filtered("/moved", WEB, redirect("http"))),
+        without_backends(filtered("/elsewhere", WEB, elsewhere)),
+        rule("/blocked/public", WEB),
+        failing,
     ];
     let gateway = Gateway::with(|_| (), with_lingering(config(&rules, &[]), open(&backend)));
-    let statuses = ["GET /secure", "GET /blocked", "GET /moved"].map(|it| send(&gateway, it, "").status);
-    assert_eq!(statuses, [301, 500, 200]);
+    let statuses = ["/secure", "/blocked", "/failing", "/moved", "/elsewhere", "/blocked/public"]
+        .map(|path| send(&gateway, &format!("GET {path}"), "").status);
+    assert_eq!(statuses, [301, 500, 500, 200, 200, 200]);
 }
 
 #[test]
@@ -103,4 +111,32 @@ fn limit_counts_a_request_once_whether_the_current_rule_has_it_or_not() {
         let gateway = Gateway::with(|_| (), with_lingering(before, after));
         assert_eq!([(); 3].map(|()| send(&gateway, "GET /a", "").status), [200, 200, 429]);
     }
+}
+
+#[test]
+fn limit_of_the_listener_counts_a_request_once_and_goes_on_counting_while_it_lingers() {
+    let backend = Backend::echo();
+    let limited =
+        |config, name: &str| limiting_listener(config, name, json!({ "limits": [hourly("all", &[], 2)] }));
+    let before = on_rule(config(&[rule("/a", WEB)], &[(WEB, backend.address())]), 0, "shop/keys", api_key());
+    let after = with_lingering(before, open(&backend));
+    let mut gateway = Gateway::with(|_| (), limited(after.clone(), "shop/p"));
+    assert_eq!([(); 3].map(|()| send(&gateway, "GET /a", KEY).status), [200, 200, 429]);
+    gateway.apply(limited(after, &of_policy("shop/p")));
+    assert_eq!(send(&gateway, "GET /a", KEY).status, 429);
+}
+
+#[test]
+fn other_route_goes_on_removing_the_identity_header_of_a_lost_route() {
+    let backend = Backend::echo();
+    let mut before =
+        on_rule(config(&[rule("/a", WEB)], &[(WEB, backend.address())]), 0, "shop/keys", api_key());
+    let mut after = open(&backend);
+    after["routes"] = json!({ "HTTPRoute/shop/open": after["routes"]["HTTPRoute/shop/web"] });
+    before["routes"]["HTTPRoute/shop/open"] = after["routes"]["HTTPRoute/shop/open"].clone();
+    before["identityHeaders"]["HTTPRoute/shop/open"] =
+        json!([{ "listener": "http", "rule": 0, "names": ["x-user"] }]);
+    let gateway = Gateway::with(|_| (), with_lingering(before, after));
+    let answer = send(&gateway, "GET /other", "X-User: forged\r\n");
+    assert!(answer.status == 200 && !answer.body.contains("forged"), "{}", answer.body);
 }

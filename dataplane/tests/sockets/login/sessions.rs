@@ -35,7 +35,7 @@ fn session_stays_valid_while_its_policy_lingers() {
     let mut gateway = world.gateway(json!({}));
     let (mut browser, config) = (world.logged_in(&gateway), world.config(json!({})));
     let name = config["accessPolicies"].as_object().and_then(|all| all.keys().next()).expect("a policy");
-    let old = lingering::of_policy(&name.parse().expect("a name"));
+    let old = lingering::of_policy(name);
     let renamed = config.to_string().replace(&format!("\"{name}\""), &format!("\"{old}\""));
     assert_ne!(renamed, config.to_string());
     gateway.apply(serde_json::from_str(&renamed).expect("JSON"));

@@ -52,6 +52,19 @@ fn filter_gets_no_chunked_body_over_the_limit_and_a_route_may_raise_that_of_its_
 }
 
 #[test]
+fn lingering_policy_lowers_a_limit_and_raises_none() {
+    let (backend, name) = (answering(OK), postern_config::lingering::of_policy("shop/old"));
+    for (old, largest) in [(3, 3), (8, 5)] {
+        let mut config =
+            under(json!({ "requestBody": 5 }), config(&[rule("/", WEB)], &[(WEB, backend.address())]));
+        config["trafficPolicies"][&name] = json!({ "requestBody": old });
+        config["routePolicies"] = json!({ "HTTPRoute/shop/web": { "route": [name] } });
+        let gateway = Gateway::with(|_| (), config);
+        assert_eq!([largest, largest + 1].map(|length| gateway.ask(&post("/", length)).status), [200, 413]);
+    }
+}
+
+#[test]
 fn body_of_exactly_the_limit_passes_and_limits_above_4_gib_are_exact() {
     let backend = answering(OK);
     let gateway = in_front_of(&backend, json!({ "requestBody": 4 }));

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
-use postern_config::lingering;
+use postern_config::{ObjectKey, lingering};
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use tokio::time::Instant;
 
@@ -118,7 +118,7 @@ impl LingeringGuards {
             if self.lost.get(&guard).is_some_and(|lost| lost.targets.is_empty()) {
                 self.lost.remove(&guard);
             }
-            let key = lingering::of_policy(&guard.1);
+            let key = ObjectKey::new(&guard.1.namespace, lingering::of_policy(&guard.1.name));
             // The newest policy loses every conflict, and is the first to exceed a quota.
             let metadata = ObjectMeta {
                 name: Some(key.name.clone()),

@@ -35,7 +35,7 @@ pub struct Order {
     /// By namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
     batches: BTreeMap<String, Batch>,
     lingering: BTreeMap<String, LingeringGuards>,
-    /// The deleted Secrets and CAs that are still served, because lingering guards use them.
+    /// The deleted Secrets, CAs and grants that are still served, because lingering guards use them.
     deleted: BTreeSet<ObjectRef>,
     /// Whether the first state is complete.
     pub is_serving: bool,
@@ -171,7 +171,7 @@ impl Order {
         self.lingering.retain(|_, guards| !guards.is_empty());
     }
 
-    /// Stops serving the deleted Secrets and CAs that no lingering guard uses, or that any other object does.
+    /// Stops serving the deleted Secrets, CAs and grants that no lingering guard uses, or that any other object does.
     fn drop_deleted(&mut self, view: &mut View) {
         if self.deleted.is_empty() {
             return;
@@ -185,8 +185,11 @@ impl Order {
             referrers.map(|referrer| index.times(name, &referrer)).sum()
         };
         self.deleted.retain(|name| {
-            let all = uses(&view.index, name);
-            let is_kept = all > 0 && all == uses(&of_lingering, name);
+            // A reference needs any of the grants in a namespace.
+            let any = ("ReferenceGrant", ObjectKey::new(&name.1.namespace, ""));
+            let used = if name.0 == any.0 { &any } else { name };
+            let all = uses(&view.index, used);
+            let is_kept = all > 0 && all == uses(&of_lingering, used);
             if !is_kept {
                 view.serve(&ObjectSet::default(), name);
             }
@@ -225,8 +228,11 @@ impl Order {
         for name in batch.changes.keys() {
             // The latest version may have a newer status.
             let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
-            let is_credential = CONTENT_KINDS.contains(&name.0) || name.0 == "ClusterTrustBundle";
-            if is_credential && objects.get(name.0, &name.1).is_none() && !objects.invalid.contains_key(name)
+            let may_serve_guard =
+                CONTENT_KINDS.contains(&name.0) || ["ClusterTrustBundle", "ReferenceGrant"].contains(&name.0);
+            if may_serve_guard
+                && objects.get(name.0, &name.1).is_none()
+                && !objects.invalid.contains_key(name)
             {
                 self.deleted.insert(name.clone());
                 continue;

@@ -55,7 +55,8 @@ impl Shop {
         let service = tower::service_fn(move |request: Request<Body>| {
             let (server, fetches, uri) = (server.clone(), Arc::clone(&shared), request.uri().to_string());
             async move {
-                if uri.contains("metadata.name") && !uri.contains("type") && !uri.contains("/namespaces?") {
+                let is_of_contents = uri.contains("/secrets?") || uri.contains("/configmaps?");
+                if is_of_contents && uri.contains("metadata.name") && !uri.contains("type") {
                     sleep(Duration::from_millis(100)).await;
                     let mut fetches = fetches.lock().expect("no panic");
                     fetches.seen.push(uri);

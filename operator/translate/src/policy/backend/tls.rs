@@ -10,6 +10,7 @@ use postern_api::types::{
 };
 use postern_api::unread;
 use postern_config::destination::address_of_name;
+use postern_config::lingering::is_lingering;
 use postern_config::{BackendKey, BackendKind, BackendTls, Hostname, KeyExchangeGroup, LeafCheck, ObjectKey};
 
 use super::tls_setting;
@@ -67,7 +68,9 @@ fn for_missing_port<P: Policy>(
     let attached = Attached::<P>::new(inputs, target);
     let missing = attached.missing_sections(inputs);
     // The policy of an Ingress has the port of its route, which fails by itself.
-    let mut written = attached.iter().filter(|policy| has_tls(policy.object) && !policy.key.is_converted());
+    // The port of a lingering policy has been removed, and was no typo.
+    let is_written = |key: &ObjectKey| !key.is_converted() && !is_lingering(&key.name);
+    let mut written = attached.iter().filter(|policy| has_tls(policy.object) && is_written(policy.key));
     written.find_map(|policy| {
         let (kind, why) = (P::Object::KIND, &missing.get(policy.section?)?.message);
         Some(

@@ -210,3 +210,20 @@ async fn backend_keeps_its_tls_for_five_seconds() {
         world.finish().await;
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn tls_of_a_removed_port_does_not_fail_the_other_ports() {
+    let ports = "ports: [{name: web, port: 80}, {name: https, port: 443}]";
+    let spec = format!(
+        "targetRefs: [{{{}, sectionName: https}}], validation: {{hostname: app.test, wellKnownCACertificates: System}}",
+        app("a").reference()
+    );
+    let tls = Object::with_spec("BackendTLSPolicy", "a", "tls", &spec);
+    let world =
+        serving(ALL, 20, &[home("a"), Object::with_spec("Service", "a", "app", ports), tls.clone()]).await;
+    world.release(&[], &[tls]).await;
+    world.put(&app("a"));
+    pass(1000).await;
+    world.assert_serves(HOME, Outcome::Admitted);
+    world.finish().await;
+}
