@@ -1,4 +1,8 @@
-//! What the names of an Ingress's annotations show, for both the conversion and input that cannot be read.
+//! Reads the names and values of an Ingress's annotations, for the conversion, for relations and for input that cannot be read.
+
+use postern_config::ObjectKey;
+
+use crate::types::Ingress;
 
 /// The beginning of ingress-nginx's annotations.
 pub const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
@@ -65,4 +69,64 @@ pub fn resembles_foreign_guard(name: &str) -> bool {
 /// Returns the host from which `from-to-www-redirect` redirects to a host, which is also the reverse.
 pub fn counterpart(host: &str) -> String {
     host.strip_prefix("www.").map_or_else(|| format!("www.{host}"), Into::into)
+}
+
+/// Returns the value of an annotation of ingress-nginx, by its name without the prefix.
+pub fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
+    let mut all = ingress.metadata.annotations.iter().flatten();
+    all.find(|(key, _)| key.strip_prefix(NGINX_PREFIX) == Some(name)).map(|(_, value)| value.trim())
+}
+
+/// Returns whether an annotation is one of ingress-nginx's with these names, which lack the prefix.
+pub(crate) fn is_among(annotation: &str, names: &[&str]) -> bool {
+    annotation.strip_prefix(NGINX_PREFIX).is_some_and(|name| names.contains(&name))
+}
+
+/// Reads `[NAMESPACE/]NAME` for an object in the namespace `own`.
+pub fn reference(text: &str, own: &str) -> Option<ObjectKey> {
+    let (namespace, name) = text.split_once('/').unwrap_or(("", text));
+    (!name.is_empty()).then(|| ObjectKey::new(if namespace.is_empty() { own } else { namespace }, name))
+}
+
+/// Returns the Service that the host of a URL names, whatever the domain of the cluster is. The host is in lower case.
+pub fn service_of_host(host: &str) -> Option<ObjectKey> {
+    let [name, namespace, "svc", ..] = *Vec::from_iter(host.split('.')) else { return None };
+    Some(ObjectKey::new(namespace, name))
+}
+
+/// A URL whose parts may have the variables of nginx.
+pub struct Url<'t> {
+    /// Whether the scheme is `https`.
+    pub is_tls: bool,
+    /// The host, as it is written.
+    pub host: &'t str,
+    /// The port, if it is written.
+    pub port: Option<u16>,
+    /// The path with the query, which may be empty.
+    pub target: &'t str,
+}
+
+impl<'t> Url<'t> {
+    /// Splits a URL. Fails with what to do.
+    pub fn parse(text: &'t str) -> Result<Self, String> {
+        let fix = || {
+            "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned()
+        };
+        let (scheme, rest) =
+            text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
+        // A variable can be the host, or else it begins the path.
+        let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
+        let (authority, target) =
+            rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
+        let (host, port) = match authority.rsplit_once(':').filter(|_| !authority.ends_with(']')) {
+            Some((host, port)) => (host, Some(port.parse().map_err(|_| fix())?)),
+            None => (authority, None),
+        };
+        Ok(Self { is_tls: scheme == "https", host, port, target })
+    }
+
+    /// Returns the port, which may be the scheme's.
+    pub fn port(&self) -> u16 {
+        self.port.unwrap_or(if self.is_tls { 443 } else { 80 })
+    }
 }

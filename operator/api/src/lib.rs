@@ -1,4 +1,4 @@
-//! The Kubernetes objects that Postern reads: their types, the table of their kinds, and the loader of manifests.
+//! The Kubernetes objects that Postern reads: their types, the table of their kinds, their relations, and the loader of manifests.
 //!
 //! The crate is pure, like translation: it has no clock, file, client or channel.
 
@@ -10,6 +10,7 @@ pub mod names;
 pub mod nearest;
 mod pattern;
 pub mod plain;
+pub mod relations;
 pub mod types;
 pub mod unread;
 

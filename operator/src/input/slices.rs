@@ -9,6 +9,7 @@ use postern_config::{BackendKind, ObjectKey};
 pub use postern_explain::ServiceKey;
 use postern_translate::api::SLICE_LABELS;
 use postern_translate::kinds::ObjectSet;
+use postern_translate::relations::services_of;
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
 
@@ -38,15 +39,6 @@ pub fn x_backends_without_slices(objects: &ObjectSet) -> Vec<ObjectKey> {
     let lacks =
         |key: &&ObjectKey| lacking.contains(&(BackendKind::Service, pod_selector_name(CONTROLLER_NAME, key)));
     objects.x_backends.keys().filter(lacks).cloned().collect()
-}
-
-/// Returns the kind, namespace and name of the Service and of the ServiceImport that a slice belongs to.
-pub fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, &str, &str)> {
-    let namespace = slice.metadata.namespace.as_deref().unwrap_or_default();
-    let labels = slice.metadata.labels.as_ref();
-    SLICE_LABELS
-        .into_iter()
-        .filter_map(move |(kind, label)| Some((kind, namespace, labels?.get(label)?.as_str())))
 }
 
 /// Returns whether the slice belongs to the Service or ServiceImport.

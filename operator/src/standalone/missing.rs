@@ -47,16 +47,13 @@ pub fn unused_secrets(snapshot: &Snapshot, mut given: Vec<ObjectKey>) -> Option<
 /// Returns one warning for those PosternParameters that say where client addresses come from, and apply to no Gateway.
 pub fn unused_address_sources(snapshot: &Snapshot) -> Option<Notice> {
     let objects = &snapshot.objects;
-    let of_classes = objects.gateways.values().filter_map(|gateway| {
-        let class = objects.gateway_classes.get(&ObjectKey::new("", &gateway.spec.gateway_class_name))?;
-        let reference = class.spec.parameters_ref.as_ref()?;
-        Some(ObjectKey::new(reference.namespace.as_ref()?, &reference.name))
-    });
-    let of_gateways = objects.gateways.iter().filter_map(|(key, gateway)| {
-        let reference = gateway.spec.parameters_ref()?;
-        Some(ObjectKey::new(&key.namespace, &reference.name))
-    });
-    let used = BTreeSet::from_iter(of_classes.chain(of_gateways));
+    let mut used = BTreeSet::new();
+    for key in objects.gateways.keys() {
+        let gateway = objects.relations("Gateway", key);
+        let of_class = gateway.parents.iter().flat_map(|it| objects.relations(it.kind, &it.key).references);
+        let all = of_class.chain(gateway.references);
+        used.extend(all.filter(|it| it.kind == "PosternParameters").map(|it| it.key));
+    }
     let unused = objects
         .parameters
         .iter()

@@ -29,9 +29,8 @@ mod tls;
 mod translation;
 mod translator;
 
-pub use postern_api::{kinds, manifest, nearest, types as api, unread};
+pub use postern_api::{kinds, manifest, nearest, relations, types as api, unread};
 
-pub use crate::backend::aliases::service_named;
 pub use crate::backend::requires_tls;
 pub use crate::conditions::{
     ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, CONDITION_TYPES, LAGGING_PODS, LIMITS_AFFECTED, SHADOWED,

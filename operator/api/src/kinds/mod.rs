@@ -113,6 +113,14 @@ macro_rules! objects {
                 }
             }
 
+            /// Returns the names of the objects of a kind that came, went or changed in a `newer` set, if only in their status.
+            pub fn changed_keys(&self, newer: &Self, kind: &str) -> Vec<ObjectKey> {
+                match kind {
+                    $($($kind => self.$field.changed_keys(&newer.$field).cloned().collect(),)+)+
+                    _ => Vec::new(),
+                }
+            }
+
             /// Takes an object over from another set, or removes it where that set has none.
             pub fn copy_from(&mut self, other: &Self, kind: &str, key: &ObjectKey) {
                 match kind {

@@ -3,6 +3,7 @@
 use super::Unread;
 use super::policies::Targets;
 use crate::kinds::parse;
+use crate::relations::restricts_bodies;
 use crate::types::{Quantity, RequestBodyLimit, TrafficPolicySpec, TrafficSetting};
 
 /// The body limit in bytes that stands for one which cannot be read. A limit of 0 would permit every size.
@@ -19,22 +20,14 @@ pub(super) fn stand_in(policy: &Unread) -> Option<TrafficPolicySpec> {
     }
     match body_settings(policy) {
         Some(settings) if Targets::of(policy).is_some() && policy.namespace().is_some() => Some(settings),
-        Some(settings) if !restricts(&settings) => None,
+        Some(settings) if !restricts_bodies(&settings) => None,
         _ => Some(refusal(policy.keys.has_any(&["enforce"]) || policy.has_stray_in("spec"))),
     }
 }
 
-/// Returns whether a policy limits or buffers bodies.
-pub(super) fn restricts(policy: &TrafficPolicySpec) -> bool {
-    let limit = policy.request_body.iter().map(|limit| &limit.max);
-    limit
-        .chain(policy.request_buffer.iter().map(|buffer| &buffer.size))
-        .any(|size| size.rounded_up() != Some(0))
-}
-
-/// Returns whether a policy that is not understood may do so.
+/// Returns whether a policy that is not understood may limit or buffer bodies.
 pub(super) fn may_restrict(policy: &Unread) -> bool {
-    stand_in(policy).is_some_and(|settings| restricts(&settings))
+    stand_in(policy).is_some_and(|settings| restricts_bodies(&settings))
 }
 
 /// Returns whether an unknown setting has the field of one of these two.

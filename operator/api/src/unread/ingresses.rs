@@ -1,4 +1,4 @@
-//! Decides whether an invalid Ingress is protected, and makes its stand-in.
+//! Decides whether an Ingress is protected, and makes the stand-in for an invalid one.
 //!
 //! Protection comes from the Ingress's annotations, from the TLS of any Ingress of its host, and from the ConfigMap of ingress-nginx.
 //! The options that name that ConfigMap and turn annotations on are not known here, so all ConfigMaps and annotations count.
@@ -6,78 +6,53 @@
 use k8s_openapi::api::networking::v1::{
     HTTPIngressPath, HTTPIngressRuleValue, IngressBackend, IngressRule, IngressSpec,
 };
+use postern_config::ObjectKey;
 use serde_json::Value;
 
 use super::{Keys, Unread, items};
-use crate::annotations::{NGINX_PREFIX, is_of_other_controller, resembles_foreign_guard};
+use crate::annotations::{NGINX_PREFIX, is_among};
 use crate::ingress::{self as fields, CLASS_ANNOTATION, is_below};
 use crate::kinds::{AnyObject, ObjectSet, parse};
+use crate::relations::{adds_hosts, may_be_guard_annotation};
 use crate::types::Ingress;
 
-/// Words in the annotations that can refuse a request or its cleartext. A test of the conversion checks that none is missed.
-const GUARD_ANNOTATIONS: &[&str] = &[
-    "allowlist",
-    "auth",
-    "blacklist",
-    "blocklist",
-    "denylist",
-    "limit",
-    "modsecurity",
-    "passthrough",
-    "snippet",
-    "whitelist",
-];
 /// The annotations that keep requests from a backend, or encrypt them on their way to it.
 const OTHER_PROTECTIONS: [&str; 3] = ["backend-protocol", "permanent-redirect", "temporal-redirect"];
-/// The keys of the ConfigMap that can refuse requests of all Ingresses, or their cleartext.
-pub const GUARD_KEYS: &[&str] = &[
-    "block-cidrs",
-    "block-referers",
-    "block-user-agents",
-    "denylist-source-range",
-    "enable-modsecurity",
-    "force-ssl-redirect",
-    "global-auth-url",
-    "http-snippet",
-    "location-snippet",
-    "server-snippet",
-    "whitelist-source-range",
-];
 
-/// Returns whether an annotation makes an Ingress that is not served count as protected.
-pub fn may_be_guard_annotation(name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    name.split(|letter: char| !letter.is_ascii_alphabetic()).any(|word| GUARD_ANNOTATIONS.contains(&word))
-        || name.ends_with("force-ssl-redirect")
-        || is_of_other_controller(&name) && resembles_foreign_guard(&name)
+/// Returns whether a request could be admitted wrongly without one of the valid Ingresses.
+pub fn is_protected_ingress(objects: &ObjectSet, key: &ObjectKey) -> bool {
+    let Some(ingress) = objects.ingresses.get(key) else { return false };
+    let rules = ingress.spec.as_ref().and_then(|spec| spec.rules.as_ref());
+    let hosts = rules.and_then(|rules| rules.iter().map(|rule| rule.host.as_deref()).collect());
+    ingress.metadata.annotations.iter().flatten().any(|(name, _)| is_protection(name))
+        || has_tls(ingress)
+        || is_protected_by_others(hosts, objects)
 }
 
-/// Returns whether an annotation adds hosts, which also lead to the guarded paths of other Ingresses.
-pub fn adds_hosts(name: &str) -> bool {
-    is_among(name, &["from-to-www-redirect", "server-alias"])
-}
-
-fn is_among(annotation: &str, names: &[&str]) -> bool {
-    annotation.strip_prefix(NGINX_PREFIX).is_some_and(|name| names.contains(&name))
-}
-
-/// Returns whether the requests of an Ingress may have had any protection.
+/// Returns whether the requests of an invalid Ingress may have had any protection.
 pub(super) fn may_be_protected(ingress: &Unread, objects: &ObjectSet) -> bool {
-    let is_protection =
-        |key: &str| may_be_guard_annotation(key) || is_among(key, &OTHER_PROTECTIONS) || adds_hosts(key);
-    let mut entries = objects.config_maps.values().flat_map(|config_map| &config_map.data).flatten();
-    let secured =
-        objects.ingresses.values().filter(|other| other.spec.as_ref().is_some_and(|spec| spec.tls.is_some()));
-    let own = hosts(ingress);
-    let is_own =
-        |host: String| own.as_ref().is_none_or(|all| all.iter().any(|it| *it == host || is_below(it, &host)));
     ingress.keys.names().any(is_protection)
         || ingress.keys.has_any(&["secretName", "tls"])
         || ingress.kind.is_some() && !ingress.value["metadata"].is_object()
         || ingress.is_garbled("spec")
         || ingress.is_garbled("metadata.annotations")
-        || entries
-            .any(|(key, value)| GUARD_KEYS.contains(&key.as_str()) && !matches!(value.trim(), "" | "false"))
+        || is_protected_by_others(hosts(ingress), objects)
+}
+
+fn is_protection(annotation: &str) -> bool {
+    may_be_guard_annotation(annotation) || is_among(annotation, &OTHER_PROTECTIONS) || adds_hosts(annotation)
+}
+
+fn has_tls(ingress: &Ingress) -> bool {
+    ingress.spec.as_ref().is_some_and(|spec| spec.tls.is_some())
+}
+
+/// Returns whether a ConfigMap or the TLS of any Ingress protects one of these hosts. `None` stands for all hosts.
+fn is_protected_by_others(own: Option<Vec<&str>>, objects: &ObjectSet) -> bool {
+    let secured = objects.ingresses.values().filter(|other| has_tls(other));
+    let is_own =
+        |host: String| own.as_ref().is_none_or(|all| all.iter().any(|it| *it == host || is_below(it, &host)));
+    objects.config_maps.keys().any(|key| objects.relations("ConfigMap", key).protection.is_some())
         || secured.flat_map(|other| fields::hosts(other)).any(is_own)
 }
 

@@ -20,12 +20,10 @@ use postern_config::ObjectKey;
 use serde_json::Value;
 
 pub use self::bodies::SMALLEST_BODY_LIMIT;
-pub use self::caches::protecting_part;
 pub(crate) use self::config_maps::misplaced_data;
 pub(crate) use self::ingresses::invalid_guarded_hosts;
-pub use self::ingresses::{GUARD_KEYS, adds_hosts, may_be_guard_annotation};
+pub use self::ingresses::is_protected_ingress;
 pub use self::keys::Keys;
-pub use self::policies::{BACKEND_KINDS, GUARD_KINDS};
 use self::protected::Protected;
 pub use self::protected::has_own_guard;
 pub use self::scope::Effect;
@@ -69,18 +67,6 @@ pub fn read_stored(info: &'static KindInfo, mut value: Value) -> Result<AnyObjec
         let (keys, mistakes) = (Keys::of_value(&value["spec"]), vec![Mistake::at(&error.path)]);
         let unread = Unread { kind: Some(info), value, keys, mistakes, why, ..Unread::default() };
         NotUnderstood { error, stand_in: unread.stand_in() }
-    })
-}
-
-/// Returns whether a request could be admitted wrongly without one of the `objects`.
-pub fn protects(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> bool {
-    let Some(object) = objects.get(kind, key) else { return false };
-    let value = serde_json::to_value(object).unwrap_or_default();
-    Protected::new(objects).depends_on(&Unread {
-        kind: KindInfo::find(kind),
-        keys: Keys::of_value(&value),
-        value,
-        ..Unread::default()
     })
 }
 

@@ -6,18 +6,15 @@ use serde_json::Value;
 
 use super::{Keys, Mistake, Unread, bodies, caches, items};
 use crate::kinds::{AnyObject, KindInfo, WrongShape, parse};
+use crate::relations::{BACKEND_KINDS, GUARD_KINDS};
 use crate::types::{
     AccessPolicySpec, BackendPolicySpec, BackendSetting, BackendTlsPolicySpec, BackendTlsValidation,
     CertificateCheck, GuardMode, Kind, LabelRequirement, PolicyTargetReference, RateLimitPolicySpec,
     TargetSelector, TrafficPolicy, TrafficPolicySpec, TrafficSetting, UnknownFields, UnverifiedTlsSettings,
 };
 
-/// The kinds of policies that refuse requests.
-pub const GUARD_KINDS: &[&str] = &[AccessPolicySpec::KIND, RateLimitPolicySpec::KIND];
 /// The kinds that guards can target. RateLimitPolicies and TrafficPolicies can target the first four.
 const GUARDED_KINDS: &[&str] = &AccessPolicySpec::TARGET_KINDS;
-/// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
-pub const BACKEND_KINDS: &[&str] = &["Service", "ServiceImport", "XBackend"];
 /// The keys that show that a BackendPolicy turns on TLS.
 const TLS_KEYS: &[&str] = &["tls", "verify", "fingerprints"];
 

@@ -5,11 +5,11 @@ use std::cell::OnceCell;
 use postern_config::{ObjectKey, RouteKind};
 use serde_json::Value;
 
-use super::ingresses::{self, GUARD_KEYS};
-use super::policies::{GUARD_KINDS, may_have_tls};
-use super::{Keys, Unread, bodies, caches};
+use super::policies::may_have_tls;
+use super::{Keys, Unread, bodies, caches, ingresses};
 use crate::ingress::is_below;
-use crate::kinds::{AnyDescendant, AnyRoute, DescendantObject, ObjectSet};
+use crate::kinds::{AnyDescendant, AnyRoute, ObjectSet};
+use crate::relations::{GUARD_KEYS, GUARD_KINDS, Protection, Relations};
 
 /// The keys and types of the filters that can refuse a request or its cleartext.
 const GUARD_FILTERS: &[&str] = &["ExtensionRef", "ExternalAuth", "extensionRef", "externalAuth", "scheme"];
@@ -39,9 +39,9 @@ pub(super) struct Protected<'a> {
 
 impl<'a> Protected<'a> {
     pub(super) fn new(objects: &'a ObjectSet) -> Self {
-        let is_guard = |policy: &AnyDescendant<'_>| match policy.object {
-            DescendantObject::TrafficPolicy(it) => bodies::restricts(&it.spec) || caches::is_off(&it.spec),
-            _ => GUARD_KINDS.contains(&policy.kind),
+        let is_guard = |policy: &AnyDescendant<'_>| {
+            let protection = objects.relations(policy.kind, policy.key).protection;
+            matches!(protection, Some(Protection::Guard | Protection::Audit | Protection::Restriction))
         };
         Self {
             objects,
@@ -99,7 +99,10 @@ impl<'a> Protected<'a> {
         let is_blank =
             !route.keys.has_any(&["backendRefs", "statusCode"]) || route.is_garbled("spec.rules.filters");
         let has_guarding_route = || {
-            self.objects.own_filters.values().any(|filter| filter.spec.claims.is_some())
+            self.objects
+                .own_filters
+                .keys()
+                .any(|key| self.objects.relations("HTTPFilter", key).protection.is_some())
                 || self.objects.routes().any(|other| has_own_guard(&other))
         };
         route.keys.has_any(GUARD_FILTERS)
@@ -187,10 +190,11 @@ impl<'a> Protected<'a> {
 }
 
 /// Returns whether a route has a filter that can refuse requests, a redirect to HTTPS, or a rule that blocks its matches by
-/// forwarding them nowhere.
+/// forwarding them nowhere. Of its unknown fields, only the keys can tell.
 pub fn has_own_guard(route: &AnyRoute<'_>) -> bool {
-    let spec = &serde_json::to_value(route.object).unwrap_or_default()["spec"];
-    Keys::of_value(spec).has_any(GUARD_FILTERS) || has_blocking_rule(spec)
+    let relations = Relations::of_route(route);
+    let keys = || Keys::of_value(&serde_json::to_value(route.object).unwrap_or_default()["spec"]);
+    relations.protection.is_some() || relations.has_unknown_fields && keys().has_any(GUARD_FILTERS)
 }
 
 fn has_blocking_rule(spec: &Value) -> bool {

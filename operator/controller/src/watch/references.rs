@@ -1,15 +1,14 @@
-//! Finds what objects refer to, and indexes the references of the served objects.
+//! Indexes the references of the served objects, with what the order of changes needs beyond their declared relations.
 
 use std::collections::BTreeMap;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{EndpointSlice, SLICE_LABELS};
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Scope};
+use postern_translate::api::EndpointSlice;
+use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::relations::{Need, Relations, services_of};
 use postern_translate::snapshot::Settings;
-use postern_translate::{Referred, service_named};
 use serde_json::Value;
 
-use super::contents::CONTENT_KINDS;
 use crate::object::ObjectRef;
 
 /// The kinds that routes and Ingresses attach to.
@@ -46,41 +45,22 @@ pub struct Reference {
 }
 
 /// Returns the references of an object, valid or not, except for the targets of a policy.
-pub fn references(objects: &ObjectSet, name @ (kind, key): &ObjectRef) -> Vec<Reference> {
-    let (mut found, mut targets) = (Vec::new(), Vec::from_iter(Referred::named_by(objects, name)));
-    match objects.get(kind, key) {
-        None | Some(AnyObject::Secret(_)) => {}
-        // The TCP and UDP services of ingress-nginx are entries `PORT: NAMESPACE/NAME:PORT`.
-        Some(AnyObject::ConfigMap(map)) => {
-            let streams = map.data.iter().flatten().filter(|(port, _)| port.parse::<u16>().is_ok());
-            targets
-                .extend(streams.filter_map(|(_, it)| Some(("Service", it.split_once(':')?.0.parse().ok()?))));
-        }
-        // It refers to the endpoints of its Service, and to those of each port. The Service itself is not in use because of that.
-        Some(AnyObject::EndpointSlice(slice)) => {
-            let mut conditions = slice.endpoints.iter().map(|it| it.conditions.as_ref()?.ready);
-            if conditions.any(|is_ready| is_ready != Some(false)) {
-                for (backend, service) in backends_of(&slice) {
-                    let ports = slice
-                        .ports
-                        .iter()
-                        .flatten()
-                        .map(|it| format!("{service} {backend} {} {:?}", slice.address_type, it.name));
-                    targets.extend(ports.map(|port| (*kind, ObjectKey::new(&key.namespace, port))));
-                    targets.push((*kind, service));
-                }
-            }
-        }
-        Some(AnyObject::Service(service)) => {
-            let alias = service.spec.as_ref().and_then(|spec| service_named(spec.external_name.as_ref()?));
-            targets.extend(alias.map(|service| (*kind, service)));
-        }
-        Some(object) => {
-            search("spec", &spec(&object), &key.namespace, &mut found);
-            targets.extend((*kind == "Ingress").then(|| ("IngressClass", ObjectKey::new("", ""))));
-        }
-    }
-    let all = found.iter().map(|it| &it.target).chain(&targets);
+pub fn references(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<Reference> {
+    let relations = match objects.get(kind, key) {
+        None => return Vec::new(),
+        Some(AnyObject::EndpointSlice(slice)) => return endpoints(&slice),
+        Some(object) => Relations::of(&object),
+    };
+    let declared = relations.parents.iter().chain(relations.used());
+    let mut found = Vec::from_iter(declared.map(|it| {
+        let port = match &it.need {
+            Need::Port(number) => Value::from(*number),
+            Need::PortName(name) => name.as_str().into(),
+            _ => Value::Null,
+        };
+        Reference { target: (it.kind, it.key.clone()), port }
+    }));
+    let all = found.iter().map(|it| &it.target);
     let crossing = all.filter(|(_, target)| target.namespace != key.namespace && !key.namespace.is_empty());
     let permissions = Vec::from_iter(crossing.filter_map(|(kind, target)| {
         if PARENT_KINDS.contains(kind) {
@@ -88,9 +68,25 @@ pub fn references(objects: &ObjectSet, name @ (kind, key): &ObjectRef) -> Vec<Re
         }
         (!target.namespace.is_empty()).then(|| ("ReferenceGrant", ObjectKey::new(&target.namespace, "")))
     }));
+    found.extend(permissions.into_iter().map(|target| Reference { target, port: Value::Null }));
     found
-        .extend(targets.into_iter().chain(permissions).map(|target| Reference { target, port: Value::Null }));
-    found
+}
+
+/// Returns references to the endpoints of a slice's Service, and to those of each port, if any is ready. The Service itself is not in
+/// use because of a slice.
+fn endpoints(slice: &EndpointSlice) -> Vec<Reference> {
+    let mut conditions = slice.endpoints.iter().map(|it| it.conditions.as_ref()?.ready);
+    if conditions.all(|is_ready| is_ready == Some(false)) {
+        return Vec::new();
+    }
+    let mut keys = Vec::new();
+    for (backend, service) in backends_of(slice) {
+        let ports = slice.ports.iter().flatten();
+        let ports = ports.map(|it| format!("{service} {backend} {} {:?}", slice.address_type, it.name));
+        keys.extend(ports.map(|port| ObjectKey::new(&service.namespace, port)));
+        keys.push(service);
+    }
+    keys.into_iter().map(|key| Reference { target: ("EndpointSlice", key), port: Value::Null }).collect()
 }
 
 /// Returns the spec of an object, or null.
@@ -100,36 +96,7 @@ pub fn spec(object: &AnyObject) -> Value {
 
 /// Returns the Service or ServiceImport that an EndpointSlice is for.
 pub fn backends_of(slice: &EndpointSlice) -> impl Iterator<Item = ObjectRef> {
-    SLICE_LABELS.into_iter().filter_map(|(kind, label)| {
-        let name = slice.metadata.labels.as_ref()?.get(label)?;
-        Some((kind.as_str(), ObjectKey::new(slice.metadata.namespace.as_ref()?, name)))
-    })
-}
-
-/// Finds references by their shape, so that a new field needs no entry here. [`Referred`] knows those to Secrets and ConfigMaps.
-fn search(field: &str, value: &Value, namespace: &str, found: &mut Vec<Reference>) {
-    let default_kind = match field {
-        "targetRefs" | "to" | "patches" => return,
-        "parentRef" | "parentRefs" => "Gateway",
-        "backendRef" | "backendRefs" | "service" => "Service",
-        "gatewayClassName" => "GatewayClass",
-        _ => "",
-    };
-    if let Some(name) = value["name"].as_str().or(value.as_str())
-        && let Some(info) = KindInfo::find(value["kind"].as_str().unwrap_or(default_kind))
-        && !CONTENT_KINDS.contains(&info.kind)
-    {
-        let namespace = value["namespace"].as_str().unwrap_or(namespace);
-        let key = ObjectKey::new(if info.scope == Scope::Cluster { "" } else { namespace }, name);
-        let port = &value["port"];
-        let port = port.get("number").or(port.get("name")).unwrap_or(port).clone();
-        found.push(Reference { target: (info.kind, key), port });
-    }
-    match value {
-        Value::Array(items) => items.iter().for_each(|item| search(field, item, namespace, found)),
-        Value::Object(fields) => fields.iter().for_each(|(name, it)| search(name, it, namespace, found)),
-        _ => {}
-    }
+    services_of(slice).map(|(kind, namespace, name)| (kind.as_str(), ObjectKey::new(namespace, name)))
 }
 
 /// Counts references by the collection that they are in, which takes far less memory than the names of all referrers.

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use ipnet::IpNet;
+pub use postern_api::annotations::{annotation, reference};
 use postern_api::types::Ingress;
-use postern_config::ObjectKey;
 
 /// The prefix of ingress-nginx's annotations.
 pub(super) const PREFIX: &str = postern_api::annotations::NGINX_PREFIX;
@@ -78,12 +78,6 @@ impl<'a> Annotations<'a> {
     }
 }
 
-/// Returns the value of an annotation of ingress-nginx, by its name without the prefix.
-pub fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
-    let mut all = ingress.metadata.annotations.iter().flatten();
-    all.find(|(key, _)| key.strip_prefix(PREFIX) == Some(name)).map(|(_, value)| value.trim())
-}
-
 /// Returns whether an annotation is true, in any spelling that ingress-nginx accepts.
 pub fn is_set(ingress: &Ingress, name: &str) -> bool {
     annotation(ingress, name).and_then(boolean).unwrap_or(false)
@@ -102,12 +96,6 @@ pub(super) fn boolean(value: &str) -> Option<bool> {
         "0" | "f" | "F" | "false" | "FALSE" | "False" => Some(false),
         _ => None,
     }
-}
-
-/// Reads `[NAMESPACE/]NAME` for an object in the namespace `own`.
-pub fn reference(text: &str, own: &str) -> Option<ObjectKey> {
-    let (namespace, name) = text.split_once('/').unwrap_or(("", text));
-    (!name.is_empty()).then(|| ObjectKey::new(if namespace.is_empty() { own } else { namespace }, name))
 }
 
 /// Returns whether a value asks for nothing.

@@ -303,7 +303,7 @@ mod tests {
     fn guard_is_recognized_in_an_ingress_that_cannot_be_read() {
         for name in guards().chain(GUARD_WORDS).chain(["force-ssl-redirect", "ssl-passthrough"]) {
             assert!(
-                postern_api::unread::may_be_guard_annotation(name),
+                postern_api::relations::may_be_guard_annotation(name),
                 "add a word of `{name}` to GUARD_ANNOTATIONS"
             );
         }

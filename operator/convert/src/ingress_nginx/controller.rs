@@ -366,7 +366,7 @@ mod tests {
     #[test]
     fn guard_for_all_ingresses_protects_one_that_is_not_served() {
         let unknown =
-            super::PROTECTIONS.into_iter().filter(|key| !postern_api::unread::GUARD_KEYS.contains(key));
+            super::PROTECTIONS.into_iter().filter(|key| !postern_api::relations::GUARD_KEYS.contains(key));
         // These only change what another guard does.
         assert_eq!(Vec::from_iter(unknown), ["global-auth-response-headers", "use-forwarded-headers"]);
     }

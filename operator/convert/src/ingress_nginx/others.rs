@@ -113,7 +113,7 @@ mod tests {
             "nginx.ingress.kubernetes/auth-url",
         ] {
             assert_eq!(place(name, "a"), Some(Place::OtherGuard), "{name}");
-            assert!(postern_api::unread::may_be_guard_annotation(name), "{name}");
+            assert!(postern_api::relations::may_be_guard_annotation(name), "{name}");
         }
         for name in ["nginx.org/rewrites", "traefik.ingress.kubernetes.io/router.entrypoints"] {
             assert_eq!(place(name, "a"), Some(Place::OtherController), "{name}");

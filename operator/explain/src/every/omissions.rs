@@ -4,9 +4,8 @@ use std::cell::LazyCell;
 
 use postern_config::{Hostname, ObjectKey, RouteKind, RouteName};
 use postern_translate::api::{Condition, ConditionStatus, GROUP, MAX_ANCESTORS};
-use postern_translate::kinds::Role;
+use postern_translate::relations::Reference;
 use postern_translate::{Conditions, Part};
-use serde_json::{Value, json};
 
 use super::entry::Entry;
 use crate::conditions::{self, Finding};
@@ -82,30 +81,27 @@ fn selected_backends(input: &Input, entry: &Entry) -> Option<Words> {
     let (named, objects) = (entry.every.backend.as_ref()?, &input.snapshot.objects);
     let backends = input.translation.plans.values().flat_map(|plan| plan.config.backends.keys());
     let names = Words::from_iter(backends.filter(|key| named.is(key)).map(|key| key.object.name.clone()));
-    let is_mentioned =
-        objects.names().iter().filter(|(info, _)| info.role == Role::Descendant).any(|(info, key)| {
-            let object = json!(objects.get(info.kind, key));
-            let mut fields = object["spec"].as_object().into_iter().flatten();
-            fields.any(|(name, field)| name != "targetRefs" && !words::names(field).is_disjoint(&names))
-        });
+    let is_mentioned = objects.descendants().any(|it| {
+        objects.relations(it.kind, it.key).used().any(|reference| names.contains(&reference.key.name))
+    });
     (!is_mentioned).then_some(names)
 }
 
 /// Returns whether an object is an AccessPolicy only for routes with other hosts, or with other backends than the `selected` ones.
 fn guards_others(input: &Input, entry: &Entry, of: &Conditions<'_>, selected: Option<&Words>) -> bool {
-    let key = |name: &str| ObjectKey::new(of.namespace, name);
-    let object = |kind: &str, name: &str| json!(input.snapshot.objects.get(kind, &key(name)));
-    let is_other = |target: &Value| {
-        let [kind, name] = ["kind", "name"].map(|field| target[field].as_str().unwrap_or_default());
-        let avoids =
-            |selected: &Words| words::names(&object(kind, name)["spec"]["rules"]).is_disjoint(selected);
+    let objects = &input.snapshot.objects;
+    let is_other = |Reference { kind, key, .. }: &Reference| {
+        let avoids = |selected: &Words| {
+            words::of_references(objects.relations(kind, key).used()).is_disjoint(selected)
+        };
         kind.ends_with("Route")
-            && (is_for_other_hosts(input, entry, kind, key(name)) || selected.is_some_and(avoids))
+            && (is_for_other_hosts(input, entry, kind, key.clone()) || selected.is_some_and(avoids))
     };
-    let policy = object(of.kind, of.name);
+    let policy = objects.relations(of.kind, &ObjectKey::new(of.namespace, of.name));
     of.kind == "AccessPolicy"
         && !words::is_wide(of.kind, &policy)
-        && policy["spec"]["targetRefs"].as_array().is_some_and(|targets| targets.iter().all(is_other))
+        && !policy.targets.is_empty()
+        && policy.targets.iter().all(is_other)
 }
 
 fn is_for_other_hosts(input: &Input, entry: &Entry, kind: &str, key: ObjectKey) -> bool {

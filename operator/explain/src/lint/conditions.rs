@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 
 use postern_config::{ObjectKey, RouteName};
 use postern_translate::api::{AccessPolicySpec, Condition, Kind};
-use postern_translate::kinds::{AnyDescendant, DescendantObject, KindInfo, ObjectSet};
+use postern_translate::kinds::{KindInfo, ObjectSet};
 use postern_translate::nearest::{closest, nearest};
-use postern_translate::unread::GUARD_KINDS;
+use postern_translate::relations::{GUARD_KINDS, Protection};
 use postern_translate::{Conditions, Part, Translation};
 
 use super::{Finding, FindingKind, Linted};
@@ -136,21 +136,16 @@ fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a
     })
 }
 
-fn has_tls(policy: &AnyDescendant<'_>) -> bool {
-    match policy.object {
-        DescendantObject::BackendPolicy(policy) => policy.spec.tls.is_some(),
-        other => matches!(other, DescendantObject::BackendTlsPolicy(_)),
-    }
-}
-
 /// Finds each missing target of a guard, and each misspelled one of TLS. Its conditions stay healthy as long as another target exists.
 fn missing_targets(linted: &Linted) -> Reported {
     let (objects, mut reported) = (&linted.input.snapshot.objects, Reported::default());
     let names = objects.names();
-    let guards = objects.descendants().filter(|policy| {
-        (GUARD_KINDS.contains(&policy.kind) || has_tls(policy)) && !policy.key.is_converted()
-    });
-    for guard in guards {
+    for guard in objects.descendants().filter(|policy| !policy.key.is_converted()) {
+        let has_tls = match objects.relations(guard.kind, guard.key).protection {
+            Some(Protection::BackendTls) => true,
+            Some(Protection::Guard | Protection::Audit) => false,
+            _ => continue,
+        };
         for (index, target) in guard.target_refs.iter().enumerate() {
             let Some(kind) = KindInfo::find(&target.kind).map(|info| info.kind) else { continue };
             let key = ObjectKey::new(&guard.key.namespace, &target.name);
@@ -161,7 +156,7 @@ fn missing_targets(linted: &Linted) -> Reported {
             let neighbors = of_kind().filter(|other| other.namespace == key.namespace);
             let meant = nearest(&key.name, neighbors.map(|other| other.name.as_str()));
             // Services often come from elsewhere, and translation has a note about each missing one.
-            if has_tls(&guard) && meant.is_empty() {
+            if has_tls && meant.is_empty() {
                 continue;
             }
             let may_be_elsewhere =

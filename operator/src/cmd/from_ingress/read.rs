@@ -7,9 +7,9 @@ use k8s_openapi::api::networking::v1::Ingress;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::Cluster;
-use postern_translate::ingress;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{self, ManifestError, Placed};
+use postern_translate::relations;
 
 use crate::input::origin::Origin;
 use crate::input::{self, Sources};
@@ -39,7 +39,7 @@ impl Input {
         ];
         let Sources { placed: mut sources, mut is_incomplete, .. } = origin.sources(&kinds)?;
         let (ingresses, errors) = ingresses(&sources);
-        let is_named = ingresses.iter().any(ingress::names_config_map);
+        let is_named = ingresses.iter().flat_map(relations::annotated).any(|it| it.kind == "ConfigMap");
         if origin.files().is_empty() && (names_config_map || is_named) {
             let kind = (ApiResource::erase::<ConfigMap>(&()), "other ConfigMaps are not found");
             let more = origin.sources(&[kind])?;

@@ -6,7 +6,7 @@ use postern_config::{Config, ObjectKey, Route, SharedMap};
 use postern_translate::api::Ingress;
 use postern_translate::ingress::fields::{self, gateway_of, is_below};
 use postern_translate::kinds::ObjectSet;
-use postern_translate::{Plan, unread};
+use postern_translate::{Plan, relations, unread};
 
 /// Returns the first such Ingress, and a sentence about it. No stand-in can refuse its requests, since it is not known where
 /// they arrive.
@@ -20,7 +20,7 @@ pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<(
         class
             .filter(|class| super::doubts::may_be_ours(class))
             .is_some_and(|class| gateway_of(class).is_none_or(|gateway| objects.lacks_gateway(&gateway)))
-            && unread::protects(objects, "Ingress", key)
+            && unread::is_protected_ingress(objects, key)
             && plans
                 .values()
                 .any(|plan| plan.config.routes.values().any(|route| forwards(&plan.config, route, ingress)))
@@ -33,7 +33,8 @@ pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<(
 
 /// Returns whether a route may forward requests for a host of an Ingress.
 fn forwards(config: &Config, route: &Route, ingress: &Ingress) -> bool {
-    let has_aliases = ingress.metadata.annotations.iter().flatten().any(|(name, _)| unread::adds_hosts(name));
+    let has_aliases =
+        ingress.metadata.annotations.iter().flatten().any(|(name, _)| relations::adds_hosts(name));
     let is_own = |other: String| {
         fields::hosts(ingress).any(|own| own == other || is_below(&own, &other) || is_below(&other, &own))
     };

@@ -8,11 +8,11 @@ use kube::api::{Api, DynamicObject};
 use postern_config::ObjectKey;
 use postern_translate::Referred;
 use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Settings, Snapshot};
 use serde_json::json;
 
 use super::access::unanswered;
-use super::references::Reference;
 use super::{MAX_CONCURRENT, Reading, credentials, is_forbidden, stand_ins};
 use crate::input::ingresses;
 use crate::output::failure::Failure;
@@ -89,6 +89,6 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
 
 fn add_missing_secrets(objects: &mut ObjectSet, keys: &BTreeSet<ObjectKey>) {
     let rest = keys.iter().filter(|key| objects.get("Secret", key).is_none()).cloned();
-    let rest = Vec::from_iter(rest.map(|key| Reference { kind: "Secret", key, port: None, entry: None }));
+    let rest = Vec::from_iter(rest.map(|key| Reference { kind: "Secret", key, need: Need::Whole }));
     stand_ins::add(objects, rest.iter());
 }

@@ -10,7 +10,6 @@ mod list;
 pub mod manifests;
 pub mod operators;
 pub mod pods;
-pub(super) mod references;
 pub mod stand_ins;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,6 +27,7 @@ use postern_translate::api::{
     AccessPolicySpec, GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec,
 };
 use postern_translate::kinds::{Foreign, Invalid, KINDS, KindInfo, ObjectSet};
+use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::pod_selector_name;
@@ -35,7 +35,7 @@ use postern_translate::workload::pod_selector_name;
 use self::access::{Connection, unanswered};
 use self::list::{Limit, list};
 use self::operators::Operators;
-use self::references::{Crossing, Reference};
+use self::stand_ins::Crossing;
 use super::ingresses::{self, IngressOptions};
 use super::{Input, note_messages, slices};
 use crate::output::failure::Failure;
@@ -208,12 +208,22 @@ impl Reading {
         // Nothing can stand in for a filter, and a missing one would make its rule fail.
         for kind in [OwnFilterSpec::KIND, AccessPolicySpec::KIND] {
             if !self.may_read(kind, &namespace) {
-                references::remove_own_filters(&mut value, kind);
+                stand_ins::remove_own_filters(&mut value, kind);
             }
         }
-        let mut found = BTreeSet::new();
-        references::find(&value["spec"], &namespace, &mut found);
         let status = value["status"].to_string();
+        let object = match unread::read_stored(info, value) {
+            Ok(object) => object,
+            Err(NotUnderstood { error, stand_in }) => {
+                let key = ObjectKey::new(&namespace, name);
+                self.leave_out(info, &key, &error.to_string());
+                self.objects.invalid.insert((info.kind, key), Invalid::InCluster);
+                let Some(stand_in) = stand_in else { return };
+                stand_in
+            }
+        };
+        let mut found = stand_ins::references(&object);
+        self.objects.insert(object);
         let crosses = |Reference { key, .. }: &&Reference| {
             let is_elsewhere = ![namespace.as_str(), ""].contains(&key.namespace.as_str());
             is_elsewhere && !status.contains(&format!("`{key}` is in another namespace"))
@@ -224,17 +234,6 @@ impl Reading {
             |to: &&Reference| to.kind == "Service" && !status.contains(&format!("`{}` is an alias", to.key));
         self.service_references.extend(found.iter().filter(is_followed).map(crossing));
         self.references.append(&mut found);
-        match unread::read_stored(info, value) {
-            Ok(object) => _ = self.objects.insert(object),
-            Err(NotUnderstood { error, stand_in }) => {
-                let key = ObjectKey::new(namespace, name);
-                self.leave_out(info, &key, &error.to_string());
-                if let Some(object) = stand_in {
-                    self.objects.insert(object);
-                }
-                self.objects.invalid.insert((info.kind, key), Invalid::InCluster);
-            }
-        }
     }
 
     /// Adds a policy of another implementation, if the operator would see it.
@@ -308,10 +307,8 @@ impl Reading {
     /// Adds a reference to each Service that a referenced ExternalName Service names.
     fn follow_aliases(&mut self) {
         for mut crossing in std::mem::take(&mut self.service_references) {
-            let alias = self.objects.services.get(&crossing.to.key);
-            let host = alias.and_then(|alias| alias.spec.as_ref()?.external_name.as_deref());
-            if let Some(named) = host.and_then(postern_translate::service_named) {
-                crossing.to.key = named;
+            if let Some(named) = self.objects.relations("Service", &crossing.to.key).references.pop() {
+                crossing.to.key = named.key;
                 self.references.insert(crossing.to.clone());
                 self.crossings.push(crossing);
             }
@@ -361,7 +358,8 @@ impl Reading {
             };
             Notice::warning(limit.message(kind, consequence))
         }));
-        let pages = self.unreadable.iter().filter(|it| it.kind == "ConfigMap" && it.entry.is_some());
+        let pages =
+            self.unreadable.iter().filter(|it| it.kind == "ConfigMap" && matches!(it.need, Need::Text(_)));
         lines.extend(BTreeSet::from_iter(pages.map(|it| &it.key)).into_iter().map(|key| {
             Notice::warning(format!(
                 "you lack permission to read ConfigMap {key}: its bodies are shown as empty"

@@ -13,24 +13,44 @@ use postern_translate::api::{
 };
 use postern_translate::ingress::UNREAD_HOST;
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::relations::{Need, Reference, Relations};
 use postern_translate::{HEADERS_ENTRY, REVOCATION_ENTRY};
 use serde_json::{Value, json};
 
-use super::references::{self, Crossing, Reference};
+/// A reference into another namespace, which a ReferenceGrant there has to permit.
+#[derive(Clone, Debug)]
+pub struct Crossing {
+    /// The kind of the object that refers.
+    pub from: &'static KindInfo,
+    /// The namespace of that object.
+    pub namespace: String,
+    /// What it refers to.
+    pub to: Reference,
+}
 
-/// Adds an object for each reference, as far as its kind can be made up.
+/// Returns the references of an object that may need a stand-in. The Secrets and ConfigMaps of annotations are left out, because they
+/// depend on the settings. So are the references of Services and ConfigMaps, which count only if something uses those.
+pub fn references(object: &AnyObject) -> BTreeSet<Reference> {
+    if matches!(object, AnyObject::ConfigMap(_) | AnyObject::Service(_)) {
+        return BTreeSet::new();
+    }
+    let relations = Relations::of(object);
+    let services = relations.annotated.into_iter().filter(|it| !it.is_to_content());
+    relations.references.into_iter().chain(services).collect()
+}
+
+/// Adds an object for each reference, as far as its kind can be made up. The Secrets of authentication methods are left to
+/// [`super::credentials`].
 pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Reference>) {
-    let mut ports: BTreeMap<(&'static str, &ObjectKey), BTreeSet<u16>> = BTreeMap::new();
-    let mut entries: BTreeMap<(&'static str, &ObjectKey), BTreeSet<&str>> = BTreeMap::new();
-    for Reference { kind, key, port, entry } in unreadable {
-        entries.entry((*kind, key)).or_default().extend(entry.as_deref());
-        ports.entry((*kind, key)).or_default().extend(port);
+    let mut all: BTreeMap<(&'static str, &ObjectKey), BTreeSet<&Need>> = BTreeMap::new();
+    for Reference { kind, key, need } in unreadable.filter(|it| !it.is_to_credential()) {
+        all.entry((*kind, key)).or_default().insert(need);
     }
     let pair = LazyCell::new(|| {
         let pair = rcgen::generate_simple_self_signed([UNREAD_HOST.to_owned()]).expect("the name is valid");
         (pair.cert.pem(), pair.signing_key.serialize_pem())
     });
-    for ((kind, key), ports) in ports {
+    for ((kind, key), needs) in all {
         let mut object = match kind {
             "ClusterTrustBundle" => json!({ "spec": { "trustBundle": pair.0 } }),
             "ConfigMap" => json!({ "data": { "ca.crt": pair.0, REVOCATION_ENTRY: revocation_list() } }),
@@ -40,21 +60,20 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
                     HEADERS_ENTRY: "", "ca.crt": STANDARD.encode(&pair.0) });
                 json!({ "type": "kubernetes.io/tls", "data": data })
             }
-            "Service" => json!({ "spec": { "ports": Vec::from_iter(ports.iter().flat_map(service_ports)) } }),
-            "ServiceImport" => {
-                let ports = Vec::from_iter(ports.iter().flat_map(service_ports));
-                json!({ "spec": { "type": "Headless", "ports": ports } })
-            }
+            "Service" => json!({ "spec": { "ports": ports(&needs) } }),
+            "ServiceImport" => json!({ "spec": { "type": "Headless", "ports": ports(&needs) } }),
             _ => continue,
         };
-        for entry in entries.remove(&(kind, key)).unwrap_or_default() {
-            if object["data"][entry].is_null() {
-                object["data"][entry] = "".into();
-            }
-            if kind == "Secret" {
+        for need in needs {
+            match need {
+                Need::Authorities(entry) => object["data"][entry] = pair.0.as_str().into(),
                 // A credential cannot be empty, or be in a Secret for TLS.
-                (object["type"], object["data"][entry]) =
-                    ("Opaque".into(), STANDARD.encode(UNREAD_VALUE).into());
+                Need::Text(entry) if kind == "Secret" => {
+                    object["type"] = "Opaque".into();
+                    object["data"][entry] = STANDARD.encode(UNREAD_VALUE).into();
+                }
+                Need::Text(entry) if object["data"][entry].is_null() => object["data"][entry] = "".into(),
+                _ => {}
             }
         }
         object["metadata"] = json!({ "namespace": key.namespace, "name": key.name });
@@ -100,11 +119,41 @@ pub fn insert(objects: &mut ObjectSet, kind: &str, object: &Value) {
     }
 }
 
-/// Returns a port for TCP and one for UDP: which one is meant depends on the route.
-fn service_ports(port: &u16) -> [Value; 2] {
-    ["tcp", "udp"].map(|transport| {
-        json!({ "name": format!("{transport}-{port}"), "port": port, "protocol": transport.to_uppercase() })
-    })
+/// Returns the ports that references need. Those with numbers come first in the order of needs, so that names can use them.
+fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
+    let mut ports = Vec::<Value>::new();
+    for need in needs {
+        match need {
+            // Which transport is meant depends on the route.
+            Need::Port(port) => ports.extend(["tcp", "udp"].map(|transport| {
+                json!({ "name": format!("{transport}-{port}"), "port": port, "protocol": transport.to_uppercase() })
+            })),
+            Need::Section(name) | Need::PortName(name) if ports.iter().all(|it| it["name"] != *name) => {
+                let is_unnamed = |it: &Value| it["name"].as_str().is_some_and(|name| name.starts_with("tcp-"));
+                let free = (ports.len() + 1..).find(|number| ports.iter().all(|it| it["port"] != *number));
+                // A policy that names a port probably means one that a route uses.
+                match ports.iter().position(is_unnamed).filter(|_| matches!(need, Need::Section(_))) {
+                    Some(index) => ports[index]["name"] = name.as_str().into(),
+                    None => ports.push(json!({ "name": name, "port": free })),
+                }
+            }
+            Need::FirstPort if ports.is_empty() => ports.push(json!({ "port": 80 })),
+            _ => {}
+        }
+    }
+    ports
+}
+
+/// Removes the filters that refer to objects of this kind from anywhere in a value. Nothing can stand in for those objects.
+pub fn remove_own_filters(value: &mut Value, kind: &str) {
+    match value {
+        Value::Array(items) => {
+            items.retain(|item| item["extensionRef"]["kind"] != kind);
+            items.iter_mut().for_each(|it| remove_own_filters(it, kind));
+        }
+        Value::Object(fields) => fields.values_mut().for_each(|it| remove_own_filters(it, kind)),
+        _ => {}
+    }
 }
 
 /// Returns the Secrets that the cluster calls invalid for want of another certificate: nothing can stand in for them.
@@ -142,7 +191,8 @@ pub fn invalid_credentials(objects: &ObjectSet) -> BTreeSet<Reference> {
                 && it.observed_generation == filter.metadata.generation
         };
         if conditions.any(is_unresolved) {
-            references::find(&json!(filter.spec.credential), &key.namespace, &mut invalid);
+            let references = objects.relations("HTTPFilter", key).references.into_iter();
+            invalid.extend(references.filter(|it| it.kind == "Secret" && matches!(it.need, Need::Text(_))));
         }
     }
     invalid

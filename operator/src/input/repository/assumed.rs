@@ -2,15 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::ObjectKey;
 use postern_explain::Assumed;
 use postern_translate::kinds::{ObjectSet, Role};
 use postern_translate::manifest::Generated;
-use serde_json::json;
 
-use super::tree::items;
-use crate::input::live::references::Reference;
-use crate::input::live::{credentials, references, stand_ins};
+use crate::input::live::{credentials, stand_ins};
 use crate::input::messages::count;
 
 /// Adds an object for each reference to one that is generated, and returns their names. Their content is made up, so they must never
@@ -21,57 +17,19 @@ pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
     }
     let mut found = BTreeSet::new();
     for (info, key) in objects.names().into_iter().filter(|(info, _)| info.role != Role::Support) {
-        references::find(&json!(objects.get(info.kind, &key))["spec"], &key.namespace, &mut found);
+        found.extend(objects.get(info.kind, &key).iter().flat_map(stand_ins::references));
     }
-    let targets = tls_targets(objects);
-    found.extend(targets.iter().map(|(key, _)| Reference {
-        kind: "Service",
-        key: key.clone(),
-        port: None,
-        entry: None,
-    }));
+    for key in objects.backend_tls_policies.keys() {
+        let targets = objects.relations("BackendTLSPolicy", key).targets;
+        found.extend(targets.into_iter().filter(|it| it.kind == "Service"));
+    }
     found.retain(|it| objects.get(it.kind, &it.key).is_none() && generated.has(it.kind, &it.key));
     let mut credentials = credentials::Needed::find(objects);
-    let secrets = credentials.retain_secrets(|key| generated.has("Secret", key));
+    credentials.retain_secrets(|key| generated.has("Secret", key));
     stand_ins::add(objects, found.iter());
-    for (key, section) in &targets {
-        if let Some(name) =
-            section.as_ref().filter(|_| found.iter().any(|it| it.kind == "Service" && it.key == *key))
-        {
-            name_port(objects, key, name);
-        }
-    }
     credentials.add(objects);
-    found
-        .into_iter()
-        .map(|it| (it.kind, it.key))
-        .chain(secrets.into_iter().map(|key| ("Secret", key)))
-        .collect()
-}
-
-/// Returns the Services that BackendTLSPolicies target, each with the name of the port.
-fn tls_targets(objects: &ObjectSet) -> BTreeSet<(ObjectKey, Option<String>)> {
-    let mut targets = BTreeSet::new();
-    for (key, policy) in objects.backend_tls_policies.iter() {
-        let spec = json!(policy.spec);
-        for target in items(&spec["targetRefs"]).iter().filter(|it| it["kind"] == "Service") {
-            let service = ObjectKey::new(&*key.namespace, target["name"].as_str().unwrap_or_default());
-            targets.insert((service, target["sectionName"].as_str().map(String::from)));
-        }
-    }
-    targets
-}
-
-/// Gives a name to the first port of an assumed Service that has none from a policy yet, or to a new port.
-fn name_port(objects: &mut ObjectSet, key: &ObjectKey, name: &str) {
-    let mut service = json!(objects.get("Service", key));
-    let mut ports = items(&service["spec"]["ports"]).to_vec();
-    match ports.iter().position(|it| it["name"].as_str().is_some_and(|name| name.starts_with("tcp-"))) {
-        Some(index) => ports[index]["name"] = name.into(),
-        None => ports.push(json!({ "name": name, "port": ports.len() + 1 })),
-    }
-    service["spec"]["ports"] = ports.into();
-    stand_ins::insert(objects, "Service", &service);
+    found.retain(|it| objects.get(it.kind, &it.key).is_some());
+    found.into_iter().map(|it| (it.kind, it.key)).collect()
 }
 
 /// Returns warnings about the objects: one for all, or one for each.

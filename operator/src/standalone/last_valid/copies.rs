@@ -5,7 +5,8 @@ use std::path::Path;
 
 use postern_translate::kinds::Invalid;
 use postern_translate::manifest::{Duplicate, Loaded, Origin};
-use postern_translate::unread::{self, GUARD_KINDS};
+use postern_translate::relations::GUARD_KINDS;
+use postern_translate::unread;
 
 use super::{Version, set};
 use crate::input::source::Argument;

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use postern_config::{ObjectKey, SharedMap};
 use postern_explain::describe::shields;
 use postern_translate::Plan;
-use postern_translate::api::{GuardMode, PolicyTargetReference, TargetSelector};
-use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::api::TargetSelector;
+use postern_translate::kinds::ObjectSet;
+use postern_translate::relations::{Need, Protection, Reference};
 
 use super::Name;
 use super::errors::{Cause, Errors, label};
@@ -14,17 +15,11 @@ use super::errors::{Cause, Errors, label};
 pub(super) type Plans = SharedMap<ObjectKey, Plan>;
 
 /// Returns each guard that is enforced, with each target that it names.
-fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Name, &PolicyTargetReference)> {
-    let access = objects.access_policies.iter();
-    let access = access.map(|(key, it)| ("AccessPolicy", key, &it.spec.mode, &it.spec.target_refs));
-    let limits = objects.rate_limit_policies.iter();
-    let limits = limits.map(|(key, it)| ("RateLimitPolicy", key, &it.spec.mode, &it.spec.target_refs));
-    let enforced = access.chain(limits).filter(|(_, _, mode, _)| **mode != Some(GuardMode::Audit));
-    enforced.flat_map(|(kind, key, _, all)| {
-        all.iter().filter_map(move |it| {
-            let target = (KindInfo::find(&it.kind)?.kind, ObjectKey::new(&key.namespace, &it.name));
-            Some(((kind, key.clone()), target, it))
-        })
+fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Reference)> {
+    let all = objects.descendants().map(|it| (it, objects.relations(it.kind, it.key)));
+    let enforced = all.filter(|(_, relations)| relations.protection == Some(Protection::Guard));
+    enforced.flat_map(|(guard, relations)| {
+        relations.targets.into_iter().map(move |target| ((guard.kind, guard.key.clone()), target))
     })
 }
 
@@ -48,9 +43,9 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
             errors.add_fatal(guard, sentence, "complete the policy, or delete it");
         }
     }
-    for (guard, (kind, key), reference) in references(objects) {
+    for (guard, Reference { kind, key, need }) in references(objects) {
         let gateway = objects.gateways.get(&key).filter(|_| kind == "Gateway" && plans.contains_key(&key));
-        let Some((gateway, section)) = gateway.zip(reference.section()) else { continue };
+        let (Some(gateway), Need::Section(section)) = (gateway, need) else { continue };
         if gateway.spec.listeners.iter().all(|listener| listener.name != section) {
             let sentence = format!(
                 "{} would cover all of Gateway {key}, which has no listener named `{section}`",
@@ -63,7 +58,7 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
 
 /// Returns each guard with each of its targets that does not exist.
 pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(Name, Name)> {
-    let all = references(objects).map(|(guard, target, _)| (guard, target));
+    let all = references(objects).map(|(guard, target)| (guard, (target.kind, target.key)));
     all.filter(|(_, (kind, key))| objects.get(kind, key).is_none()).collect()
 }
 

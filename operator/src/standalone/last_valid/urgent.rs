@@ -9,9 +9,10 @@ use postern_config::{BackendKind, ObjectKey};
 use postern_translate::REVOCATION_ENTRY;
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use postern_translate::manifest::{Duplicate, Loaded};
+use postern_translate::relations::services_of;
 
 use super::{Held, Name, Version, get};
-use crate::input::{kustomize, slices};
+use crate::input::kustomize;
 use crate::standalone::backends::{SERVE_AT, served_at};
 
 const KINDS: [&str; 4] = ["ConfigMap", "EndpointSlice", "Secret", "Service"];
@@ -80,7 +81,7 @@ fn has_revocation_list(map: &ConfigMap) -> bool {
 /// an edit that waits.
 fn has_same_backends(slice: &AnyObject, served: &ObjectSet, now: &ObjectSet) -> bool {
     let AnyObject::EndpointSlice(slice) = slice else { return false };
-    slices::services_of(slice).all(|(kind, namespace, name)| {
+    services_of(slice).all(|(kind, namespace, name)| {
         let key = ObjectKey::new(namespace, name);
         match (kind, [served, now].map(|it| it.services.get(&key))) {
             (BackendKind::Service, [Some(before), Some(after)]) => has_same_ports(before, after),

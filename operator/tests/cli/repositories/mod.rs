@@ -1,5 +1,6 @@
 //! Repositories as they are: other files, kustomizations, variables, encodings, limits, and input with nothing to examine.
 
+mod assumed;
 mod examined;
 mod files;
 mod layout;

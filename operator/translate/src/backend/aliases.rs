@@ -3,6 +3,7 @@
 //! The backend is the named Service itself, so its policies apply as they do to a direct reference.
 
 use k8s_openapi::api::core::v1::ServicePort;
+use postern_api::relations::service_named;
 use postern_api::types::{BackendPolicy, BackendTlsPolicy};
 use postern_config::{BackendKind, ObjectKey};
 
@@ -10,15 +11,6 @@ use super::{PROXY_V1, PROXY_V2, WSS};
 use crate::inputs::Inputs;
 use crate::inputs::targets::Target;
 use crate::refusal::{Reason, Refusal};
-
-/// Returns the Service that has a DNS name; `None` for any other name. One with another domain may belong to another cluster.
-pub fn service_named(host: &str) -> Option<ObjectKey> {
-    let host = host.strip_suffix('.').unwrap_or(host);
-    let (name, namespace) =
-        host.strip_suffix(".cluster.local").unwrap_or(host).strip_suffix(".svc")?.split_once('.')?;
-    (!name.is_empty() && !namespace.is_empty() && !namespace.contains('.'))
-        .then(|| ObjectKey::new(namespace, name))
-}
 
 /// Returns the Service that an alias stands for. Fails if `host` names none, or if a policy asks for TLS with the alias: it would
 /// not apply, and the requests could be sent in cleartext.

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::relations::{CLIENT_CA_SECRET, client_ca_secret};
 use postern_api::types::{
     ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind, Listener, ProtocolType,
 };
@@ -10,7 +11,7 @@ use postern_config::{ClientValidation, ObjectKey};
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::parents::ParentKey;
-use crate::inputs::referred::{CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL, client_ca_secret, option};
+use crate::inputs::referred::{CLIENT_CERTIFICATE, CLIENT_CRL, option};
 use crate::refusal::{Reason, Refusal};
 use crate::tls::authorities;
 use crate::tls::authorities::{Authorities, Found};

@@ -1,12 +1,13 @@
 //! Reads the `tls.options` of listeners: ours set ALPN, STARTTLS, algorithms and revocation lists, and all others are ignored
 //! with a note.
 
+use postern_api::relations::CLIENT_CA_SECRET;
 use postern_api::types::{CertificateMode, Listener, ProtocolType};
 use postern_config::{HTTP_ALPN, StartTls, TlsParameters};
 
 use super::tls_parameters::{self, CIPHER_SUITES, MIN_VERSION};
 use crate::inputs::parents::ParentKey;
-use crate::inputs::referred::{CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL};
+use crate::inputs::referred::{CLIENT_CERTIFICATE, CLIENT_CRL};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, one_of};
 use crate::tls::options::GROUPS;

@@ -11,4 +11,3 @@ pub use postern_convert::ingress_nginx::{is_foreign_guard, unapplied_keys};
 pub use self::live::UNREAD_HOST;
 pub use self::verdicts::verdicts;
 pub use crate::filters::own::check_settings;
-pub use crate::inputs::annotated::{named_globally, names_config_map};

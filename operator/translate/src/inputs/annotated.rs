@@ -1,39 +1,10 @@
-//! What the annotations of ingress-nginx refer to.
+//! Which references into other namespaces the annotations of ingress-nginx may make.
 
-use std::collections::BTreeMap;
-
-use postern_api::kinds;
 use postern_api::types::{ConfigMap, Gateway, Ingress};
 use postern_config::ObjectKey;
-use postern_convert::ingress_nginx::{annotation, reference};
 
-use super::grants::{CONFIG_MAP, Referrer, SECRET, SERVICE, TargetKind};
+use super::grants::{Referrer, SECRET, SERVICE, TargetKind};
 use super::{Input, Inputs};
-
-/// The annotations whose value is `[NAMESPACE/]NAME`, each with the kind that it names.
-const REFERENCES: [(&str, TargetKind); 5] = [
-    ("auth-proxy-set-headers", CONFIG_MAP),
-    ("auth-secret", SECRET),
-    ("auth-tls-secret", SECRET),
-    ("custom-headers", CONFIG_MAP),
-    ("proxy-ssl-secret", SECRET),
-];
-
-/// The keys of the controller's ConfigMap that name other ConfigMaps.
-const GLOBAL_REFERENCES: [&str; 2] = ["add-headers", "proxy-set-headers"];
-
-/// Returns whether an annotation of an Ingress names a ConfigMap.
-pub fn names_config_map(ingress: &Ingress) -> bool {
-    named(ingress).iter().any(|(kind, _)| *kind == CONFIG_MAP)
-}
-
-/// Returns the Secrets and ConfigMaps that the annotations of an Ingress name.
-pub(crate) fn named(ingress: &Ingress) -> Vec<(TargetKind, ObjectKey)> {
-    let namespace = kinds::key(&ingress.metadata).namespace.clone();
-    let named =
-        |(name, kind): &(&str, TargetKind)| Some((*kind, reference(annotation(ingress, name)?, &namespace)?));
-    REFERENCES.iter().filter_map(named).collect()
-}
 
 /// Returns the converted kinds that can refer to a kind in another namespace. A ReferenceGrant may name them instead of Ingress.
 pub(crate) fn referrers(target: TargetKind) -> &'static [&'static str] {
@@ -42,11 +13,6 @@ pub(crate) fn referrers(target: TargetKind) -> &'static [&'static str] {
         SERVICE => &["AccessPolicy", "HTTPRoute", "TrafficPolicy"],
         _ => &[],
     }
-}
-
-/// Returns the ConfigMaps that the data of the controller's ConfigMap in `namespace` names.
-pub fn named_globally(data: &BTreeMap<String, String>, namespace: &str) -> Vec<ObjectKey> {
-    GLOBAL_REFERENCES.iter().filter_map(|name| reference(data.get(*name)?.trim(), namespace)).collect()
 }
 
 impl Inputs<'_> {

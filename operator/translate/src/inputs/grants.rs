@@ -25,6 +25,13 @@ pub(crate) struct TargetKind {
     pub(crate) kind: &'static str,
 }
 
+impl TargetKind {
+    /// Returns a kind of the core group.
+    pub(crate) fn core(kind: &'static str) -> Self {
+        Self { group: "", kind }
+    }
+}
+
 /// A core Service.
 pub(crate) const SERVICE: TargetKind = TargetKind { group: "", kind: "Service" };
 /// A ServiceImport of the Multi-Cluster Services API.

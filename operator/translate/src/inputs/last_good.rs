@@ -5,7 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::{ObjectSet, Objects};
-use postern_api::types::{ConfigMap, KeyReference, Kind, OwnFilterSpec, TrafficPolicySpec};
+use postern_api::relations::{Need, Reference};
+use postern_api::types::ConfigMap;
 use postern_config::ObjectKey;
 
 use crate::snapshot::LastContents;
@@ -41,18 +42,16 @@ impl LastGood {
         };
         let before = std::mem::replace(&mut self.objects, now);
         let mut outdated = BTreeSet::new();
-        for (kind, key) in changed_referrers(&before, objects) {
-            let entries = |objects| {
-                let named = named_by(objects, kind, key).into_iter();
-                named.map(|it| (ObjectKey::new(key.namespace.as_str(), it.name.as_str()), it.key.clone()))
-            };
-            for entry in entries(objects) {
-                *self.references.entry(entry.clone()).or_default() += 1;
-                outdated.insert(entry);
-            }
-            for entry in entries(&before) {
-                self.references.entry(entry.clone()).and_modify(|count| *count -= 1);
-                outdated.insert(entry);
+        for kind in ["TrafficPolicy", "HTTPFilter"] {
+            for key in before.changed_keys(objects, kind) {
+                for entry in bodies(objects, kind, &key) {
+                    *self.references.entry(entry.clone()).or_default() += 1;
+                    outdated.insert(entry);
+                }
+                for entry in bodies(&before, kind, &key) {
+                    self.references.entry(entry.clone()).and_modify(|count| *count -= 1);
+                    outdated.insert(entry);
+                }
             }
         }
         for map in before.config_maps.changed_keys(&objects.config_maps) {
@@ -88,22 +87,10 @@ impl LastGood {
     }
 }
 
-/// Returns the objects that can have bodies and differ between two sets, by kind and name.
-fn changed_referrers<'a>(
-    old: &'a ObjectSet,
-    new: &'a ObjectSet,
-) -> impl Iterator<Item = (&'static str, &'a ObjectKey)> {
-    let policies =
-        old.traffic_policies.changed_keys(&new.traffic_policies).map(|key| (TrafficPolicySpec::KIND, key));
-    policies.chain(old.own_filters.changed_keys(&new.own_filters).map(|key| (OwnFilterSpec::KIND, key)))
-}
-
 /// Returns the ConfigMap keys that an object takes bodies from.
-fn named_by<'a>(objects: &'a ObjectSet, kind: &str, key: &ObjectKey) -> Vec<&'a KeyReference> {
-    let policy = objects.traffic_policies.get(key).filter(|_| kind == TrafficPolicySpec::KIND);
-    let of_policy =
-        policy.into_iter().flat_map(|it| it.spec.error_responses.iter().flatten()).flat_map(|it| &it.bodies);
-    let filter = objects.own_filters.get(key).filter(|_| kind == OwnFilterSpec::KIND);
-    let of_filter = filter.into_iter().flat_map(|it| &it.spec.direct_response).flat_map(|it| &it.bodies);
-    of_policy.chain(of_filter).flat_map(|body| &body.config_map_ref).collect()
+fn bodies(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> impl Iterator<Item = Entry> {
+    objects.relations(kind, key).references.into_iter().filter_map(|reference| match reference {
+        Reference { kind: "ConfigMap", key, need: Need::Text(entry) } => Some((key, entry)),
+        _ => None,
+    })
 }

@@ -157,8 +157,8 @@ fn hosts(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> Vec<String> {
     }
     let found = objects.ingresses.get(key).filter(|_| kind == <Ingress as Input>::KIND);
     let ours = found.filter(|it| of_ingress(&objects.ingress_classes, it) != Amounts::default());
-    let Some(spec) = ours.and_then(|it| it.spec.as_ref()) else { return Vec::new() };
-    let named = Vec::from_iter(spec.rules.iter().flatten().map(ingress::host));
+    let Some(ours) = ours else { return Vec::new() };
+    let named = Vec::from_iter(ingress::hosts(ours));
     if named.is_empty() { vec![String::new()] } else { named }
 }
 

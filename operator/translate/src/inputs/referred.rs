@@ -1,17 +1,12 @@
 //! Finds the Secrets and ConfigMaps that objects refer to. Translation reads no others, so the operator need not keep them.
-//!
-//! A new field that names a Secret or a ConfigMap has to be added to `named`.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::ObjectSet;
-use postern_api::types::{
-    AuthorityReference, ClientValidationMode, JwtSettings, Listener, ProviderSettings, SecretObjectReference,
-    XBackendTlsMode,
-};
+use postern_api::relations::{CLIENT_CA_SECRET, Protection, named_globally};
+use postern_api::types::{ClientValidationMode, Listener};
 use postern_config::ObjectKey;
-use serde_json::Value;
 
 use super::annotated;
 use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
@@ -19,24 +14,8 @@ use crate::snapshot::{Annotations, Settings};
 
 /// The option of a listener that requires revocation lists for the certificates of its clients, or ignores them.
 pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
-
-/// The option of a listener that names the Secret with the CAs of its clients.
-pub(crate) const CLIENT_CA_SECRET: &str = "postern.dev/client-ca-secret";
-/// The option of such a listener that says whether clients need a certificate.
+/// The option of a listener with [`CLIENT_CA_SECRET`] that says whether clients need a certificate.
 pub(crate) const CLIENT_CERTIFICATE: &str = "postern.dev/client-certificate";
-
-/// Where parameters name the collector of traces, and that of the access log.
-pub(crate) const PROVIDERS: [&str; 2] = ["/telemetry/tracing/provider", "/telemetry/accessLog/provider"];
-
-/// Reads the `[NAMESPACE/]NAME` of [`CLIENT_CA_SECRET`] for an object in `namespace`.
-pub(crate) fn client_ca_secret(value: &str, namespace: &str) -> Option<ObjectKey> {
-    let (namespace, name) = value.split_once('/').unwrap_or((namespace, value));
-    let is_name = |name: &str| {
-        !name.is_empty()
-            && name.bytes().all(|it| it.is_ascii_lowercase() || it.is_ascii_digit() || b"-.".contains(&it))
-    };
-    (is_name(namespace) && is_name(name)).then(|| ObjectKey::new(namespace, name))
-}
 
 /// An object by kind and name.
 type Name = (&'static str, ObjectKey);
@@ -83,7 +62,8 @@ impl Referred {
     /// Follows the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
     pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<Name> {
         let before = std::mem::replace(&mut self.objects, Self::without_targets(objects));
-        let mut outdated = changed_referrers(&before, objects);
+        let changed_of = |kind| before.changed_keys(objects, kind).into_iter().map(move |key| (kind, key));
+        let mut outdated = BTreeSet::from_iter(Self::KINDS.into_iter().flat_map(changed_of));
         let settings = self.annotations.clone().unwrap_or_default();
         let data = |key: &ObjectKey| objects.config_maps.get(key).and_then(|map| map.data.as_ref());
         let is_open = settings.mode().shares_namespaces
@@ -97,21 +77,21 @@ impl Referred {
         let mut changed = BTreeSet::new();
         for referrer in outdated {
             let from = Referrer { kind: referrer.0, namespace: &referrer.1.namespace };
-            let mut named = named(objects, &referrer);
-            let ingress = objects.ingresses.get(&referrer.1).filter(|_| self.has_annotations(&referrer));
-            named.extend(ingress.into_iter().flat_map(|it| annotated::named(it)));
-            match named.iter().any(|(_, key)| key.namespace != from.namespace) {
-                true => self.crossing.insert(referrer.clone()),
-                false => self.crossing.remove(&referrer),
-            };
-            named.retain(|(kind, key)| {
-                let permits = |from| grants.permit(&Reference::new(from, *kind, key));
-                let converted = || annotated::referrers(*kind).iter().map(|kind| Referrer { kind, ..from });
+            let has_annotations = self.annotations.is_some() && from.kind == "Ingress";
+            let mut targets = contents(objects, &referrer, has_annotations);
+            if targets.iter().any(|(_, key)| key.namespace != from.namespace) {
+                self.crossing.insert(referrer.clone());
+            } else {
+                self.crossing.remove(&referrer);
+            }
+            targets.retain(|(kind, key)| {
+                let kind = TargetKind::core(kind);
+                let permits = |from| grants.permit(&Reference::new(from, kind, key));
+                let converted = || annotated::referrers(kind).iter().map(|kind| Referrer { kind, ..from });
                 key.namespace == from.namespace
                     || permits(from)
-                    || ingress.is_some() && (is_open || converted().any(permits))
+                    || has_annotations && (is_open || converted().any(permits))
             });
-            let targets = named.into_iter().map(|(kind, key)| (kind.kind, key)).collect();
             self.set_targets(&referrer, targets, &mut changed);
         }
         for key in settings.all().filter_map(|class| class.default_certificate.clone()) {
@@ -122,16 +102,11 @@ impl Referred {
             settings.all().flat_map(|class| class.tcp_services.iter().chain(&class.udp_services));
         for key in settings.config_maps().into_iter().chain(of_streams).cloned() {
             // The settings name this ConfigMap, so it counts as its own referrer. The administrator needs no grants.
-            let named =
-                data(&key).into_iter().flat_map(|data| annotated::named_globally(data, &key.namespace));
+            let named = data(&key).into_iter().flat_map(|data| named_globally(data, &key.namespace));
             let targets = named.chain([key.clone()]).map(|key| (CONFIG_MAP.kind, key)).collect();
             self.set_targets(&(CONFIG_MAP.kind, key), targets, &mut changed);
         }
         changed
-    }
-
-    fn has_annotations(&self, referrer: &Name) -> bool {
-        self.annotations.is_some() && referrer.0 == "Ingress"
     }
 
     fn set_targets(&mut self, referrer: &Name, targets: BTreeSet<Name>, changed: &mut BTreeSet<Name>) {
@@ -157,15 +132,7 @@ impl Referred {
 
     /// Returns the Secrets and ConfigMaps that one object names, with or without a ReferenceGrant, also in annotations.
     pub fn named_by(objects: &ObjectSet, referrer: &Name) -> BTreeSet<Name> {
-        let ingress = objects.ingresses.get(&referrer.1).filter(|_| referrer.0 == "Ingress");
-        let annotated = ingress.into_iter().flat_map(|it| annotated::named(it));
-        let map = objects.config_maps.get(&referrer.1).filter(|_| referrer.0 == CONFIG_MAP.kind);
-        let global = map
-            .into_iter()
-            .flat_map(|it| &it.data)
-            .flat_map(|it| annotated::named_globally(it, &referrer.1.namespace));
-        let annotated = annotated.chain(global.map(|key| (CONFIG_MAP, key)));
-        named(objects, referrer).into_iter().chain(annotated).map(|(kind, key)| (kind.kind, key)).collect()
+        contents(objects, referrer, true)
     }
 
     /// Returns a copy of a set that keeps no Secret or ConfigMap in memory.
@@ -184,9 +151,7 @@ impl Referred {
                 before != after
             }
             "BackendTLSPolicy" => {
-                let [before, after] = [before, after].map(|objects| {
-                    objects.backend_tls_policies.get(key).map_or(&[][..], |it| &it.spec.target_refs[..])
-                });
+                let [before, after] = [before, after].map(|it| it.relations(kind, key).targets);
                 after.iter().any(|target| !before.contains(target))
             }
             // It has the settings for all Ingresses.
@@ -229,13 +194,10 @@ impl Referred {
                 })
             }
             "XBackend" => {
-                let [before, after] = [before, after].map(|objects| {
-                    let backend = objects.x_backends.get(key);
-                    backend
-                        .map(|it| it.spec.tls.as_ref().is_some_and(|tls| tls.mode != XBackendTlsMode::None))
-                });
+                let has_tls =
+                    |it: &ObjectSet| it.relations(kind, key).protection == Some(Protection::BackendTls);
                 // A new one need not hurry: routes to it fail closed while it is left out.
-                before == Some(false) && after == Some(true)
+                before.x_backends.contains_key(key) && !has_tls(before) && has_tls(after)
             }
             _ => false,
         }
@@ -258,150 +220,10 @@ pub(crate) fn option<'l>(listener: &'l Listener, name: &str) -> Option<&'l str> 
     listener.tls.as_ref()?.options.get(name).map(String::as_str)
 }
 
-fn changed_referrers(old: &ObjectSet, new: &ObjectSet) -> BTreeSet<Name> {
-    let mut changed = BTreeSet::new();
-    let mut add = |kind, keys: &mut dyn Iterator<Item = &ObjectKey>| {
-        changed.extend(keys.map(|key| (kind, key.clone())));
-    };
-    add("AccessPolicy", &mut old.access_policies.changed_keys(&new.access_policies));
-    add("BackendTLSPolicy", &mut old.backend_tls_policies.changed_keys(&new.backend_tls_policies));
-    add("Gateway", &mut old.gateways.changed_keys(&new.gateways));
-    add("HTTPFilter", &mut old.own_filters.changed_keys(&new.own_filters));
-    add("Ingress", &mut old.ingresses.changed_keys(&new.ingresses));
-    add("ListenerSet", &mut old.listener_sets.changed_keys(&new.listener_sets));
-    add("PosternParameters", &mut old.parameters.changed_keys(&new.parameters));
-    add("TrafficPolicy", &mut old.traffic_policies.changed_keys(&new.traffic_policies));
-    add("XBackend", &mut old.x_backends.changed_keys(&new.x_backends));
-    changed
-}
-
-/// Returns what an object names; nothing if it does not exist.
-fn named(objects: &ObjectSet, (kind, key): &Name) -> Vec<(TargetKind, ObjectKey)> {
-    let mut found = Found { namespace: &key.namespace, all: Vec::new() };
-    match *kind {
-        "AccessPolicy" => {
-            let authentication =
-                objects.access_policies.get(key).and_then(|it| it.spec.authentication.as_ref());
-            for method in authentication.into_iter().flat_map(|it| &it.any_of) {
-                method.basic.iter().for_each(|it| {
-                    found.add(SECRET, it.secret_ref.namespace.as_deref(), &it.secret_ref.name)
-                });
-                let keys = method.api_key.iter().flat_map(|it| &it.secret_refs);
-                keys.for_each(|it| found.add(SECRET, None, &it.name));
-                method.jwt.iter().for_each(|it| found.tokens(it));
-                if let Some(login) = &method.oidc {
-                    found.provider(login.provider.as_ref());
-                    let client = login.client_id_ref.iter().chain(&login.client_secret_ref);
-                    client.for_each(|entry| found.add(SECRET, None, &entry.name));
-                    let keys = login.session.iter().flat_map(|it| &it.secret_ref);
-                    keys.for_each(|it| found.add(SECRET, None, &it.name));
-                }
-            }
-        }
-        "BackendTLSPolicy" => {
-            if let Some(policy) = objects.backend_tls_policies.get(key) {
-                let references = &policy.spec.validation.ca_certificate_refs;
-                found.authorities(references);
-                for secret in references.iter().filter(|reference| reference.kind == SECRET.kind) {
-                    found.add(SECRET, secret.namespace.as_deref(), &secret.name);
-                }
-            }
-        }
-        "Gateway" => {
-            let gateway = objects.gateways.get(key);
-            gateway.iter().for_each(|gateway| found.listeners(&gateway.spec.listeners));
-            if let Some(tls) = gateway.and_then(|gateway| gateway.spec.tls.as_ref()) {
-                found.certificates(tls.backend.iter().flat_map(|it| &it.client_certificate_ref));
-                let validations = tls.port_settings().flat_map(|(_, port)| &port.validation);
-                validations.for_each(|it| found.authorities(&it.ca_certificate_refs));
-            }
-        }
-        "HTTPFilter" => {
-            if let Some(spec) = objects.own_filters.get(key).map(|it| &it.spec) {
-                spec.credential.iter().for_each(|it| found.add(SECRET, None, &it.secret_ref.name));
-                spec.claims.iter().for_each(|it| found.tokens(&it.jwt));
-                if let Some(secret) =
-                    spec.backend.as_ref().and_then(|backend| backend.tls.as_ref()?.secret_ref.as_ref())
-                {
-                    found.add(SECRET, secret.namespace.as_deref(), &secret.name);
-                }
-                let bodies = spec.direct_response.iter().flat_map(|it| &it.bodies);
-                bodies.flat_map(|it| &it.config_map_ref).for_each(|it| found.add(CONFIG_MAP, None, &it.name));
-            }
-        }
-        "Ingress" => {
-            let tls = objects.ingresses.get(key).and_then(|it| it.spec.as_ref()?.tls.as_ref());
-            let names = tls.into_iter().flatten().flat_map(|entry| &entry.secret_name);
-            names.for_each(|name| found.add(SECRET, None, name));
-        }
-        "ListenerSet" => {
-            objects.listener_sets.get(key).iter().for_each(|it| found.listeners(&it.spec.listeners))
-        }
-        "PosternParameters" => objects.parameters.get(key).iter().for_each(|it| found.headers(&it.spec)),
-        "TrafficPolicy" => {
-            let rules = objects.traffic_policies.get(key).and_then(|it| it.spec.error_responses.as_ref());
-            let bodies = rules.into_iter().flatten().flat_map(|rule| &rule.bodies);
-            bodies.flat_map(|it| &it.config_map_ref).for_each(|it| found.add(CONFIG_MAP, None, &it.name));
-        }
-        "XBackend" => {
-            if let Some(tls) = objects.x_backends.get(key).and_then(|it| it.spec.tls.as_ref()) {
-                found.certificates(&tls.client_certificate_ref);
-                tls.validation.iter().for_each(|it| found.authorities(&it.ca_certificate_refs));
-            }
-        }
-        _ => {}
-    }
-    found.all
-}
-
-/// The references of an object in `namespace`.
-struct Found<'a> {
-    namespace: &'a str,
-    all: Vec<(TargetKind, ObjectKey)>,
-}
-
-impl Found<'_> {
-    fn add(&mut self, kind: TargetKind, namespace: Option<&str>, name: &str) {
-        self.all.push((kind, ObjectKey::new(namespace.unwrap_or(self.namespace), name)));
-    }
-
-    fn tokens(&mut self, settings: &JwtSettings) {
-        self.provider(settings.provider.as_ref());
-        settings.keys.iter().flat_map(|it| &it.secret_ref).for_each(|it| self.add(SECRET, None, &it.name));
-    }
-
-    fn provider(&mut self, settings: Option<&ProviderSettings>) {
-        if let Some(secret) = settings.and_then(|provider| provider.token_secret_ref.as_ref()) {
-            self.add(SECRET, None, &secret.name);
-        }
-        if let Some(map) = settings.and_then(|it| it.ca_certificate_ref.as_ref()) {
-            self.add(CONFIG_MAP, None, &map.name);
-        }
-    }
-
-    fn listeners(&mut self, listeners: &[Listener]) {
-        self.certificates(listeners.iter().flat_map(|it| &it.tls).flat_map(|tls| &tls.certificate_refs));
-        let namespace = self.namespace;
-        let secrets =
-            listeners.iter().filter_map(|it| client_ca_secret(option(it, CLIENT_CA_SECRET)?, namespace));
-        self.all.extend(secrets.map(|key| (SECRET, key)));
-    }
-
-    fn certificates<'r>(&mut self, references: impl IntoIterator<Item = &'r SecretObjectReference>) {
-        for it in references.into_iter().filter(|it| it.group == SECRET.group && it.kind == SECRET.kind) {
-            self.add(SECRET, it.namespace.as_deref(), &it.name);
-        }
-    }
-
-    fn authorities(&mut self, references: &[AuthorityReference]) {
-        for it in references.iter().filter(|it| it.group == CONFIG_MAP.group && it.kind == CONFIG_MAP.kind) {
-            self.add(CONFIG_MAP, it.namespace.as_deref(), &it.name);
-        }
-    }
-
-    /// Adds the Secrets with the headers for collectors. Parameters have no type before they are merged and validated.
-    fn headers(&mut self, spec: &Value) {
-        let names = PROVIDERS.iter().filter_map(|place| spec.pointer(place)?["headersSecretName"].as_str());
-        names.for_each(|name| self.add(SECRET, None, name));
-    }
+/// Returns the Secrets and ConfigMaps that an object names; none if it does not exist.
+fn contents(objects: &ObjectSet, (kind, key): &Name, with_annotations: bool) -> BTreeSet<Name> {
+    let relations = objects.relations(kind, key);
+    let annotated = relations.annotated.into_iter().filter(|_| with_annotations);
+    let all = relations.references.into_iter().chain(annotated);
+    all.filter(|it| it.is_to_content()).map(|it| (it.kind, it.key)).collect()
 }

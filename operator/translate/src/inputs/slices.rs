@@ -1,7 +1,8 @@
 //! EndpointSlices by the Service or ServiceImport that they are for.
 
 use postern_api::kinds::Objects;
-use postern_api::types::{EndpointSlice, SLICE_LABELS};
+use postern_api::relations::services_of;
+use postern_api::types::EndpointSlice;
 use postern_config::{BackendKind, ObjectKey, SharedMap};
 
 /// The names of all EndpointSlices, each after the kind and the name of what it is for. One may be for both kinds.
@@ -14,11 +15,8 @@ impl Slices {
         let mut services = Vec::new();
         for change in old.changes(new) {
             for (slice, entry) in [(change.old, None), (change.new, Some(()))] {
-                for (kind, label) in SLICE_LABELS {
-                    let name = slice.and_then(|slice| slice.metadata.labels.as_ref()?.get(label));
-                    let Some(service) = name.map(|name| ObjectKey::new(&change.key.namespace, name)) else {
-                        continue;
-                    };
+                for (kind, _, name) in slice.into_iter().flat_map(|slice| services_of(slice)) {
+                    let service = ObjectKey::new(&change.key.namespace, name);
                     self.0.set(&(kind, service.clone(), change.key.name.clone()), entry);
                     services.push(service);
                 }

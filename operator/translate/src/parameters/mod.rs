@@ -13,6 +13,7 @@ pub(crate) mod without_cluster;
 
 use k8s_openapi::api::core::v1::Affinity;
 use postern_api::kinds::parse;
+use postern_api::relations::PROVIDERS;
 use postern_api::types::{
     OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
 };
@@ -21,7 +22,6 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 pub(crate) use self::without_cluster::without_effect;
-use crate::inputs::referred::PROVIDERS;
 use crate::inputs::{Input, Inputs};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;

@@ -8,7 +8,7 @@ use postern_config::lingering::is_lingering;
 use postern_translate::api::{AccessPolicy, AccessPolicySpec, EndpointSlice};
 use postern_translate::credential::TLS_SECRET_TYPE;
 use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
-use postern_translate::unread::may_be_guard_annotation;
+use postern_translate::relations::may_be_guard_annotation;
 use postern_translate::{AUTHORITY_ENTRY, REVOCATION_ENTRY, Referred};
 
 use super::batch::Batch;

@@ -8,6 +8,7 @@ use postern_translate::api::{
     PolicyTargetReference, RateLimitPolicySpec, TargetSelector, TrafficPolicySpec,
 };
 use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Objects};
+use postern_translate::relations::{Protection, protecting_part};
 use postern_translate::{selects, unread};
 
 use super::needs::GUARD_KINDS;
@@ -66,11 +67,9 @@ pub fn guards_of(objects: &ObjectSet, target @ (kind, key): &ObjectRef) -> Vec<O
 /// Returns whether a policy, a filter, a rule or an annotation can refuse the requests of a route or an Ingress.
 pub fn is_protected(objects: &ObjectSet, name @ (kind, key): &ObjectRef) -> bool {
     let route = kind.parse().ok().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
-    let ingress = objects.ingresses.get(key).filter(|_| *kind == "Ingress");
-    let mut annotations = ingress.iter().flat_map(|it| &it.metadata.annotations).flatten();
     guards_of(objects, name).iter().any(|(kind, _)| *kind != "TrafficPolicy")
         || route.as_ref().is_some_and(unread::has_own_guard)
-        || annotations.any(|(name, _)| unread::may_be_guard_annotation(name))
+        || objects.relations(kind, key).protection == Some(Protection::OwnGuard)
 }
 
 /// Returns the policies of one kind that name or select an object.
@@ -112,7 +111,7 @@ pub fn refusing_part<'t>(guard: &AnyObject, targets: impl Iterator<Item = &'t Ta
             AnyObject::RateLimitPolicy(object(spec))
         }
         AnyObject::TrafficPolicy(it) => {
-            let spec = unread::protecting_part(&it.spec)?;
+            let spec = protecting_part(&it.spec)?;
             AnyObject::TrafficPolicy(object(TrafficPolicySpec { target_refs, target_selectors, ..spec }))
         }
         AnyObject::BackendPolicy(it) if it.spec.tls.is_some() => {

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, is_route};
+use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
+use postern_translate::relations::Relations;
 use serde_json::Value;
 
 use crate::object::ObjectRef;
@@ -49,11 +50,9 @@ pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
 
 /// Returns the targets of a policy. A selector yields an empty name.
 pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
-    let Some(policy) = objects.descendant(kind, key) else { return Vec::new() };
-    let named = policy.target_refs.iter().map(|it| (&it.kind, it.name.as_str()));
-    let all = named.chain(policy.target_selectors.iter().map(|it| (&it.kind, "")));
-    all.filter_map(|(kind, name)| Some((KindInfo::find(kind)?.kind, ObjectKey::new(&key.namespace, name))))
-        .collect()
+    let Relations { targets, selected_kinds, .. } = objects.relations(kind, key);
+    let selected = selected_kinds.into_iter().map(|kind| (kind, ObjectKey::new(&key.namespace, "")));
+    targets.into_iter().map(|target| (target.kind, target.key)).chain(selected).collect()
 }
 
 /// Returns the objects that can affect the change of an object from the served version to that in `next`, each with whether they

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::{ObjectKey, RouteName};
 use postern_translate::ingress::fields;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{ObjectSet, is_route};
+use postern_translate::relations::{Need, Relations};
 
 use super::batch::{Batch, Change};
 use super::needs::close;
@@ -25,26 +25,25 @@ impl Hosts {
     pub fn of(states: &[&ObjectSet], (kind, key): &ObjectRef) -> Self {
         let (mut own, mut wider) = (BTreeSet::new(), BTreeSet::new());
         for objects in states {
-            if let Some(ingress) = objects.ingresses.get(key).filter(|_| *kind == "Ingress") {
-                own.extend(fields::hosts(ingress));
-                wider.insert(String::new());
-            }
             let of_class = objects.ingresses.values().take_while(|_| *kind == "IngressClass");
             let of_class = of_class.filter(|it| fields::class(it).is_none_or(|class| class == key.name));
             own.extend(of_class.flat_map(|ingress| fields::hosts(ingress)));
-            if let Some(set) = objects.listener_sets.get(key).filter(|_| *kind == "ListenerSet") {
-                own.extend(set.spec.listeners.iter().filter_map(|listener| listener.hostname.clone()));
+            // Nothing can take the requests of a Gateway but its own routes.
+            if !is_route(kind) && *kind != "ListenerSet" {
+                continue;
             }
-            let route =
-                kind.parse().ok().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
-            let Some(route) = route else { continue };
-            own.extend(route.hostnames.iter().cloned());
-            for parent in route.parent_refs {
-                let name = ObjectKey::new(parent.namespace.as_ref().unwrap_or(&key.namespace), &parent.name);
-                let listener = format!("{name}/{}", parent.section_name.as_deref().unwrap_or_default());
-                own.extend(route.hostnames.is_empty().then(|| listener.clone()));
-                wider.extend([listener, format!("{name}/")]);
+            let Relations { hosts, parents, .. } = objects.relations(kind, key);
+            for parent in parents.iter().filter(|_| is_route(kind)) {
+                if parent.kind == "IngressClass" {
+                    wider.insert(String::new());
+                    continue;
+                }
+                let section = if let Need::Section(name) = &parent.need { name.as_str() } else { "" };
+                let listener = format!("{}/{section}", parent.key);
+                own.extend(hosts.is_empty().then(|| listener.clone()));
+                wider.extend([listener, format!("{}/", parent.key)]);
             }
+            own.extend(hosts);
         }
         wider.extend(
             own.iter().flat_map(|host| host.match_indices('.').map(|(at, _)| format!("*{}", &host[at..]))),

@@ -2,6 +2,8 @@
 
 use std::net::IpAddr;
 
+pub(super) use postern_api::annotations::Url;
+use postern_api::annotations::service_of_host;
 use postern_api::types::X_GROUP;
 use postern_config::destination::{is_allowed, name_of_address, pod_of_name};
 use postern_config::{Hostname, ObjectKey};
@@ -9,40 +11,6 @@ use serde_json::{Map, Value, json};
 
 use super::{Draft, Need};
 use crate::ingress_nginx::objects::own_name;
-
-/// A URL whose parts may have the variables of nginx.
-pub(super) struct Url<'t> {
-    pub(super) is_tls: bool,
-    pub(super) host: &'t str,
-    pub(super) port: Option<u16>,
-    /// The path with the query, which may be empty.
-    pub(super) target: &'t str,
-}
-
-impl<'t> Url<'t> {
-    /// Splits a URL. Fails with what to do.
-    pub(super) fn parse(text: &'t str) -> Result<Self, String> {
-        let fix = || {
-            "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned()
-        };
-        let (scheme, rest) =
-            text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
-        // A variable can be the host, or else it begins the path.
-        let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
-        let (authority, target) =
-            rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
-        let (host, port) = match authority.rsplit_once(':').filter(|_| !authority.ends_with(']')) {
-            Some((host, port)) => (host, Some(port.parse().map_err(|_| fix())?)),
-            None => (authority, None),
-        };
-        Ok(Self { is_tls: scheme == "https", host, port, target })
-    }
-
-    /// Returns the port, which may be the scheme's.
-    pub(super) fn port(&self) -> u16 {
-        self.port.unwrap_or(if self.is_tls { 443 } else { 80 })
-    }
-}
 
 /// Where a name leads.
 pub(super) struct Destination {
@@ -64,8 +32,8 @@ pub(super) fn destination(
     port: u16,
 ) -> Result<Destination, String> {
     let host = host.trim_end_matches('.').to_ascii_lowercase();
-    if let [name, namespace, "svc", ..] = *host.split('.').collect::<Vec<_>>() {
-        return Ok(service(draft, from, ObjectKey::new(namespace, name), port));
+    if let Some(key) = service_of_host(&host) {
+        return Ok(service(draft, from, key, port));
     }
     if draft.options.mode.replaces_nginx && pod_of_name(&host).is_some() {
         // No XBackend may have the cluster's domain. Translation finds the pod in the endpoints of its Service.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 use postern_translate::kinds::ObjectSet;
-use serde_json::{Value, json};
+use postern_translate::relations::Reference;
 
 use super::Gap;
 use super::words::{self, Words};
@@ -32,33 +32,28 @@ impl Edits {
             }
             for (object, objects) in versions.iter().zip(sets) {
                 if object.is_some() && (*kind != "Namespace" || selects_namespaces(objects)) {
-                    edits.add(kind, key, &json!(object), objects);
+                    edits.add(kind, key, objects);
                 }
             }
         }
         edits
     }
 
-    fn add(&mut self, kind: &str, key: &ObjectKey, object: &Value, objects: &ObjectSet) {
-        let spec = &object["spec"];
+    fn add(&mut self, kind: &str, key: &ObjectKey, objects: &ObjectSet) {
+        let relations = objects.relations(kind, key);
+        let (parents, targets) = (&relations.parents, &relations.targets);
         self.subjects.insert(key.name.clone());
-        self.subjects.extend(words::hosts(object).into_iter().chain(words::names(&spec["targetRefs"])));
-        if kind != "Service" && !spec.is_null() {
+        self.subjects.extend(words::hosts(&relations).into_iter().chain(words::of_references(targets)));
+        if !["ConfigMap", "EndpointSlice", "Secret", "Service"].contains(&kind) {
             self.references.insert(words::of_namespace(&key.namespace));
-            self.references.extend(words::names(spec));
+            self.references.extend(words::of_references(relations.used().chain(parents).chain(targets)));
         }
         let is_parent = |kind: &str| ["Gateway", "ListenerSet"].contains(&kind);
-        let is_missing = |reference: &Value| {
-            let text = |field: &str| reference[field].as_str();
-            let name =
-                ObjectKey::new(text("namespace").unwrap_or(&key.namespace), text("name").unwrap_or_default());
-            objects.get(text("kind").unwrap_or("Gateway"), &name).is_none()
-        };
-        let list = |field: &str| spec[field].as_array().into_iter().flatten();
+        let is_missing = |it: &Reference| objects.get(it.kind, &it.key).is_none();
         self.is_wide |= is_parent(kind)
-            || words::is_wide(kind, object)
-            || list("targetRefs").filter_map(|target| target["kind"].as_str()).any(is_parent)
-            || list("targetRefs").chain(list("parentRefs")).any(is_missing);
+            || words::is_wide(kind, &relations)
+            || targets.iter().any(|it| is_parent(it.kind) || is_missing(it))
+            || kind.ends_with("Route") && parents.iter().any(is_missing);
     }
 
     pub fn touch(&self, gap: &Gap) -> bool {
@@ -71,7 +66,7 @@ impl Edits {
 }
 
 fn selects_namespaces(objects: &ObjectSet) -> bool {
-    let gateways = objects.gateways.values().map(|gateway| json!(gateway.spec));
-    let mut specs = gateways.chain(objects.listener_sets.values().map(|set| json!(set.spec)));
-    specs.any(|spec| words::fields(&spec, "selector").into_iter().any(Value::is_object))
+    let gateways = objects.gateways.keys().map(|key| ("Gateway", key));
+    let mut parents = gateways.chain(objects.listener_sets.keys().map(|key| ("ListenerSet", key)));
+    parents.any(|(kind, key)| !objects.relations(kind, key).labels.is_empty())
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use serde_json::Value;
+use postern_translate::relations::{Reference, Relations};
+use serde_json::{Value, json};
 
 /// Names of objects, and hostnames.
 pub type Words = BTreeSet<String>;
@@ -41,19 +42,23 @@ pub fn names(value: &Value) -> Words {
     fields(value, "name").into_iter().filter_map(Value::as_str).map(String::from).collect()
 }
 
+/// Returns the names of the objects that references lead to.
+pub fn of_references<'r>(references: impl IntoIterator<Item = &'r Reference>) -> Words {
+    references.into_iter().map(|it| it.key.name.clone()).collect()
+}
+
 /// Returns the word for a namespace, which no other object has as its name.
 pub fn of_namespace(name: &str) -> String {
     format!("{name}/")
 }
 
-/// Returns the hostnames of a route or an Ingress.
-pub fn hosts(object: &Value) -> Words {
-    let spec = &object["spec"];
-    fields(spec, "host").into_iter().chain([&spec["hostnames"]]).flat_map(all).collect()
+/// Returns the hostnames of an object, in the form that [`all`] finds in a patch.
+pub fn hosts(relations: &Relations) -> Words {
+    all(&json!(relations.hosts))
 }
 
 /// Returns whether an object applies to others that neither name it nor are named by it.
-pub fn is_wide(kind: &str, object: &Value) -> bool {
+pub fn is_wide(kind: &str, relations: &Relations) -> bool {
     ["GatewayClass", "IngressClass", "Namespace", "PosternParameters", "ReferenceGrant"].contains(&kind)
-        || object["spec"]["targetSelectors"].get(0).is_some()
+        || !relations.selected_kinds.is_empty()
 }

@@ -4,8 +4,9 @@ use std::path::Path;
 
 use postern_translate::kinds::{AnyObject, ObjectSet};
 use postern_translate::manifest::Duplicate;
+use postern_translate::relations::GUARD_KINDS;
 use postern_translate::selects;
-use postern_translate::unread::{GUARD_KINDS, has_own_guard, protects};
+use postern_translate::unread::{has_own_guard, is_protected_ingress};
 
 use crate::lint::{Finding, FindingKind, Linted};
 
@@ -39,7 +40,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
 fn is_protected_route(linted: &Linted, object: &AnyObject) -> bool {
     let mut alone = ObjectSet::default();
     alone.insert(object.clone());
-    let Some(route) = alone.routes().next() else { return protects(&alone, "Ingress", &object.key()) };
+    let Some(route) = alone.routes().next() else { return is_protected_ingress(&alone, &object.key()) };
     let (kind, policies) = (route.kind.as_str(), linted.input.snapshot.objects.descendants());
     let mut guards = policies
         .filter(|policy| GUARD_KINDS.contains(&policy.kind) && policy.key.namespace == route.key.namespace);

@@ -6,7 +6,7 @@ use k8s_openapi::Metadata;
 use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
-use postern_translate::ingress::named_globally;
+use postern_translate::relations::named_globally;
 use postern_translate::workload::existing::selects;
 use serde::Serialize;
 use serde_json::Value;

@@ -191,7 +191,7 @@ impl<'a> Step<'a> {
         let mut gap = self.gap(Reach::Changes, &patch.content);
         gap.fact += &format!(", and can change {kind} {}", object_name(key));
         let objects = Vec::from_iter(reached.iter().map(|name| self.object(name)));
-        reached.iter().zip(&objects).for_each(|(name, object)| used::add_to(&mut gap, name, object));
+        reached.iter().for_each(|name| used::add_to(&mut gap, name, &self.search.reading.loaded.objects));
         // The order of the patches of one object matters.
         let earlier = self.gaps.iter().rfind(|other| !other.objects.is_disjoint(&gap.objects));
         let content = (gap.digest, patch, reached, earlier.map(|other| other.digest));

@@ -4,15 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use postern_config::ObjectKey;
-use postern_convert::json::{items, text};
 use postern_explain::gaps::Gap;
 use postern_explain::gaps::words::{self, Words};
 use postern_translate::Referred;
 use postern_translate::api::OWN_GROUP;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::{KindInfo, ObjectSet};
 use postern_translate::manifest::Loaded;
+use postern_translate::relations::{Relations, services_of};
 use postern_translate::snapshot::Settings;
-use serde_json::{Value, json};
 
 use crate::input::options::Options;
 use crate::input::repository::location;
@@ -44,7 +43,7 @@ impl Used {
         for (name @ (kind, key), origin) in &loaded.origins {
             used.files.entry(location(Path::new(&origin.source))).or_default().push(name.clone());
             if is_routing(kind) {
-                used.add(kind, &json!(loaded.objects.get(kind, key)));
+                used.add(loaded.objects.relations(kind, key));
             }
         }
         let (mut settings, mut objects) = (Settings::default(), loaded.objects.clone());
@@ -54,30 +53,21 @@ impl Used {
         for (kind, key) in Referred::new(&settings).refresh(&objects) {
             // The ConfigMaps of ingress-nginx name the Services of TCP and UDP ports.
             if kind == "ConfigMap" {
-                used.backends.extend(words::all(&json!(objects.get(kind, &key))["data"]));
+                used.add(objects.relations(kind, &key));
             }
             used.data.insert((kind, key.name.clone()));
         }
         for (key, slice) in &objects.endpoint_slices {
-            if slice.metadata.labels.iter().flatten().any(|(_, owner)| used.backends.contains(owner)) {
+            if services_of(slice).any(|(.., name)| used.backends.contains(name)) {
                 used.data.insert(("EndpointSlice", key.name.clone()));
             }
         }
         used
     }
 
-    fn add(&mut self, kind: &str, object: &Value) {
-        let spec = &object["spec"];
-        self.backends.extend(references(object));
-        if kind == "Ingress" {
-            // A URL has the name of a Service as its first label.
-            let words = words::all(&object["metadata"]["annotations"]);
-            self.backends.extend(words.iter().filter_map(|word| word.split('.').next()).map(String::from));
-        }
-        let labels = words::fields(spec, "matchLabels").into_iter().filter_map(Value::as_object).flatten();
-        self.labels.extend(labels.map(|(label, _)| label.clone()));
-        let expressions = words::fields(spec, "matchExpressions").into_iter().flat_map(items);
-        self.labels.extend(expressions.map(|expression| text(&expression["key"]).to_owned()));
+    fn add(&mut self, relations: Relations) {
+        self.backends.extend(words::of_references(relations.used().chain(&relations.targets)));
+        self.labels.extend(relations.labels);
     }
 
     /// Returns whether a Gateway can depend on an object of a kind that we read.
@@ -107,21 +97,17 @@ pub(super) fn is_routing(kind: &str) -> bool {
     KindInfo::find(kind).is_some() && !SHARED.contains(&kind)
 }
 
-/// Returns the names that an object refers to, except for its parents, which it shares with unrelated routes.
-fn references(object: &Value) -> Words {
-    let fields = object["spec"].as_object().into_iter().flatten();
-    let referring = fields.filter(|(name, _)| !["parentRefs", "ports"].contains(&name.as_str()));
-    referring.flat_map(|(_, field)| words::names(field)).collect()
-}
-
 /// Records that a gap changes an object.
-pub(super) fn add_to(gap: &mut Gap, (kind, key): &Name, object: &Value) {
+pub(super) fn add_to(gap: &mut Gap, (kind, key): &Name, objects: &ObjectSet) {
     if *kind == "Namespace" {
         gap.objects.insert(words::of_namespace(&key.name));
         return;
     }
+    let relations = objects.relations(kind, key);
     gap.objects.insert(key.name.clone());
-    gap.objects.extend(words::names(&object["spec"]["targetRefs"]));
-    gap.words.extend(references(object).into_iter().chain(words::hosts(object)));
-    gap.is_wide |= words::is_wide(kind, object);
+    gap.objects.extend(words::of_references(&relations.targets));
+    // Its parents are left out, since it shares them with unrelated routes.
+    gap.words.extend(words::of_references(relations.used().chain(&relations.targets)));
+    gap.words.extend(words::hosts(&relations));
+    gap.is_wide |= words::is_wide(kind, &relations);
 }

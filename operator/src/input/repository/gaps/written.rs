@@ -49,7 +49,7 @@ pub fn gaps(written: &Reading, deployed: &Reading, breaks: bool, options: &Optio
             );
             let mut gap =
                 Gap { digest: Some(digest((name, copies, specs))), ..Gap::new(Reach::Changes, fact, ROOT) };
-            used::add_to(&mut gap, name, &object);
+            used::add_to(&mut gap, name, &written.loaded.objects);
             gaps.push(gap);
         }
     }

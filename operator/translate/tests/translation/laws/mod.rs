@@ -4,6 +4,7 @@
 mod policies;
 mod quotas;
 mod referred;
+mod relations;
 mod rivals;
 
 use std::collections::{BTreeMap, BTreeSet};

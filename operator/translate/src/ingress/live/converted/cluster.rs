@@ -4,13 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
+use postern_api::relations::{self, Reference};
 use postern_api::types::{ConfigMap, Ingress, Secret, Service, TrafficPolicy};
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{
     Cluster, Options, allows_other_namespaces, has_unclear_redirect, unapplied_keys,
 };
 
-use crate::inputs::grants::{Referrer, SECRET, SERVICE};
+use crate::inputs::grants::{Referrer, SECRET, SERVICE, TargetKind};
 use crate::inputs::targets::Target;
 use crate::inputs::{Input, Inputs, annotated};
 use crate::refusal::{Reason, Refusal, quoted};
@@ -57,7 +58,10 @@ impl<'i, 'a> Visible<'i, 'a> {
         for (key, ingress) in ingresses {
             namespaces.insert(key.namespace.as_str());
             let from = Referrer { kind: <Ingress as Input>::KIND, namespace: &key.namespace };
-            for (kind, target) in annotated::named(ingress) {
+            for Reference { kind, key: target, .. } in
+                relations::annotated(ingress).filter(Reference::is_to_content)
+            {
+                let kind = TargetKind::core(kind);
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
                 if kind == SECRET {
@@ -81,7 +85,7 @@ impl<'i, 'a> Visible<'i, 'a> {
                 .config_map
                 .as_ref()
                 .into_iter()
-                .flat_map(|it| annotated::named_globally(settings, &it.namespace)),
+                .flat_map(|it| relations::named_globally(settings, &it.namespace)),
         );
         Self { inputs, class, namespaces, config_maps, refusals, forbidden_secrets }
     }
