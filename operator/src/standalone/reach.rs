@@ -7,12 +7,10 @@ use postern_config::access::SourceRanges;
 use postern_config::{ObjectKey, Port};
 use postern_translate::Plan;
 use postern_translate::api::{GatewaySpec, ServiceKind};
-use postern_translate::workload::Wanted;
+use postern_translate::workload::{SOURCE_RANGES_ANNOTATION, Wanted};
 
 use crate::output::notice::Notice;
 
-/// Kubernetes reads this annotation of a Service that has no `loadBalancerSourceRanges`.
-const RANGES_ANNOTATION: &str = "service.beta.kubernetes.io/load-balancer-source-ranges";
 /// A network that no peer is in.
 const NO_PEER: &str = "0.0.0.0/32";
 /// Stands for all addresses of IPv4 and IPv6.
@@ -82,8 +80,8 @@ impl Reach {
         let mut source_ranges = service.load_balancer_source_ranges.clone().unwrap_or_default();
         if source_ranges.is_empty() {
             let of_gateway =
-                spec.and_then(|it| it.infrastructure.as_ref()?.annotations.get(RANGES_ANNOTATION));
-            let annotation = of_gateway.or(service.annotations.get(RANGES_ANNOTATION));
+                spec.and_then(|it| it.infrastructure.as_ref()?.annotations.get(SOURCE_RANGES_ANNOTATION));
+            let annotation = of_gateway.or(service.annotations.get(SOURCE_RANGES_ANNOTATION));
             let networks = annotation.into_iter().flat_map(|list| list.split(',')).map(str::trim);
             source_ranges.extend(networks.filter(|network| !network.is_empty()).map(String::from));
         }
@@ -104,7 +102,7 @@ impl Reach {
     pub fn invalid_ranges(&self, gateway: &ObjectKey) -> Option<Notice> {
         (self.has_invalid_ranges && !self.source_ranges.is_empty()).then(|| {
             Notice::error(format!(
-                "Gateway {gateway} admits no peer, because `{RANGES_ANNOTATION}` is invalid"
+                "Gateway {gateway} admits no peer, because `{SOURCE_RANGES_ANNOTATION}` is invalid"
             ))
             .hint("write networks such as `192.0.2.0/24`, with commas between them")
         })

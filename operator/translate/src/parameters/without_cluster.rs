@@ -12,6 +12,7 @@ use super::variables::{self, Variables};
 use super::{KIND, locked};
 use crate::inputs::Inputs;
 use crate::notes::Note;
+use crate::workload::SOURCE_RANGES_ANNOTATION;
 
 /// The command that makes all fields of `dataPlane` count.
 const COMMAND: &str = "postern serve --all-parameters";
@@ -87,7 +88,12 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
     let has_ranges = locked::value(spec, SOURCE_RANGES).is_some();
     let service = spec["service"].as_object().into_iter().flat_map(|fields| fields.keys());
     let mut of_service = Vec::from_iter(service.map(|field| format!("service.{field}")));
-    let is_followed = |field: &str| field == SOURCE_RANGES || OF_ADDRESSES.contains(&field);
+    let annotates_ranges = spec["service"]["annotations"].get(SOURCE_RANGES_ANNOTATION).is_some();
+    let is_followed = |field: &str| {
+        field == SOURCE_RANGES
+            || OF_ADDRESSES.contains(&field)
+            || field == "service.annotations" && annotates_ranges && inputs.settings.all_parameters
+    };
     let is_split =
         has_ranges || inputs.settings.all_parameters && of_service.iter().any(|it| is_followed(it));
     of_service.retain(|field| is_split && !is_followed(field));
