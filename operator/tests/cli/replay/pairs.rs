@@ -117,13 +117,19 @@ fn faithful_conversion_is_the_same() {
 }
 
 #[test]
+fn services_of_old_ingresses_are_assumed_like_those_of_routes() {
+    let folder = with_plain_route("replay-assumed-services");
+    folder.write("old.yaml", ingress("rewrite-target: /b"));
+    expect(&folder, COMMAND, 1, &["would go to shop/api:80 with another path"]);
+    folder.write("old.yaml", ingress("ssl-redirect: 'false'"));
+    expect(&folder, COMMAND, 0, &["1 same"]);
+}
+
+#[test]
 fn unusable_old_rule_is_undecided_and_its_problem_is_named() {
     let folder = with_plain_route("replay-unusable");
-    let rewrite = "rewrite-target: /b";
     let firewall = "enable-modsecurity: 'true' & modsecurity-snippet: SecRuleEngine On";
     for (old, problem) in [
-        (ingress(rewrite), "Service shop/api is missing"),
-        (ingress("ssl-redirect: 'false'"), "of Ingress shop/a"),
         (ingress("custom-headers: shop/gone") + &surroundings(), "custom-headers"),
         (ingress(firewall) + &surroundings(), "modsecurity"),
         (shop(&[route("b", "", TO_API)]), "no old rule matches"),
