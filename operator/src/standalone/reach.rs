@@ -5,9 +5,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 
 use postern_config::access::SourceRanges;
 use postern_config::{ObjectKey, Port};
-use postern_translate::Plan;
 use postern_translate::api::{GatewaySpec, ServiceKind};
-use postern_translate::workload::{SOURCE_RANGES_ANNOTATION, Wanted};
+use postern_translate::workload::Wanted;
+use postern_translate::{Plan, SOURCE_RANGES_ANNOTATION};
 
 use crate::output::notice::Notice;
 

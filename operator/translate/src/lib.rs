@@ -44,6 +44,7 @@ pub use crate::inputs::selectors::selects;
 pub use crate::notes::{Note, Notes};
 pub use crate::parameters::client_trust::{ClientTrust, client_address};
 pub use crate::parameters::variables::Variables;
+pub use crate::parameters::without_cluster::SOURCE_RANGES_ANNOTATION;
 pub use crate::releases::minor_version;
 pub use crate::risks::{ObjectRisk, Risk, RiskKind, Risks};
 pub use crate::telemetry::HEADERS_ENTRY;

@@ -12,12 +12,13 @@ use super::variables::{self, Variables};
 use super::{KIND, locked};
 use crate::inputs::Inputs;
 use crate::notes::Note;
-use crate::workload::SOURCE_RANGES_ANNOTATION;
 
 /// The command that makes all fields of `dataPlane` count.
 const COMMAND: &str = "postern serve --all-parameters";
 /// The field of `service` that `postern serve` enforces itself, on the same request.
 const SOURCE_RANGES: &str = "service.loadBalancerSourceRanges";
+/// Kubernetes reads this annotation of a Service that has no `loadBalancerSourceRanges`.
+pub const SOURCE_RANGES_ANNOTATION: &str = "service.beta.kubernetes.io/load-balancer-source-ranges";
 /// The fields of `service` that decide where `postern serve --production` listens. Without that flag, all is on loopback.
 const OF_ADDRESSES: [&str; 2] = ["service.type", "service.externalIPs"];
 

@@ -278,9 +278,6 @@ fn owner_reference<S: Kind>(owner: &Object<S>) -> OwnerReference {
     }
 }
 
-/// Kubernetes reads this annotation of a Service that has no `loadBalancerSourceRanges`.
-pub const SOURCE_RANGES_ANNOTATION: &str = "service.beta.kubernetes.io/load-balancer-source-ranges";
-
 /// The entries of `below`, and over them those of `above`.
 fn laid_under(
     below: &BTreeMap<String, String>,
