@@ -8,7 +8,7 @@ use percent_encoding::utf8_percent_encode;
 use postern_config::percent::all_but;
 use postern_config::{ObjectKey, PathMatch};
 
-use crate::kinds::Objects;
+use crate::kinds::{Kind, Objects};
 use crate::types::{GROUP, Ingress, IngressClass};
 
 /// The annotation that named the class before there was a field for it.
@@ -154,7 +154,7 @@ pub fn controller(class: &IngressClass) -> &str {
 /// Returns the Gateway that a class of ours names.
 pub fn gateway_of(class: &IngressClass) -> Option<ObjectKey> {
     let named = class.spec.as_ref()?.parameters.as_ref().filter(|_| controller(class) == CONTROLLER)?;
-    let is_gateway = named.api_group.as_deref() == Some(GROUP) && named.kind == "Gateway";
+    let is_gateway = named.api_group.as_deref() == Some(GROUP) && named.kind == Kind::Gateway;
     Some(ObjectKey::new(named.namespace.as_deref().filter(|_| is_gateway)?, &named.name))
 }
 

@@ -15,7 +15,7 @@ use postern_config::wire::{self, IncomingUpdate};
 use postern_config::{Config, Inventory, ObjectKey, SharedMap, VersionedConfig};
 use postern_dataplane::{Binds, Plane, Settings};
 use postern_translate::api::RouteStatus;
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectSet};
 use postern_translate::snapshot::{Infrastructure, Quotas, Snapshot};
 use postern_translate::{Plan, Translator};
 use serde_json::Value;
@@ -188,8 +188,6 @@ impl Path {
 }
 
 fn read(object: &Value) -> AnyObject {
-    let version = object["apiVersion"].as_str().unwrap_or_default();
-    let group = version.split_once('/').map_or("", |(group, _)| group);
     let kind = object["kind"].as_str().unwrap_or_default();
-    AnyObject::parse(group, kind, object).expect("a kind that we read").expect("an object")
+    AnyObject::parse(Kind::find(kind).expect("a known kind"), object).expect("an object")
 }

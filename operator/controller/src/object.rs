@@ -4,14 +4,14 @@ use k8s_openapi::api::core::v1::ObjectReference;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use kube::api::ApiResource;
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
+use postern_translate::kinds::Kind;
 use postern_translate::workload::CONTROLLER_ANNOTATION;
 
 /// The field manager of everything that we write.
 pub const MANAGER: &str = "postern";
 
-/// An object by kind, namespace and name; cluster-scoped objects have an empty namespace.
-pub type ObjectRef = (&'static str, ObjectKey);
+/// A part of a workload, by one of the [`crate::MANAGED_KINDS`] and its name.
+pub type ManagedRef = (&'static str, ObjectKey);
 
 /// The prefix of the API groups of the Gateway API. Other APIs have a kind `Gateway`, too.
 const GATEWAY_API_GROUPS: &str = "gateway.networking.";
@@ -20,7 +20,7 @@ const GATEWAY_API_GROUPS: &str = "gateway.networking.";
 pub fn gateway_api_owner(metadata: &ObjectMeta) -> Option<&OwnerReference> {
     metadata.owner_references.iter().flatten().find(|owner| {
         owner.api_version.starts_with(GATEWAY_API_GROUPS)
-            && [GatewaySpec::KIND, XBackendSpec::KIND].contains(&owner.kind.as_str())
+            && (owner.kind == Kind::Gateway || owner.kind == Kind::XBackend)
     })
 }
 
@@ -35,10 +35,10 @@ pub fn is_made_by(controller: &str, metadata: &ObjectMeta) -> bool {
 }
 
 /// Returns the reference that Events about an object have.
-pub fn regarding(resource: &ApiResource, kind: &str, metadata: &ObjectMeta) -> ObjectReference {
+pub fn regarding(resource: &ApiResource, metadata: &ObjectMeta) -> ObjectReference {
     ObjectReference {
         api_version: Some(resource.api_version.clone()),
-        kind: Some(kind.into()),
+        kind: Some(resource.kind.clone()),
         name: metadata.name.clone(),
         namespace: metadata.namespace.clone(),
         uid: metadata.uid.clone(),

@@ -5,8 +5,7 @@ use std::ops::Bound::{self, Excluded, Included, Unbounded};
 use std::time::Duration;
 
 use postern_common::Backoff;
-
-use crate::object::ObjectRef;
+use postern_translate::kinds::{Kind, ObjectRef};
 
 /// The delay before work that has failed is queued again.
 pub const RETRY_BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(30));
@@ -58,7 +57,8 @@ impl<T> Default for FairQueue<T> {
 impl<T> FairQueue<T> {
     /// Adds work for an object, in place of what waits for it. It begins when no other work for the object is under way.
     pub fn push(&mut self, name: ObjectRef, work: T) {
-        let next = if matches!(name.0, "Gateway" | "ListenerSet") { Turn::OfParent } else { Turn::Other };
+        let next =
+            if matches!(name.0, Kind::Gateway | Kind::ListenerSet) { Turn::OfParent } else { Turn::Other };
         let turn = self.waiting.get(&name).map_or(next(self.next_turn), |(turn, _)| *turn);
         self.next_turn += 1;
         self.namespace(&name).turns.insert(turn, name.clone());
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     fn name(namespace: &str, number: usize) -> ObjectRef {
-        ("HTTPRoute", ObjectKey::new(namespace, format!("r{number}")))
+        (Kind::HttpRoute, ObjectKey::new(namespace, format!("r{number}")))
     }
 
     /// Takes all work that may begin, and returns how much of it each namespace has.
@@ -200,7 +200,7 @@ mod tests {
     fn gateway_does_not_wait_behind_the_routes_of_its_namespace() {
         let mut queue = FairQueue::default();
         (0..400).for_each(|number| queue.push(name("a", number), number));
-        let gateway = ("Gateway", ObjectKey::new("a", "web"));
+        let gateway = (Kind::Gateway, ObjectKey::new("a", "web"));
         queue.push(gateway.clone(), 400);
         assert_eq!([queue.pop(), queue.pop()], [Some((gateway, 400)), Some((name("a", 0), 0))]);
     }

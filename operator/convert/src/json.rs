@@ -1,7 +1,6 @@
 //! Reads and writes objects that have no type.
 
-use postern_api::kinds::KindInfo;
-use postern_api::types::GROUP;
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::{Value, json};
 
@@ -21,19 +20,13 @@ pub fn key_of(object: &Value) -> ObjectKey {
 }
 
 /// Returns an object without a `spec`.
-pub(crate) fn manifest(api_version: &str, kind: &str, key: &ObjectKey) -> Value {
+pub(crate) fn manifest(api_version: &str, kind: Kind, key: &ObjectKey) -> Value {
     json!({ "apiVersion": api_version, "kind": kind, "metadata": { "name": key.name, "namespace": key.namespace } })
 }
 
 /// Returns an object of the Gateway API or of Postern.
-pub(crate) fn object(kind: &str, key: &ObjectKey, spec: Value) -> Value {
-    let version = if group(kind) == GROUP { "v1" } else { "v1alpha1" };
-    let mut object = manifest(&format!("{}/{version}", group(kind)), kind, key);
+pub(crate) fn object(kind: Kind, key: &ObjectKey, spec: Value) -> Value {
+    let mut object = manifest(&kind.newest_api_version(), kind, key);
     object["spec"] = spec;
     object
-}
-
-/// Returns the API group of such a kind.
-pub(crate) fn group(kind: &str) -> &'static str {
-    KindInfo::find(kind).map_or(GROUP, |info| info.group)
 }

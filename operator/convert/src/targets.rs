@@ -5,7 +5,7 @@ use std::fmt;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{LabelSelector, ObjectMeta};
 use kube_core::{Selector, SelectorExt};
-use postern_api::kinds::{KINDS, KindInfo, ObjectSet, Scope};
+use postern_api::kinds::{Kind, ObjectSet, Scope};
 use postern_api::manifest::Foreign;
 use postern_api::types::GROUP;
 use postern_config::ObjectKey;
@@ -21,7 +21,7 @@ pub const REPLACES: &str = "postern.dev/replaces";
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Target {
     /// As in `kind:`
-    pub kind: &'static str,
+    pub kind: Kind,
     /// Its namespace and name.
     pub key: ObjectKey,
     /// The name of a listener, rule or port.
@@ -30,7 +30,7 @@ pub struct Target {
 
 impl Target {
     /// Returns a whole object.
-    pub fn new(kind: &'static str, key: &ObjectKey) -> Self {
+    pub fn new(kind: Kind, key: &ObjectKey) -> Self {
         Self { kind, key: key.clone(), section: None }
     }
 
@@ -51,10 +51,11 @@ impl Target {
         let spec = spec.unwrap_or_default();
         let parents = items(&spec["parentRefs"]).iter().chain(spec.get("parentRef"));
         let parents = parents.filter_map(|parent| reference(parent, &self.key.namespace));
-        let mut parents = Vec::from_iter(
-            parents.filter(|it| it.kind == "Gateway" || it.kind == "ListenerSet" && self.kind != it.kind),
-        );
-        let sets = parents.iter().filter(|parent| parent.kind == "ListenerSet");
+        let mut parents =
+            Vec::from_iter(parents.filter(|it| {
+                it.kind == Kind::Gateway || it.kind == Kind::ListenerSet && self.kind != it.kind
+            }));
+        let sets = parents.iter().filter(|parent| parent.kind == Kind::ListenerSet);
         parents.extend(Vec::from_iter(sets.flat_map(|set| set.ancestors(objects))));
         parents
     }
@@ -70,31 +71,28 @@ impl fmt::Display for Target {
 pub struct Index<'a> {
     /// All objects.
     pub objects: &'a ObjectSet,
-    by_kind: BTreeMap<&'static str, Vec<(&'a ObjectKey, &'a ObjectMeta)>>,
+    by_kind: BTreeMap<Kind, Vec<(&'a ObjectKey, &'a ObjectMeta)>>,
 }
 
 impl<'a> Index<'a> {
     /// Indexes the objects.
     pub fn new(objects: &'a ObjectSet) -> Self {
         let mut by_kind = BTreeMap::from([
-            ("Gateway", Vec::from_iter(objects.gateways.iter().map(|(key, it)| (key, &it.metadata)))),
+            (Kind::Gateway, Vec::from_iter(objects.gateways.iter().map(|(key, it)| (key, &it.metadata)))),
             (
-                "ListenerSet",
+                Kind::ListenerSet,
                 Vec::from_iter(objects.listener_sets.iter().map(|(key, it)| (key, &it.metadata))),
             ),
-            ("Service", Vec::from_iter(objects.services.iter().map(|(key, it)| (key, &it.metadata)))),
+            (Kind::Service, Vec::from_iter(objects.services.iter().map(|(key, it)| (key, &it.metadata)))),
         ]);
         for route in objects.routes() {
-            by_kind.entry(route.kind.as_str()).or_default().push((route.key, route.metadata));
+            by_kind.entry(route.kind.into()).or_default().push((route.key, route.metadata));
         }
         Self { objects, by_kind }
     }
 
     /// Indexes only some of the objects, which are given with their kinds. Selectors select no others.
-    pub fn among(
-        objects: &'a ObjectSet,
-        candidates: Vec<(&'static str, &'a ObjectKey, &'a ObjectMeta)>,
-    ) -> Self {
+    pub fn among(objects: &'a ObjectSet, candidates: Vec<(Kind, &'a ObjectKey, &'a ObjectMeta)>) -> Self {
         let mut by_kind = BTreeMap::<_, Vec<_>>::new();
         for (kind, key, metadata) in candidates {
             by_kind.entry(kind).or_default().push((key, metadata));
@@ -113,13 +111,13 @@ impl<'a> Index<'a> {
         let references = spec.get("targetRef").into_iter().chain(one_or_more(&spec["targetRefs"]));
         let mut targets = Vec::from_iter(references.filter_map(|it| reference(it, &policy.key.namespace)));
         for selector in one_or_more(&spec["targetSelectors"]) {
-            let Some(info) = kind_of(selector) else { continue };
-            let candidates = self.by_kind.get(info.kind).into_iter().flatten();
+            let Some(kind) = kind_of(selector) else { continue };
+            let candidates = self.by_kind.get(&kind).into_iter().flatten();
             let candidates =
                 candidates.filter(|(key, _)| self.reaches(selector, &policy.key, &key.namespace));
             let selected =
                 candidates.filter(|(_, it)| selects(selector, &it.labels.clone().unwrap_or_default()));
-            targets.extend(selected.map(|(key, _)| Target::new(info.kind, key)));
+            targets.extend(selected.map(|(key, _)| Target::new(kind, key)));
         }
         targets.sort();
         targets.dedup();
@@ -153,21 +151,19 @@ fn selects(selector: &Value, labels: &BTreeMap<String, String>) -> bool {
 }
 
 /// Returns the kind that a reference or a selector names, unless it is a kind of that name in another group.
-fn kind_of(reference: &Value) -> Option<&'static KindInfo> {
+fn kind_of(reference: &Value) -> Option<Kind> {
     let (group, kind) = (text(&reference["group"]), reference["kind"].as_str().unwrap_or("Gateway"));
-    let is_of_group = |info: &KindInfo| ["", "core", info.group].contains(&group);
-    let is_target =
-        |info: &KindInfo| info.group == GROUP || ["Service", "ServiceImport"].contains(&info.kind);
-    KINDS.iter().find(|info| info.kind == kind && is_of_group(info) && is_target(info))
+    let kind = Kind::find(kind).filter(|kind| ["", "core", kind.group()].contains(&group))?;
+    (kind.group() == GROUP || kind.is_service()).then_some(kind)
 }
 
 /// Reads a reference of an object in `namespace`.
 pub fn reference(reference: &Value, namespace: &str) -> Option<Target> {
-    let info = kind_of(reference)?;
-    let namespace = match info.scope {
+    let kind = kind_of(reference)?;
+    let namespace = match kind.scope() {
         Scope::Cluster => "",
         Scope::Namespaced => reference["namespace"].as_str().unwrap_or(namespace),
     };
     let key = ObjectKey::new(namespace, reference["name"].as_str()?);
-    Some(Target { kind: info.kind, key, section: reference["sectionName"].as_str().map(Into::into) })
+    Some(Target { kind, key, section: reference["sectionName"].as_str().map(Into::into) })
 }

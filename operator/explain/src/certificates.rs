@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use k8s_openapi::jiff::Timestamp;
 use postern_config::{CertificateKey, Hostname, ListenerParts};
+use postern_translate::kinds::Kind;
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName};
@@ -34,11 +35,11 @@ impl Certificates {
         let certificates = plans
             .flat_map(|plan| &plan.config.certificates)
             .filter(|(key, _)| key.name != postern_config::SELF_SIGNED);
-        let read = |key: &CertificateKey, chain: &[u8]| match input.assumed.contains(&("Secret", key.clone()))
-        {
-            true => Err(format!("Secret {key} is only assumed to exist")),
-            false => leaf(chain),
-        };
+        let read =
+            |key: &CertificateKey, chain: &[u8]| match input.assumed.contains(&(Kind::Secret, key.clone())) {
+                true => Err(format!("Secret {key} is only assumed to exist")),
+                false => leaf(chain),
+            };
         Self(certificates.map(|(key, it)| (key.clone(), read(key, it.chain.as_bytes()))).collect())
     }
 

@@ -1,13 +1,14 @@
 //! Finds the conditions that report a problem.
 
-use postern_translate::api::{Condition, GatewaySpec, Kind, ParentReference};
+use postern_translate::api::{Condition, ParentReference};
+use postern_translate::kinds::Kind;
 use postern_translate::{Conditions, Part, Statuses, warning_of};
 
 /// A condition that reports a problem.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Finding {
     /// Kind of the object.
-    pub kind: &'static str,
+    pub kind: Kind,
     /// Name of the object.
     pub name: String,
     /// Namespace of the object; empty for a GatewayClass.
@@ -52,7 +53,7 @@ pub fn findings(
 fn of_ingresses(statuses: &Statuses, is_problem: bool) -> impl Iterator<Item = Finding> {
     statuses.ingresses.iter().flat_map(move |(key, outcome)| {
         outcome.warnings.iter().filter(move |it| it.is_problem() == is_problem).map(move |warning| Finding {
-            kind: "Ingress",
+            kind: Kind::Ingress,
             name: key.name.clone(),
             namespace: key.namespace.clone(),
             subject: format!("Ingress {key}"),
@@ -101,8 +102,7 @@ pub fn summary(condition: &Condition) -> String {
 /// Formats a parentRef as `NAMESPACE/NAME[/SECTION][:PORT]`, with the kind in front unless it is Gateway.
 pub fn parent_name(reference: &ParentReference, own_namespace: &str) -> String {
     let namespace = reference.namespace.as_deref().unwrap_or(own_namespace);
-    let kind =
-        if reference.kind == GatewaySpec::KIND { String::new() } else { format!("{} ", reference.kind) };
+    let kind = if reference.kind == Kind::Gateway { String::new() } else { format!("{} ", reference.kind) };
     let section = reference.section_name.iter().map(|name| format!("/{name}"));
     let port = reference.port.iter().map(|port| format!(":{port}"));
     format!("{kind}{namespace}/{}", reference.name) + &section.chain(port).collect::<String>()

@@ -1,7 +1,7 @@
 //! The settings that are in force for each rule, and the rules that one policy reaches.
 
 use postern_config::ObjectKey;
-use postern_translate::api::{AccessPolicySpec, Kind, OwnFilterSpec, RateLimitPolicySpec};
+use postern_translate::kinds::Kind;
 
 use crate::describe::policy::Policies;
 use crate::describe::policy::entries::{Applied, Entry};
@@ -17,7 +17,7 @@ pub fn entries(input: &Input, gateway: Option<&ObjectKey>) -> Result<Vec<Entry>,
 
 /// Keeps what a policy or an HTTPFilter, named `namespace/name`, has a part in. Joins the entries of a rule whose listeners differed
 /// only in other settings.
-pub fn affected_by(mut entries: Vec<Entry>, kind: &str, name: &str) -> Vec<Entry> {
+pub fn affected_by(mut entries: Vec<Entry>, kind: Kind, name: &str) -> Vec<Entry> {
     entries.iter_mut().for_each(|entry| narrow(kind, name, &mut entry.applied));
     entries.retain(|entry| !entry.applied.is_empty());
     let mut joined: Vec<Entry> = Vec::new();
@@ -34,9 +34,9 @@ pub fn affected_by(mut entries: Vec<Entry>, kind: &str, name: &str) -> Vec<Entry
 }
 
 /// Removes everything that a policy or an HTTPFilter has no part in.
-fn narrow(kind: &str, policy: &str, Applied { settings, backends, filters, access, limits }: &mut Applied) {
-    limits.retain(|it| kind == RateLimitPolicySpec::KIND && *it.policy() == policy);
-    let is_asked = |name: &String| kind == AccessPolicySpec::KIND && *name == policy;
+fn narrow(kind: Kind, policy: &str, Applied { settings, backends, filters, access, limits }: &mut Applied) {
+    limits.retain(|it| kind == Kind::RateLimitPolicy && *it.policy() == policy);
+    let is_asked = |name: &String| kind == Kind::AccessPolicy && *name == policy;
     access.policies.retain(|it| is_asked(&it.policy));
     if access.unmet.take_if(|name| !is_asked(name)).is_some() {
         access.cause = None;
@@ -49,5 +49,5 @@ fn narrow(kind: &str, policy: &str, Applied { settings, backends, filters, acces
         backend.settings.retain(|it| it.involves(kind, policy));
         !backend.settings.is_empty()
     });
-    filters.retain(|name| kind == OwnFilterSpec::KIND && *name == policy);
+    filters.retain(|name| kind == Kind::OwnFilter && *name == policy);
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::routing::{Candidate, Layer4Candidate, Layer4Table, ListenerTable};
 use postern_config::{Config, ObjectKey, RouteMatch, RouteName};
-use postern_translate::api::{AccessPolicySpec, Kind, RateLimitPolicySpec};
+use postern_translate::kinds::Kind;
 use serde::Serialize;
 
 use crate::describe::access::Protection;
@@ -130,8 +130,8 @@ pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table>
 fn deciders(applied: &Applied) -> BTreeSet<String> {
     let settings =
         applied.all_settings().filter_map(|setting| Some((setting.kind(), setting.policy.as_ref()?)));
-    let guards = applied.access.in_force().map(|guard| (AccessPolicySpec::KIND, &guard.policy));
-    let limits = applied.limits.iter().map(|limit| (RateLimitPolicySpec::KIND, limit.policy()));
+    let guards = applied.access.in_force().map(|guard| (Kind::AccessPolicy, &guard.policy));
+    let limits = applied.limits.iter().map(|limit| (Kind::RateLimitPolicy, limit.policy()));
     settings.chain(guards).chain(limits).map(|(kind, name)| format!("{kind}/{name}")).collect()
 }
 

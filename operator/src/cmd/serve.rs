@@ -1,5 +1,6 @@
 //! `postern serve`: serves the Gateways in manifest files on this machine.
 
+use postern_translate::kinds::Kind;
 use std::fmt::Display;
 use std::io::IsTerminal;
 use std::net::SocketAddr;
@@ -293,7 +294,8 @@ fn require_service(
     is_production: bool,
 ) -> Result<(), Message> {
     let mut invalid = served.input.snapshot.objects.invalid.keys();
-    let lacks_listeners = *open == 0 || invalid.any(|(kind, _)| ["Gateway", "ListenerSet"].contains(kind));
+    let lacks_listeners =
+        *open == 0 || invalid.any(|(kind, _)| [Kind::Gateway, Kind::ListenerSet].contains(kind));
     // An address that is missing, such as that of a VPN, closes only its own Gateway.
     if is_production && *open == 0 && *without_address > 0 {
         Err(Message::new("no port could be opened").hint("fix the problems above"))

@@ -94,7 +94,7 @@ fn filters(input: &Input) -> Vec<Finding> {
     let mut findings = Vec::new();
     let routes = input.snapshot.objects.routes();
     for route in routes.filter(|route| input.translation.statuses.routes.contains_key(&route.name())) {
-        let (target, object) = (Target::new(route.kind.as_str(), route.key), json!(route.object));
+        let (target, object) = (Target::new(route.kind.into(), route.key), json!(route.object));
         for (index, rule) in items(&object["spec"]["rules"]).iter().enumerate() {
             let backends = items(&rule["backendRefs"]).iter().enumerate();
             let backends = backends.map(|(index, backend)| (format!(".backendRefs[{index}]"), backend));

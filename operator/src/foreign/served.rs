@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::ObjectKey;
 use postern_convert::targets::Target;
 use postern_explain::describe::service_of;
+use postern_translate::kinds::Kind;
 
 use crate::input::Input;
 
@@ -20,7 +21,7 @@ impl Served {
     /// Collects them from a translation.
     pub fn new(Input { snapshot, translation, .. }: &Input) -> Self {
         let statuses = &translation.statuses;
-        let routes = Vec::from_iter(statuses.routes.keys().map(|it| Target::new(it.kind.as_str(), &it.key)));
+        let routes = Vec::from_iter(statuses.routes.keys().map(|it| Target::new(it.kind.into(), &it.key)));
         let mut children = BTreeMap::<_, Vec<_>>::new();
         for route in &routes {
             for parent in route.ancestors(&snapshot.objects) {
@@ -28,10 +29,10 @@ impl Served {
             }
         }
         let mut objects = BTreeSet::from_iter(routes);
-        objects.extend(statuses.gateways.keys().map(|key| Target::new("Gateway", key)));
-        objects.extend(statuses.listener_sets.keys().map(|key| Target::new("ListenerSet", key)));
+        objects.extend(statuses.gateways.keys().map(|key| Target::new(Kind::Gateway, key)));
+        objects.extend(statuses.listener_sets.keys().map(|key| Target::new(Kind::ListenerSet, key)));
         let backends = translation.plans.values().flat_map(|plan| plan.config.backends.keys());
-        objects.extend(backends.map(service_of).map(|(kind, key)| Target::new(kind.as_str(), &key)));
+        objects.extend(backends.map(service_of).map(|(kind, key)| Target::new(kind.into(), &key)));
         Self { objects, children }
     }
 
@@ -43,11 +44,13 @@ impl Served {
     /// Returns what Postern serves without a setting on `target`. That is the target itself, or else the routes that it shares with a
     /// Gateway of Postern.
     pub fn without(&self, target: &Target, input: &Input) -> Vec<Target> {
-        if target.kind == "GatewayClass" {
+        if target.kind == Kind::GatewayClass {
             let gateways = input.snapshot.objects.gateways.iter();
             let gateways =
                 gateways.filter(|(_, it)| ObjectKey::new("", &it.spec.gateway_class_name) == target.key);
-            return gateways.flat_map(|(key, _)| self.without(&Target::new("Gateway", key), input)).collect();
+            return gateways
+                .flat_map(|(key, _)| self.without(&Target::new(Kind::Gateway, key), input))
+                .collect();
         }
         if self.objects.contains(&target.whole()) {
             return vec![target.whole()];

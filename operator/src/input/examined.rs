@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use postern_translate::api::{GROUP, GatewayClassSpec, Kind, OWN_GROUP, X_GROUP};
+use postern_translate::api::{GROUP, OWN_GROUP, X_GROUP};
+use postern_translate::kinds::Kind;
 use postern_translate::nearest::nearest;
 
 use super::Input;
@@ -50,13 +51,13 @@ impl Unexamined {
 pub fn unexamined(input: &Input, needs: Needs, namespace: Option<&str>) -> Option<Unexamined> {
     let (objects, statuses) = (&input.snapshot.objects, &input.translation.statuses);
     let names = objects.names();
-    let routing = names.iter().filter(|(info, _)| [GROUP, X_GROUP, OWN_GROUP].contains(&info.group));
+    let routing = names.iter().filter(|(kind, _)| [GROUP, X_GROUP, OWN_GROUP].contains(&kind.group()));
     let present = BTreeSet::from_iter(routing.map(|(_, key)| key.namespace.as_str()));
     let others = objects.gateways.iter().filter(|(key, _)| !statuses.gateways.contains_key(*key));
     let others = Vec::from_iter(others.map(|(key, it)| (&key.namespace, &it.spec.gateway_class_name)));
     let mut examined = BTreeSet::from_iter(statuses.gateways.keys().map(|key| key.namespace.as_str()));
     if needs != Needs::Gateways {
-        let attached = statuses.conditions().filter(|of| of.kind != GatewayClassSpec::KIND);
+        let attached = statuses.conditions().filter(|of| of.kind != Kind::GatewayClass);
         examined.extend(attached.map(|of| of.namespace));
         examined.extend(
             statuses

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use postern_translate::api::{GROUP, OWN_GROUP, X_GROUP};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{Ignored, Loaded, ManifestError, Origin, Skip, Skipped};
 use postern_translate::unread::Effect;
 use postern_translate::{Note, Notes};
@@ -20,7 +21,7 @@ pub fn unknown_scope(place: &Origin) -> String {
 /// Returns a warning if stand-ins are among the objects.
 pub fn refusals(loaded: &Loaded) -> Option<Notice> {
     let mut closing = loaded.rejections.iter().filter(|rejection| {
-        matches!(&rejection.effect, Effect::StandIn(kind, it) if loaded.objects.get(kind, &it.key()).as_ref() == Some(it))
+        matches!(&rejection.effect, Effect::StandIn(it) if loaded.objects.get(it.kind(), &it.key()).as_ref() == Some(it))
     });
     let (first, more) = (&closing.next()?.place, closing.count());
     let more = if more == 0 { String::new() } else { format!(" and {more} more") };
@@ -56,7 +57,7 @@ pub fn without_effects(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
     // These change what a Gateway does with other controllers, so a summary must not hide them.
     let is_routing = |it: &&Ignored| {
         let group = it.api_version.split('/').next().unwrap_or_default();
-        it.kind == "Ingress" || [GROUP, X_GROUP, OWN_GROUP].contains(&group)
+        it.kind == Kind::Ingress || [GROUP, X_GROUP, OWN_GROUP].contains(&group)
     };
     let (routing, others): (Vec<_>, Vec<_>) = loaded.ignored.iter().partition(is_routing);
     warnings.extend(routing.iter().map(|it| match (it.api_version.as_str(), it.kind.as_str()) {

@@ -26,6 +26,7 @@ use std::collections::BTreeSet;
 use postern_explain::Clusters;
 pub use postern_explain::Input;
 use postern_explain::gaps::{Gap, Reach};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Loaded, ManifestError, Placed, Skip, Source};
 use postern_translate::snapshot::{Claim, Observed, Settings, Snapshot};
 use postern_translate::unread::Effect;
@@ -87,7 +88,8 @@ pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result
 
 fn add_secrets(from: &Loaded, to: &mut Loaded) {
     for (key, secret) in &from.objects.secrets {
-        if !to.objects.secrets.contains_key(key) && !to.objects.invalid.contains_key(&("Secret", key.clone()))
+        if !to.objects.secrets.contains_key(key)
+            && !to.objects.invalid.contains_key(&(Kind::Secret, key.clone()))
         {
             to.objects.secrets.insert(key.clone(), secret.clone());
         }
@@ -235,11 +237,11 @@ pub fn translate_with(
     snapshot.settings.predicts_cluster = true;
     lines.extend(served.apply(&mut snapshot.settings, &mut snapshot.objects).warnings);
     if !generated.is_empty() {
-        let secrets = live::annotations::add_secrets(&mut snapshot, &|key| generated.has("Secret", key));
-        assumed.extend(secrets.into_iter().map(|key| ("Secret", key)));
+        let secrets = live::annotations::add_secrets(&mut snapshot, &|key| generated.has(Kind::Secret, key));
+        assumed.extend(secrets.into_iter().map(|key| (Kind::Secret, key)));
     }
     let mut unasked = assumed.clone();
-    unasked.retain(|(kind, _)| *kind != "Secret" || !options.assume_secrets || options.show_ignored);
+    unasked.retain(|(kind, _)| *kind != Kind::Secret || !options.assume_secrets || options.show_ignored);
     lines.extend(assumed::warnings(&unasked, options.show_ignored).iter().map(Notice::warning));
     let step = format!("translating {} objects", origins.len());
     let translation = progress::during(&step, || ingresses::translate_with(translator, &mut snapshot));

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use postern_config::ObjectKey;
 use postern_explain::GatewayError;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 
 use super::Input;
 use super::folder::{Forgotten, forgotten_file};
@@ -108,20 +108,20 @@ impl FromStr for Selector {
 
 impl Selector {
     /// Returns whether it names an object.
-    pub fn matches(&self, info: &KindInfo, key: &ObjectKey) -> bool {
+    pub fn matches(&self, kind: Kind, key: &ObjectKey) -> bool {
         match &self.0[..] {
-            [word] => *word == key.name || is_kind(word, info),
-            [first, name] => *name == key.name && (*first == key.namespace || is_kind(first, info)),
-            [kind, namespace, name] => {
-                is_kind(kind, info) && (namespace, name) == (&key.namespace, &key.name)
+            [word] => *word == key.name || is_kind(word, kind),
+            [first, name] => *name == key.name && (*first == key.namespace || is_kind(first, kind)),
+            [word, namespace, name] => {
+                is_kind(word, kind) && (namespace, name) == (&key.namespace, &key.name)
             }
             _ => false,
         }
     }
 
     /// Returns whether it is nothing but the name of this kind.
-    pub fn is_kind(&self, info: &KindInfo) -> bool {
-        matches!(&self.0[..], [word] if is_kind(word, info))
+    pub fn is_kind(&self, kind: Kind) -> bool {
+        matches!(&self.0[..], [word] if is_kind(word, kind))
     }
 
     /// Returns it followed by a slash and another one.
@@ -136,6 +136,6 @@ impl fmt::Display for Selector {
     }
 }
 
-fn is_kind(word: &str, info: &KindInfo) -> bool {
-    word.eq_ignore_ascii_case(info.kind) || word.eq_ignore_ascii_case(&info.plural())
+fn is_kind(word: &str, kind: Kind) -> bool {
+    word.eq_ignore_ascii_case(kind.as_str()) || word.eq_ignore_ascii_case(&kind.plural())
 }

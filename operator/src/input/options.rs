@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{Variables, is_variable_name};
 
 use super::ingresses::IngressOptions;
@@ -54,7 +55,7 @@ pub struct Options {
     pub chart: Vec<(String, PathBuf)>,
     /// Assume that the cluster has this Service, Secret or ConfigMap. NAMESPACE and NAME can be `*`. Can be repeated
     #[arg(long, value_name = "KIND/NAMESPACE/NAME", value_parser = assumption, help_heading = HEADING)]
-    pub assume: Vec<(&'static str, ObjectKey)>,
+    pub assume: Vec<ObjectRef>,
     /// List everything that was ignored, instead of summarizing it
     #[arg(long, help_heading = HEADING)]
     pub show_ignored: bool,
@@ -126,11 +127,13 @@ fn chart(text: &str) -> Result<(String, PathBuf), &'static str> {
     Path::new(path).exists().then(|| (name.into(), path.into())).ok_or("there is no such folder or file")
 }
 
-fn assumption(text: &str) -> Result<(&'static str, ObjectKey), &'static str> {
+fn assumption(text: &str) -> Result<ObjectRef, &'static str> {
     let [kind, namespace, name] = Vec::from_iter(text.split('/'))[..] else {
         return Err("use KIND/NAMESPACE/NAME");
     };
-    let kind = ["ConfigMap", "Secret", "Service"].into_iter().find(|known| known.eq_ignore_ascii_case(kind));
+    let kind = [Kind::ConfigMap, Kind::Secret, Kind::Service]
+        .into_iter()
+        .find(|known| known.as_str().eq_ignore_ascii_case(kind));
     Ok((kind.ok_or("KIND is ConfigMap, Secret or Service")?, ObjectKey::new(namespace, name)))
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 use postern_convert::json::text;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::Loaded;
 use postern_translate::snapshot::Observed;
 use serde_json::Value;
@@ -18,7 +18,9 @@ const REASONS: [&str; 3] = ["IncompatibleFilters", "UnsupportedProtocol", "Unsup
 /// Returns the kind, the name and the message of each refusal, once the `converted` objects have joined the others.
 pub fn after(mut objects: ObjectSet, converted: &[&Value]) -> BTreeSet<(String, ObjectKey, String)> {
     for value in converted {
-        stand_ins::insert(&mut objects, text(&value["kind"]), value);
+        Kind::find(text(&value["kind"]))
+            .into_iter()
+            .for_each(|kind| stand_ins::insert(&mut objects, kind, value));
     }
     let loaded = Loaded { objects, ..Loaded::default() };
     let translation = postern_translate::translate(&super::snapshot(loaded, Observed::Assumed));
@@ -30,7 +32,7 @@ pub fn after(mut objects: ObjectSet, converted: &[&Value]) -> BTreeSet<(String, 
             .filter(|condition| is_unhealthy(condition) && REASONS.contains(&condition.reason.as_str()));
         let key = ObjectKey::new(object.namespace, object.name);
         refusals.extend(
-            refusing.map(|condition| (object.kind.to_owned(), key.clone(), condition.message.clone())),
+            refusing.map(|condition| (object.kind.to_string(), key.clone(), condition.message.clone())),
         );
     }
     refusals

@@ -36,7 +36,7 @@ pub struct Files {
 
 /// What a path of the command line stands for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Kind {
+pub enum ArgumentKind {
     /// One file or stream.
     File,
     /// The files below a folder.
@@ -51,7 +51,7 @@ pub struct Argument {
     /// The path.
     pub path: PathBuf,
     /// What it stands for.
-    pub kind: Kind,
+    pub kind: ArgumentKind,
     /// Whether it is read only once: standard input, another stream, or a revision.
     pub is_stream: bool,
     /// The file itself, or all manifests below a folder in the order of their names.
@@ -116,7 +116,7 @@ impl Files {
             };
             Ok(Argument {
                 path: path.clone(),
-                kind: if is_file { Kind::File } else { Kind::Folder },
+                kind: if is_file { ArgumentKind::File } else { ArgumentKind::Folder },
                 is_stream,
                 files,
             })
@@ -129,7 +129,7 @@ impl Files {
                 }
                 built => built?,
             }];
-            Ok(Argument { path: path.clone(), kind: Kind::Built, is_stream: false, files })
+            Ok(Argument { path: path.clone(), kind: ArgumentKind::Built, is_stream: false, files })
         };
         let mut total = Total::new(&self.options);
         let counted = |argument: Result<Argument, Failure>| {

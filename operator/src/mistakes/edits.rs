@@ -1,7 +1,7 @@
 //! The mistakes: those of people and tools in a text, and the differences of a newer CRD in an object.
 
 use postern_translate::api::OWN_GROUP;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use serde_json::{Value, json};
 
 /// A file that even root cannot read as text.
@@ -113,10 +113,10 @@ fn other_case(word: &str) -> String {
 
 /// Returns an object with a new field in each mapping, a new value of each enumeration, and for our own kinds a new type or no
 /// value in each field.
-pub(super) fn of_newer_crd(kind: &KindInfo, object: &Value) -> Vec<(String, Value)> {
+pub(super) fn of_newer_crd(kind: Kind, object: &Value) -> Vec<(String, Value)> {
     let (mut all, mut open) = (Vec::new(), vec!["/spec".to_owned()]);
     while let Some(pointer) = open.pop() {
-        let mut values = if kind.group == OWN_GROUP { vec![json!([[7]]), Value::Null] } else { Vec::new() };
+        let mut values = if kind.group() == OWN_GROUP { vec![json!([[7]]), Value::Null] } else { Vec::new() };
         match object.pointer(&pointer).expect("it was found there") {
             Value::Object(fields) => {
                 open.extend(fields.keys().map(|name| format!("{pointer}/{}", name.replace('/', "~1"))));

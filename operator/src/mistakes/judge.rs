@@ -9,7 +9,7 @@ use postern_compare::{self as compare, Connections};
 use postern_config::{BackendKind, Config, RouteName, RouteRule, TrafficField, inherit};
 use postern_explain::describe::shields::{Shield, ShieldTables, Shields};
 use postern_explain::diff;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::Loaded;
 use postern_translate::{Plan, Translator};
 
@@ -60,7 +60,7 @@ impl Served {
         self.0
             .origins
             .keys()
-            .filter(|name| name.0 == "Secret")
+            .filter(|name| name.0 == Kind::Secret)
             .all(|name| changed.0.origins.contains_key(name))
     }
 

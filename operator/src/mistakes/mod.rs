@@ -15,7 +15,6 @@ mod server;
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_support::folder::Folder;
-use postern_translate::kinds::KindInfo;
 use postern_translate::unread;
 
 use self::edits::{Edit, Random};
@@ -174,12 +173,14 @@ impl<'s> Site<'s> {
     fn try_in_cluster(&self, mut is_chosen: impl FnMut() -> bool, report: &mut Report) {
         let Server { loaded, served: original, .. } = &self.with;
         for ((kind, key), _) in loaded.origins.iter().filter(|(_, origin)| origin.source.ends_with(FILE)) {
-            let Some(info) = KindInfo::find(kind).filter(|info| info.has_crd()) else { continue };
-            let stored = serde_json::to_value(loaded.objects.get(kind, key)).expect("plain data");
-            for (what, value) in edits::of_newer_crd(info, &stored).into_iter().filter(|_| is_chosen()) {
-                let (mut loaded, read) = (loaded.clone(), unread::read_stored(info, value));
+            if !kind.has_crd() {
+                continue;
+            }
+            let stored = serde_json::to_value(loaded.objects.get(*kind, key)).expect("plain data");
+            for (what, value) in edits::of_newer_crd(*kind, &stored).into_iter().filter(|_| is_chosen()) {
+                let (mut loaded, read) = (loaded.clone(), unread::read_stored(*kind, value));
                 let is_understood = read.is_ok();
-                loaded.objects.remove(kind, key);
+                loaded.objects.remove(*kind, key);
                 read.map_or_else(|failure| failure.stand_in, Some)
                     .map(|object| loaded.objects.insert(object));
                 let served =

@@ -8,6 +8,7 @@ use k8s_openapi::api::core::v1::Secret;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 use postern_translate::api::{Listener, SecretObjectReference};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
 use rcgen::{CertificateParams, KeyPair};
 
@@ -96,7 +97,7 @@ pub(super) fn missing_secrets(
 }
 
 /// Returns the hostnames of the routes that name a listener, unless it has an exact hostname itself.
-fn hosts_of_routes(snapshot: &Snapshot, kind: &str, parent: &ObjectKey, listener: &Listener) -> Vec<String> {
+fn hosts_of_routes(snapshot: &Snapshot, kind: Kind, parent: &ObjectKey, listener: &Listener) -> Vec<String> {
     let hostname = listener.hostname.as_deref().filter(|name| !name.is_empty()).unwrap_or("*");
     let Some(suffix) = hostname.strip_prefix('*') else { return Vec::new() };
     let routes = snapshot.objects.routes().filter(|route| {
@@ -113,22 +114,22 @@ fn hosts_of_routes(snapshot: &Snapshot, kind: &str, parent: &ObjectKey, listener
 }
 
 /// Returns the listeners of our Gateways and of their ListenerSets, each with the kind and name of its object.
-fn listeners(snapshot: &Snapshot) -> impl Iterator<Item = (&'static str, &ObjectKey, &Listener)> {
+fn listeners(snapshot: &Snapshot) -> impl Iterator<Item = (Kind, &ObjectKey, &Listener)> {
     let objects = &snapshot.objects;
     let gateways = objects.gateways.iter().filter(|(_, gateway)| snapshot.claims(gateway));
-    let gateways = gateways.map(|(key, gateway)| ("Gateway", key, &gateway.spec.listeners));
+    let gateways = gateways.map(|(key, gateway)| (Kind::Gateway, key, &gateway.spec.listeners));
     let sets = objects.listener_sets.iter().filter(|(key, set)| {
         let gateway = set.spec.parent_ref.gateway(&key.namespace);
         gateway.and_then(|gateway| objects.gateways.get(&gateway)).is_some_and(|it| snapshot.claims(it))
     });
-    let sets = sets.map(|(key, set)| ("ListenerSet", key, &set.spec.listeners));
+    let sets = sets.map(|(key, set)| (Kind::ListenerSet, key, &set.spec.listeners));
     gateways
         .chain(sets)
         .flat_map(|(kind, key, listeners)| listeners.iter().map(move |listener| (kind, key, listener)))
 }
 
 fn secret_key(namespace: &str, reference: &SecretObjectReference) -> Option<ObjectKey> {
-    let is_secret = reference.group.is_empty() && reference.kind == "Secret";
+    let is_secret = reference.group.is_empty() && reference.kind == Kind::Secret;
     let namespace = reference.namespace.as_deref().unwrap_or(namespace);
     is_secret.then(|| ObjectKey::new(namespace, &*reference.name))
 }

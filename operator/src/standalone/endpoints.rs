@@ -12,7 +12,7 @@ use postern_config::{BackendKind, ObjectKey, SharedMap};
 use postern_explain::authority;
 use postern_translate::Plan;
 use postern_translate::api::{PolicyTargetReference, XBackendProtocol};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::snapshot::CONTROLLER_NAME;
 use postern_translate::workload::pod_selector_name;
 
@@ -155,7 +155,7 @@ impl ServiceEndpoints {
         }
         let (namespace, name) = self.service.parts();
         let remaining = |target: &PolicyTargetReference| match target.section() {
-            section if target.service() == Some((self.kind.as_str(), name)) => {
+            section if target.service() == Some((self.kind.into(), name)) => {
                 let kept = others.iter().filter(|port| section.is_none_or(|section| section == *port));
                 let of_port = |port: &String| PolicyTargetReference {
                     section_name: Some(port.clone()),
@@ -163,7 +163,9 @@ impl ServiceEndpoints {
                 };
                 kept.map(of_port).collect()
             }
-            _ if target.kind == "XBackend" && of_pods.as_ref().is_some_and(|key| key.name == target.name) => {
+            _ if target.kind == Kind::XBackend
+                && of_pods.as_ref().is_some_and(|key| key.name == target.name) =>
+            {
                 Vec::new()
             }
             _ => vec![target.clone()],

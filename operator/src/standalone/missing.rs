@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::{BackendKind, ObjectKey, SharedMap};
 use postern_explain::describe::{first_few, service_of};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{Plan, Referred};
 
@@ -34,7 +35,7 @@ pub fn unused_secrets(snapshot: &Snapshot, mut given: Vec<ObjectKey>) -> Option<
         return None;
     }
     let used = Referred::new(&snapshot.settings).refresh(&snapshot.objects);
-    given.retain(|key| !used.contains(&("Secret", key.clone())));
+    given.retain(|key| !used.contains(&(Kind::Secret, key.clone())));
     let names = Vec::from_iter(given.iter().map(ToString::to_string));
     (!names.is_empty()).then(|| {
         warning(
@@ -49,10 +50,10 @@ pub fn unused_address_sources(snapshot: &Snapshot) -> Option<Notice> {
     let objects = &snapshot.objects;
     let mut used = BTreeSet::new();
     for key in objects.gateways.keys() {
-        let gateway = objects.relations("Gateway", key);
+        let gateway = objects.relations(Kind::Gateway, key);
         let of_class = gateway.parents.iter().flat_map(|it| objects.relations(it.kind, &it.key).references);
         let all = of_class.chain(gateway.references);
-        used.extend(all.filter(|it| it.kind == "PosternParameters").map(|it| it.key));
+        used.extend(all.filter(|it| it.kind == Kind::Parameters).map(|it| it.key));
     }
     let unused = objects
         .parameters

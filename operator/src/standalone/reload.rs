@@ -11,7 +11,7 @@ use postern_dataplane::{Applied, BoundPorts};
 use postern_explain::describe::shields;
 use postern_explain::lint::UnusedServices;
 use postern_translate::api::GatewayStatusAddress;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::Loaded;
 use postern_translate::snapshot::{CONTROLLER_NAME, Observed, ObservedGateway, Snapshot};
 use postern_translate::{LastGood, Plan, Statuses, Translation, Translator};
@@ -274,7 +274,7 @@ impl Reloader {
         lines.extend(self.ingresses.follow(&loaded));
         // Only the Secrets of `--secret` have no place in a file.
         let mut given = Vec::from_iter(loaded.objects.secrets.keys().cloned());
-        given.retain(|key| !loaded.origins.contains_key(&("Secret", key.clone())));
+        given.retain(|key| !loaded.origins.contains_key(&(Kind::Secret, key.clone())));
         lines.extend(input::messages::refusals(&loaded));
         let mut snapshot = input::snapshot(loaded, self.observed.clone());
         snapshot.settings.all_parameters = self.all_parameters;

@@ -7,7 +7,7 @@ use postern_config::ObjectKey;
 use postern_controller::conditions::WAITING;
 use postern_controller::{last_programmed_generation, listener_sets};
 use postern_translate::api::{Condition, Gateway, GatewayStatusAddress};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::{Observed, ObservedGateway, Snapshot};
 use postern_translate::{Part, SHADOWED, Statuses};
 
@@ -20,11 +20,11 @@ const OBSERVED: [&str; 5] = ["AddressesAssigned", "Programmed", "SupportedVersio
 
 /// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Those that the command has
 /// `supplied` count as served.
-pub fn observed(objects: &ObjectSet, supplied: &[(&str, ObjectKey)]) -> Observed {
+pub fn observed(objects: &ObjectSet, supplied: &[ObjectRef]) -> Observed {
     let sets = listener_sets(objects, |set| last_programmed_generation(&set.status.as_ref()?.conditions));
     let observe = |(key, gateway): (&ObjectKey, &Arc<Gateway>)| {
         let mut status = gateway.status.clone().unwrap_or_default();
-        let is_supplied = supplied.contains(&("Gateway", key.clone()));
+        let is_supplied = supplied.contains(&(Kind::Gateway, key.clone()));
         status.addresses.extend(is_supplied.then(|| GatewayStatusAddress::ip("127.0.0.1")));
         let observed = ObservedGateway {
             has_workload: !status.addresses.is_empty(),

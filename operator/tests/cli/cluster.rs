@@ -10,7 +10,7 @@ use axum::body::Bytes;
 use axum::http::{StatusCode, Uri};
 use axum::response::{IntoResponse, Response};
 use axum::{Json, Router};
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
@@ -125,15 +125,15 @@ impl State {
     fn discover(&self, api_version: &str) -> Response {
         let has_gateways =
             self.objects.iter().any(|it| it["metadata"]["name"] == "gateways.gateway.networking.k8s.io");
-        let of_table = KINDS.iter().flat_map(|info| {
-            let is_installed = has_gateways || !info.group.starts_with("gateway.");
-            let group = if info.group.is_empty() { String::new() } else { format!("{}/", info.group) };
+        let of_table = Kind::all().flat_map(|kind| {
+            let is_installed = has_gateways || !kind.group().starts_with("gateway.");
+            let group = if kind.group().is_empty() { String::new() } else { format!("{}/", kind.group()) };
             // A kind with objects is served in their version alone, as with the CRDs of an older bundle.
-            let object = self.objects.iter().find(|it| it["kind"] == info.kind);
+            let object = self.objects.iter().find(|it| it["kind"] == kind);
             let only = object.and_then(|it| it["apiVersion"].as_str()?.rsplit('/').next());
             let versions =
-                info.versions.iter().filter(move |it| is_installed && only.is_none_or(|only| only == **it));
-            versions.map(move |version| (format!("{group}{version}"), info.kind))
+                kind.versions().iter().filter(move |it| is_installed && only.is_none_or(|only| only == **it));
+            versions.map(move |version| (format!("{group}{version}"), kind.as_str()))
         });
         let others = OTHER_KINDS
             .into_iter()

@@ -2,7 +2,7 @@
 //! routes.
 
 use divan::Bencher;
-use postern_translate::kinds::AnyObject;
+use postern_translate::kinds::{AnyObject, Kind};
 use postern_translate::snapshot::{Claim, Snapshot};
 use postern_translate::{Translator, translate};
 use serde_json::{Value, json};
@@ -65,8 +65,8 @@ fn changes(bencher: Bencher<'_, '_>, mut snapshot: Snapshot, change: impl Fn(usi
 fn add(snapshot: &mut Snapshot, value: &Value) {
     let group =
         value["apiVersion"].as_str().and_then(|text| text.split_once('/')).map_or("", |(group, _)| group);
-    let object = AnyObject::parse(group, value["kind"].as_str().unwrap_or_default(), value);
-    snapshot.objects.insert(object.expect("a known kind").expect("a valid object"));
+    let object = AnyObject::parse(value["kind"].as_str().and_then(Kind::find).expect("a known kind"), value);
+    snapshot.objects.insert(object.expect("a valid object"));
 }
 
 fn snapshot(routes: usize, listeners: usize) -> Snapshot {

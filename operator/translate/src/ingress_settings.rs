@@ -7,8 +7,8 @@ use std::sync::Arc;
 
 use k8s_openapi::api::networking::v1::{IngressClassParametersReference, IngressClassSpec};
 use postern_api::ingress::{CONTROLLER, IS_DEFAULT, NGINX_CLASS, NGINX_CONTROLLER, SELECTED_BY, controller};
-use postern_api::kinds::Objects;
-use postern_api::types::{GROUP, GatewaySpec, IngressClass, Kind};
+use postern_api::kinds::{Kind, Objects};
+use postern_api::types::{GROUP, IngressClass};
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::allows_other_namespaces;
 
@@ -225,7 +225,7 @@ impl Annotations {
 fn served_by(gateway: &ObjectKey) -> IngressClassSpec {
     let parameters = IngressClassParametersReference {
         api_group: Some(GROUP.into()),
-        kind: GatewaySpec::KIND.into(),
+        kind: Kind::Gateway.into(),
         name: gateway.name.clone(),
         namespace: Some(gateway.namespace.clone()),
         scope: Some("Namespace".into()),

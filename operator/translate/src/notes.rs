@@ -1,12 +1,13 @@
 //! Remarks about objects. One missing Gateway can cause thousands, so they follow changes as statuses do.
 
+use crate::kinds::Kind;
 use postern_config::{ObjectKey, SharedMap};
 
 /// A remark about an object that no status of ours can carry, for example a parentRef to a Gateway that does not exist.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Note {
     /// The kind of the object, as in `kind:`.
-    pub kind: &'static str,
+    pub kind: Kind,
     /// The object; cluster-scoped ones have an empty namespace.
     pub object: ObjectKey,
     /// The fact, then what to do.

@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use postern_api::types::{Kind, XBackendSpec};
-
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Settings;
 
@@ -17,7 +16,7 @@ pub fn minor_version(release: &str) -> Option<u32> {
 }
 
 /// Returns why the CRDs of a cluster, by their kinds, are not all of a release that we know.
-pub(crate) fn refusal(crds: &BTreeMap<&'static str, String>) -> Option<Refusal> {
+pub(crate) fn refusal(crds: &BTreeMap<Kind, String>) -> Option<Refusal> {
     let is_known = |release: &str| minor_version(release).is_some_and(|minor| KNOWN.contains(&minor));
     let known = format!("v1.{} to v1.{}", KNOWN.start(), KNOWN.end());
     let message = match crds.iter().find(|(_, release)| !is_known(release)) {
@@ -43,7 +42,7 @@ pub(crate) fn refusal(crds: &BTreeMap<&'static str, String>) -> Option<Refusal> 
 /// Returns the release of the cluster's CRD of XBackend if it is older than v1.7, which renamed fields of both the spec and the
 /// status without a new version of the kind.
 pub(crate) fn older_x_backend(settings: &Settings) -> Option<&str> {
-    let release = settings.crds.as_ref()?.get(XBackendSpec::KIND)?;
+    let release = settings.crds.as_ref()?.get(&Kind::XBackend)?;
     minor_version(release).is_some_and(|minor| minor < 7).then_some(release.as_str())
 }
 
@@ -53,16 +52,16 @@ mod tests {
 
     #[test]
     fn supported_version_needs_a_known_release_of_every_crd() {
-        let refusal = |releases: &[(&'static str, &str)]| {
+        let refusal = |releases: &[(Kind, &str)]| {
             let crds = releases.iter().map(|(kind, release)| (*kind, (*release).to_owned())).collect();
             refusal(&crds).map(|refusal| refusal.message).unwrap_or_default()
         };
-        assert_eq!(refusal(&[("Gateway", "v1.3.0"), ("HTTPRoute", "v1.7.1-rc.1")]), "");
+        assert_eq!(refusal(&[(Kind::Gateway, "v1.3.0"), (Kind::HttpRoute, "v1.7.1-rc.1")]), "");
         for unknown in ["v1.2.1", "v1.8.0", "v0.8.1", "v2.0.0", "monthly-2026.01"] {
-            let message = refusal(&[("Gateway", "v1.7.0"), ("HTTPRoute", unknown)]);
+            let message = refusal(&[(Kind::Gateway, "v1.7.0"), (Kind::HttpRoute, unknown)]);
             assert!(message.contains("HTTPRoute") && message.contains(unknown), "{message}");
         }
-        assert!(refusal(&[("Gateway", "")]).contains("has no Gateway API version annotation"));
+        assert!(refusal(&[(Kind::Gateway, "")]).contains("has no Gateway API version annotation"));
         assert!(refusal(&[]).contains("cannot be read"));
     }
 }

@@ -5,6 +5,7 @@
 use std::fmt;
 use std::sync::Arc;
 
+use crate::kinds::Kind;
 use postern_config::{ObjectKey, SharedMap};
 
 /// Defines an enum together with the list of its variants, so that a test which goes through the list cannot miss one.
@@ -115,7 +116,7 @@ impl fmt::Display for Risk {
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ObjectRisk {
     /// The kind of the object, as in `kind:`.
-    pub kind: &'static str,
+    pub kind: Kind,
     /// The object. It is one that a user wrote, and never one that an Ingress is converted into.
     pub object: ObjectKey,
     /// The Gateway.
@@ -135,7 +136,7 @@ impl Risks {
     }
 
     /// Returns the risks of one object.
-    pub(crate) fn of(&self, kind: &'static str, object: &ObjectKey) -> Vec<&ObjectRisk> {
+    pub(crate) fn of(&self, kind: Kind, object: &ObjectKey) -> Vec<&ObjectRisk> {
         let start = ObjectRisk {
             kind,
             object: object.clone(),

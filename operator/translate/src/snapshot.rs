@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
 use std::sync::Arc;
 
-use postern_api::kinds::{self, KindInfo, ObjectSet};
+use postern_api::kinds::{self, Kind, ObjectRef, ObjectSet};
 use postern_api::types::{Gateway, GatewayClassSpec, GatewayStatusAddress};
 use postern_config::{ObjectKey, Port, ResourceKey, RouteName, SharedMap};
 use postern_convert::ingress_nginx::Capabilities;
@@ -27,7 +27,7 @@ pub struct Snapshot {
     /// The objects.
     pub objects: ObjectSet,
     /// The kinds of which no object can be here, whatever its author does.
-    pub absent_kinds: BTreeMap<&'static str, Absence>,
+    pub absent_kinds: BTreeMap<Kind, Absence>,
     /// Who we are and what we claim.
     pub settings: Settings,
     /// What the world answered.
@@ -42,7 +42,7 @@ pub struct Snapshot {
 pub type LastContents = SharedMap<(ObjectKey, String), Arc<str>>;
 
 /// The generations of the objects of Postern's own kinds that reach one Gateway, by kind and name.
-pub type PolicyGenerations = SharedMap<(&'static str, ObjectKey), i64>;
+pub type PolicyGenerations = SharedMap<ObjectRef, i64>;
 
 /// Why there is no object of a kind.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -94,11 +94,11 @@ impl Settings {
 
     /// Returns the parts of the cluster in which a kind is read; `None` for the whole cluster.
     pub fn scopes(&self, kind: &str) -> Option<Vec<Scope>> {
-        if let Some(secrets) = self.secrets.as_ref().filter(|_| kind == "Secret") {
+        if let Some(secrets) = self.secrets.as_ref().filter(|_| kind == Kind::Secret) {
             return Some(secrets.iter().filter(|scope| self.watches(&scope.namespace)).cloned().collect());
         }
         // The kinds of workloads are not in the table.
-        let is_namespaced = KindInfo::find(kind).is_none_or(|info| info.scope == kinds::Scope::Namespaced);
+        let is_namespaced = Kind::find(kind).is_none_or(|kind| kind.scope() == kinds::Scope::Namespaced);
         let scopes =
             self.namespaces.iter().map(|namespace| Scope { namespace: namespace.clone(), name: None });
         (is_namespaced && !self.namespaces.is_empty()).then(|| scopes.collect())
@@ -162,7 +162,7 @@ pub struct Settings {
     pub channel: Channel,
     /// The release of the Gateway API that the CRD of each kind is from, such as `v1.7.0`; empty where it names none. `None` without a
     /// cluster.
-    pub crds: Option<BTreeMap<&'static str, String>>,
+    pub crds: Option<BTreeMap<Kind, String>>,
     /// How much of each namespace is served.
     pub quotas: Quotas,
     /// Who gets the requests for a host.

@@ -6,11 +6,12 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::Service;
 use k8s_openapi::api::networking::v1::IngressStatus;
 use postern_api::types::{
-    Condition, GatewayClassSpec, GatewayClassStatus, GatewaySpec, GatewayStatus, Kind, ListenerSetSpec,
-    ListenerSetStatus, ListenerStatus, ParentReference, PolicyStatus, PosternParametersSpec, RouteStatus,
+    Condition, GatewayClassStatus, GatewayStatus, ListenerSetStatus, ListenerStatus, ParentReference,
+    PolicyStatus, PosternParametersSpec, RouteStatus,
 };
 use postern_config::{Config, ObjectKey, RouteKind, RouteName, SharedMap};
 
+use crate::kinds::{Kind, ObjectRef};
 use crate::notes::Notes;
 use crate::parameters::client_trust::ClientTrust;
 use crate::parameters::variables::Variables;
@@ -72,7 +73,7 @@ pub struct Statuses {
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
     /// Of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of those
     /// Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
-    pub descendants: SharedMap<(&'static str, ObjectKey), Arc<PolicyStatus>>,
+    pub descendants: SharedMap<ObjectRef, Arc<PolicyStatus>>,
     /// Of Ingresses. Those that are not ours have no address of ours.
     pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
 }
@@ -127,7 +128,7 @@ impl Warning {
 #[derive(Clone, Copy, Debug)]
 pub struct Conditions<'a> {
     /// The kind of the object, as in `kind:`.
-    pub kind: &'static str,
+    pub kind: Kind,
     /// The namespace of the object; empty for cluster-scoped ones.
     pub namespace: &'a str,
     /// The name of the object.
@@ -153,22 +154,22 @@ impl Statuses {
     /// Returns the conditions of all objects, in the order of kinds and names.
     pub fn conditions(&self) -> impl Iterator<Item = Conditions<'_>> {
         let classes = self.gateway_classes.iter().map(|(name, status)| Conditions {
-            kind: GatewayClassSpec::KIND,
+            kind: Kind::GatewayClass,
             namespace: "",
             name,
             part: Part::Whole,
             conditions: &status.conditions,
         });
         let gateways = self.gateways.iter();
-        let gateways = gateways
-            .flat_map(|(key, it)| with_listeners(GatewaySpec::KIND, key, &it.conditions, &it.listeners));
+        let gateways =
+            gateways.flat_map(|(key, it)| with_listeners(Kind::Gateway, key, &it.conditions, &it.listeners));
         let sets = self.listener_sets.iter();
-        let sets = sets
-            .flat_map(|(key, it)| with_listeners(ListenerSetSpec::KIND, key, &it.conditions, &it.listeners));
+        let sets =
+            sets.flat_map(|(key, it)| with_listeners(Kind::ListenerSet, key, &it.conditions, &it.listeners));
         let routes = RouteKind::ALL.iter().flat_map(|kind| self.routes_of(*kind).map(move |it| (kind, it)));
         let routes = routes.flat_map(|(kind, (key, status))| {
             status.parents.iter().map(|parent| Conditions {
-                kind: kind.as_str(),
+                kind: (*kind).into(),
                 namespace: &key.namespace,
                 name: &key.name,
                 part: Part::Parent(&parent.parent_ref),
@@ -177,7 +178,7 @@ impl Statuses {
         });
         let descendants = self.descendants.iter().flat_map(|((kind, key), status)| {
             status.ancestors.iter().map(|ancestor| Conditions {
-                kind,
+                kind: *kind,
                 namespace: &key.namespace,
                 name: &key.name,
                 part: Part::Parent(&ancestor.ancestor_ref),
@@ -196,7 +197,7 @@ impl Statuses {
 
 /// Returns the conditions of an object and of its listeners.
 fn with_listeners<'a>(
-    kind: &'static str,
+    kind: Kind,
     key: &'a ObjectKey,
     conditions: &'a [Condition],
     listeners: &'a [ListenerStatus],

@@ -4,7 +4,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 use serde::Serialize;
 
-use super::{ObjectSet, OfKinds};
+use super::{Kind, ObjectRef, ObjectSet, OfKinds};
 use crate::types::{DescendantSpec, Object, PolicyStatus, PolicyTargetReference, TargetSelector};
 use crate::{kinds, types};
 
@@ -33,13 +33,13 @@ macro_rules! descendants {
             }
 
             /// The descendants that are different in `newer`, by kind and name.
-            pub fn changed_descendants<'a>(&'a self, newer: &'a Self) -> OfKinds<'a, (&'static str, ObjectKey)> {
-                Box::new(std::iter::empty()$(.chain(self.$field.changed_keys(&newer.$field).map(|key| ($kind, key.clone()))))+)
+            pub fn changed_descendants<'a>(&'a self, newer: &'a Self) -> OfKinds<'a, ObjectRef> {
+                Box::new(std::iter::empty()$(.chain(self.$field.changed_keys(&newer.$field).map(|key| (Kind::$type, key.clone()))))+)
             }
 
             /// The descendant of a kind and name.
-            pub fn descendant(&self, kind: &str, key: &ObjectKey) -> Option<AnyDescendant<'_>> {
-                $(if kind == $kind {
+            pub fn descendant(&self, kind: Kind, key: &ObjectKey) -> Option<AnyDescendant<'_>> {
+                $(if kind == Kind::$type {
                     let (key, descendant) = self.$field.get_key_value(key)?;
                     return Some(AnyDescendant::new(key, descendant, DescendantObject::$type(descendant)));
                 })+
@@ -54,7 +54,7 @@ kinds!(descendants);
 #[derive(Clone, Copy, Debug)]
 pub struct AnyDescendant<'a> {
     /// The kind, as in `kind:`
-    pub kind: &'static str,
+    pub kind: Kind,
     /// Namespace and name.
     pub key: &'a ObjectKey,
     /// The object's metadata.
@@ -89,7 +89,7 @@ impl<'a> AnyDescendant<'a> {
 
 impl AnyDescendant<'_> {
     /// Returns whether it names an object, or selects objects of that kind and namespace by any labels.
-    pub fn may_target(&self, kind: &str, key: &ObjectKey) -> bool {
+    pub fn may_target(&self, kind: Kind, key: &ObjectKey) -> bool {
         self.key.namespace == key.namespace
             && (self.target_refs.iter().any(|target| target.kind == kind && target.name == key.name)
                 || self.target_selectors.iter().any(|selector| selector.kind == kind))

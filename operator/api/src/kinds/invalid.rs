@@ -4,7 +4,7 @@ use std::fmt;
 
 use postern_config::ObjectKey;
 
-use super::ObjectSet;
+use super::{Kind, ObjectSet};
 
 /// Where the error of an invalid object can be found. It is displayed as advice, which ends a message.
 #[derive(Clone, Debug, Eq, PartialEq)]
@@ -46,11 +46,11 @@ impl fmt::Display for Invalid {
 impl ObjectSet {
     /// Returns whether there is no Gateway of this name, not even an invalid one.
     pub fn lacks_gateway(&self, key: &ObjectKey) -> bool {
-        !self.gateways.contains_key(key) && !self.invalid.contains_key(&("Gateway", key.clone()))
+        !self.gateways.contains_key(key) && !self.invalid.contains_key(&(Kind::Gateway, key.clone()))
     }
 
     /// Returns why the set does not have an object, as the predicate of a sentence: that it is invalid, or else `otherwise`.
-    pub fn why_missing(&self, kind: &'static str, key: &ObjectKey, otherwise: &str) -> String {
+    pub fn why_missing(&self, kind: Kind, key: &ObjectKey, otherwise: &str) -> String {
         match self.invalid.get(&(kind, key.clone())) {
             None => otherwise.into(),
             Some(why @ (Invalid::OverBudget(_) | Invalid::OverShare)) => format!("exceeds a quota: {why}"),

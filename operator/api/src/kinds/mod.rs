@@ -3,6 +3,7 @@
 mod descendant;
 mod foreign;
 mod invalid;
+mod kind;
 mod origin;
 mod specs;
 mod table;
@@ -14,15 +15,16 @@ pub use descendant::{AnyDescendant, DescendantObject};
 pub use foreign::{Foreign, ForeignObjects};
 pub use invalid::Invalid;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+pub use kind::{Kind, Role, Scope};
 pub use origin::Origin;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
-use crate::types::{
-    CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, Object, ParentReference,
-    ProtocolType, RouteSpec, RouteStatus, X_GROUP,
-};
+use crate::types::{Object, ParentReference, ProtocolType, RouteSpec, RouteStatus};
 use crate::{kinds, plain, types};
+
+/// An object by kind, namespace and name; cluster-scoped objects have an empty namespace.
+pub type ObjectRef = (Kind, ObjectKey);
 
 /// Objects of one kind by name, in order.
 pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;
@@ -42,7 +44,7 @@ macro_rules! objects {
             $($(#[doc = concat!("Every `", $kind, "`")] pub $field: Objects<types::$type>,)+)+
             /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set has a
             /// valid object of that name.
-            pub invalid: SharedMap<(&'static str, ObjectKey), Invalid>,
+            pub invalid: SharedMap<ObjectRef, Invalid>,
             /// The objects that may configure another implementation.
             pub foreign: ForeignObjects,
         }
@@ -53,21 +55,6 @@ macro_rules! objects {
         pub enum AnyObject {
             $($(#[doc = concat!("A `", $kind, "`")] $type(Arc<types::$type>),)+)+
         }
-
-        /// What a kind is for.
-        #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-        pub enum Role {
-            $(#[doc = concat!("`", stringify!($role), "` in the table of kinds")] $role,)+
-        }
-
-        /// Everything in an [`ObjectSet`].
-        pub const KINDS: &[KindInfo] = &[$($(KindInfo {
-            group: $group,
-            kind: $kind,
-            versions: &[$($version),+],
-            role: Role::$role,
-            scope: Scope::$scope,
-        },)+)+];
 
         impl ObjectSet {
             /// Adds an object. Returns whether it replaced one of the same kind and name.
@@ -96,39 +83,33 @@ macro_rules! objects {
             }
 
             /// The names of all objects, by kind.
-            pub fn names(&self) -> Vec<(&'static KindInfo, ObjectKey)> {
+            pub fn names(&self) -> Vec<ObjectRef> {
                 let mut names = Vec::new();
-                let mut kinds = KINDS.iter();
-                $($(names.extend(kinds.next().into_iter().flat_map(|info| {
-                    self.$field.keys().map(move |key| (info, key.clone()))
-                }));)+)+
+                $($(names.extend(self.$field.keys().map(|key| (Kind::$type, key.clone())));)+)+
                 names
             }
 
             /// Returns an object.
-            pub fn get(&self, kind: &str, key: &ObjectKey) -> Option<AnyObject> {
+            pub fn get(&self, kind: Kind, key: &ObjectKey) -> Option<AnyObject> {
                 match kind {
-                    $($($kind => self.$field.get(key).cloned().map(AnyObject::$type),)+)+
-                    _ => None,
+                    $($(Kind::$type => self.$field.get(key).cloned().map(AnyObject::$type),)+)+
                 }
             }
 
             /// Returns the names of the objects of a kind that came, went or changed in a `newer` set, if only in their status.
-            pub fn changed_keys(&self, newer: &Self, kind: &str) -> Vec<ObjectKey> {
+            pub fn changed_keys(&self, newer: &Self, kind: Kind) -> Vec<ObjectKey> {
                 match kind {
-                    $($($kind => self.$field.changed_keys(&newer.$field).cloned().collect(),)+)+
-                    _ => Vec::new(),
+                    $($(Kind::$type => self.$field.changed_keys(&newer.$field).cloned().collect(),)+)+
                 }
             }
 
             /// Takes an object over from another set, or removes it where that set has none.
-            pub fn copy_from(&mut self, other: &Self, kind: &str, key: &ObjectKey) {
+            pub fn copy_from(&mut self, other: &Self, kind: Kind, key: &ObjectKey) {
                 match kind {
-                    $($($kind => match other.$field.get(key) {
+                    $($(Kind::$type => match other.$field.get(key) {
                         Some(object) => drop(self.$field.insert(key.clone(), object.clone())),
                         None => drop(self.$field.remove(key)),
                     },)+)+
-                    _ => {}
                 }
             }
 
@@ -139,33 +120,36 @@ macro_rules! objects {
             }
 
             /// Removes an object.
-            pub fn remove(&mut self, kind: &str, key: &ObjectKey) {
+            pub fn remove(&mut self, kind: Kind, key: &ObjectKey) {
                 match kind {
-                    $($($kind => {
+                    $($(Kind::$type => {
                         self.$field.remove(key);
-                        self.invalid.remove(&($kind, key.clone()));
+                        self.invalid.remove(&(kind, key.clone()));
                     })+)+
-                    _ => {}
                 }
             }
 
             /// Removes all objects of a kind.
-            pub fn clear(&mut self, kind: &str) {
+            pub fn clear(&mut self, kind: Kind) {
                 self.invalid.retain(|(other, _), _| *other != kind);
                 match kind {
-                    $($($kind => self.$field = Objects::default(),)+)+
-                    _ => {}
+                    $($(Kind::$type => self.$field = Objects::default(),)+)+
                 }
             }
         }
 
         impl AnyObject {
-            /// Reads an object that has been found valid. Fails where `value` is not of the kind's shape; `None` for a kind
-            /// that is not in the table.
-            pub fn parse(group: &str, kind: &str, value: &serde_json::Value) -> Option<Result<Self, WrongShape>> {
-                match (group, kind) {
-                    $($(($group, $kind) => Some(parse::<types::$type>(value).map(|it| Self::$type(Arc::new(it)))),)+)+
-                    _ => None,
+            /// Reads an object that has been found valid. Fails where `value` is not of the kind's shape.
+            pub fn parse(kind: Kind, value: &serde_json::Value) -> Result<Self, WrongShape> {
+                match kind {
+                    $($(Kind::$type => parse::<types::$type>(value).map(|it| Self::$type(Arc::new(it))),)+)+
+                }
+            }
+
+            /// Its kind.
+            pub fn kind(&self) -> Kind {
+                match self {
+                    $($(Self::$type(_) => Kind::$type,)+)+
                 }
             }
 
@@ -201,14 +185,13 @@ kinds!(objects);
 impl AnyObject {
     /// Reads an object like [`Self::parse`]. Controllers write the status: if that cannot be parsed, it is removed.
     pub(crate) fn parse_without_bad_status(
-        info: &KindInfo,
+        kind: Kind,
         value: &mut serde_json::Value,
     ) -> Result<Self, WrongShape> {
-        let unknown = || Err(WrongShape { path: "kind".into(), message: "is not supported".into() });
-        match Self::parse(info.group, info.kind, value).unwrap_or_else(unknown) {
+        match Self::parse(kind, value) {
             Err(error) if error.path.starts_with("status") => {
                 value.as_object_mut().and_then(|object| object.remove("status"));
-                Self::parse(info.group, info.kind, value).unwrap_or_else(unknown)
+                Self::parse(kind, value)
             }
             other => other,
         }
@@ -253,7 +236,7 @@ macro_rules! routes {
 
             /// The route of a name.
             pub fn route(&self, name: &RouteName) -> Option<AnyRoute<'_>> {
-                $(if name.kind.as_str() == $kind {
+                $(if name.kind == types::$type::ROUTE_KIND {
                     let (key, route) = self.$field.get_key_value(&name.key)?;
                     return Some(AnyRoute::new(key, route, RouteObject::$type(route)));
                 })+
@@ -311,78 +294,6 @@ impl<'a> AnyRoute<'a> {
     pub fn name(&self) -> RouteName {
         RouteName { key: self.key.clone(), kind: self.kind }
     }
-}
-
-/// A kind of object.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub struct KindInfo {
-    /// The API group; empty is core.
-    pub group: &'static str,
-    /// As in `kind:`
-    pub kind: &'static str,
-    /// The versions that we read, newest first.
-    pub versions: &'static [&'static str],
-    /// What the kind is for.
-    pub role: Role,
-    /// Whether its objects have a namespace.
-    pub scope: Scope,
-}
-
-impl KindInfo {
-    /// Returns the kind of this name.
-    pub fn find(kind: &str) -> Option<&'static Self> {
-        KINDS.iter().find(|info| info.kind == kind)
-    }
-
-    /// Returns whether an operator that may not read the kind can serve everything else as if there were no object of it. What
-    /// refers to one is refused then, and nothing is let through that one would have kept out.
-    ///
-    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and our own. Without a BackendTLSPolicy, its backends would get
-    /// cleartext, and without a ListenerSet or a route, its requests would go to others. AccessPolicy is optional only as long as
-    /// nobody uses it, which the operator tells from the statuses of the targets.
-    pub fn is_optional(&self) -> bool {
-        [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group)
-    }
-
-    /// Returns whether a CustomResourceDefinition brings the kind. The others are built into Kubernetes.
-    pub fn has_crd(&self) -> bool {
-        !["", "discovery.k8s.io", CERTIFICATES_GROUP, INGRESS_GROUP].contains(&self.group)
-    }
-
-    /// Returns the name of the kind's collection, such as `backendtlspolicies`.
-    pub fn plural(&self) -> String {
-        let kind = self.kind.to_lowercase();
-        match kind.strip_suffix('y') {
-            Some(stem) if !stem.ends_with(['a', 'e', 'o']) => format!("{stem}ies"),
-            _ if kind.ends_with("ss") => format!("{kind}es"),
-            _ if kind.ends_with('s') => kind,
-            _ => format!("{kind}s"),
-        }
-    }
-
-    /// Returns whether only those read the kind who serve Ingresses. In files, Ingresses are there to be converted.
-    pub fn is_of_ingresses(&self) -> bool {
-        self.group == INGRESS_GROUP
-    }
-
-    /// Returns whether its objects have a status that we write.
-    pub fn has_status(&self) -> bool {
-        self.role != Role::Support
-    }
-}
-
-/// Returns whether a kind is a route or an Ingress.
-pub fn is_route(kind: &str) -> bool {
-    KindInfo::find(kind).is_some_and(|info| matches!(info.role, Role::Route | Role::Ingress))
-}
-
-/// Where the objects of a kind are.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub enum Scope {
-    /// In no namespace.
-    Cluster,
-    /// Each in a namespace.
-    Namespaced,
 }
 
 /// Returns whether all that a user can change is the same: a spec does not change without the generation.

@@ -1,50 +1,39 @@
-//! Gives the type of each spec its status, and its group and version from the table of kinds.
+//! Gives the type of each spec its kind and its status.
 
-use super::{KINDS, KindInfo};
+use super::Kind;
 use crate::types::{
-    self, GatewayClassStatus, GatewayStatus, Kind, ListenerSetStatus, PolicyStatus, RouteStatus,
+    self, GatewayClassStatus, GatewayStatus, ListenerSetStatus, ObjectSpec, PolicyStatus, RouteStatus,
 };
 
 macro_rules! specs {
-    ($($spec:ident = $kind:literal with $status:ty,)+) => {
-        $(impl Kind for types::$spec {
-            const GROUP: &'static str = row($kind).group;
-            const KIND: &'static str = row($kind).kind;
-            const VERSION: &'static str = row($kind).versions[0];
+    ($($spec:ident = $kind:ident with $status:ty,)+) => {
+        $(impl ObjectSpec for types::$spec {
+            const KIND: Kind = Kind::$kind;
             type Status = $status;
         })+
     };
 }
 
 specs! {
-    GatewayClassSpec = "GatewayClass" with GatewayClassStatus,
-    GatewaySpec = "Gateway" with GatewayStatus,
-    ListenerSetSpec = "ListenerSet" with ListenerSetStatus,
-    GrpcRouteSpec = "GRPCRoute" with RouteStatus,
-    HttpRouteSpec = "HTTPRoute" with RouteStatus,
-    TcpRouteSpec = "TCPRoute" with RouteStatus,
-    TlsRouteSpec = "TLSRoute" with RouteStatus,
-    UdpRouteSpec = "UDPRoute" with RouteStatus,
-    BackendTlsPolicySpec = "BackendTLSPolicy" with PolicyStatus,
-    XBackendSpec = "XBackend" with PolicyStatus,
-    BackendTrafficPolicySpec = "XBackendTrafficPolicy" with PolicyStatus,
-    TelemetryPolicySpec = "XTelemetryPolicy" with PolicyStatus,
-    TrafficPolicySpec = "TrafficPolicy" with PolicyStatus,
-    BackendPolicySpec = "BackendPolicy" with PolicyStatus,
-    OwnFilterSpec = "HTTPFilter" with PolicyStatus,
-    AccessPolicySpec = "AccessPolicy" with PolicyStatus,
-    RateLimitPolicySpec = "RateLimitPolicy" with PolicyStatus,
-    ReferenceGrantSpec = "ReferenceGrant" with (),
+    GatewayClassSpec = GatewayClass with GatewayClassStatus,
+    GatewaySpec = Gateway with GatewayStatus,
+    ListenerSetSpec = ListenerSet with ListenerSetStatus,
+    GrpcRouteSpec = GrpcRoute with RouteStatus,
+    HttpRouteSpec = HttpRoute with RouteStatus,
+    TcpRouteSpec = TcpRoute with RouteStatus,
+    TlsRouteSpec = TlsRoute with RouteStatus,
+    UdpRouteSpec = UdpRoute with RouteStatus,
+    BackendTlsPolicySpec = BackendTlsPolicy with PolicyStatus,
+    XBackendSpec = XBackend with PolicyStatus,
+    BackendTrafficPolicySpec = BackendTrafficPolicy with PolicyStatus,
+    TelemetryPolicySpec = TelemetryPolicy with PolicyStatus,
+    TrafficPolicySpec = TrafficPolicy with PolicyStatus,
+    BackendPolicySpec = BackendPolicy with PolicyStatus,
+    OwnFilterSpec = OwnFilter with PolicyStatus,
+    AccessPolicySpec = AccessPolicy with PolicyStatus,
+    RateLimitPolicySpec = RateLimitPolicy with PolicyStatus,
+    ReferenceGrantSpec = ReferenceGrant with (),
     // Its status belongs to the controller that imports the Service, and is not read.
-    ServiceImportSpec = "ServiceImport" with serde_json::Value,
-    ClusterTrustBundleSpec = "ClusterTrustBundle" with (),
-}
-
-/// Finds a kind at compile time. One that the table lacks fails the build.
-const fn row(kind: &str) -> &'static KindInfo {
-    let mut index = 0;
-    while !KINDS[index].kind.eq_ignore_ascii_case(kind) {
-        index += 1;
-    }
-    &KINDS[index]
+    ServiceImportSpec = ServiceImport with serde_json::Value,
+    ClusterTrustBundleSpec = ClusterTrustBundle with (),
 }

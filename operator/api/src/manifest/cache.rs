@@ -4,22 +4,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, SharedMap};
+use postern_config::SharedMap;
 
 use super::{
     Foreign, Generated, Ignored, Loaded, Loading, MAX_LOADED_VALUES, Origin, Placement, Skip, Skipped,
     Source, Text,
 };
-use crate::kinds::{AnyObject, KindInfo, ObjectSet};
+use crate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 
 /// A valid object with its place.
-pub(super) type Found = (Origin, &'static KindInfo, AnyObject);
+pub(super) type Found = (Origin, Kind, AnyObject);
 
 /// What the objects of a text depend on besides its content: its name, the default namespace, and its placement.
 type Key = (String, String, Placement);
 
 /// The places of objects, by kind and name.
-type Origins = SharedMap<(&'static str, ObjectKey), Origin>;
+type Origins = SharedMap<ObjectRef, Origin>;
 
 /// The objects of the documents that were loaded before.
 #[derive(Default)]
@@ -142,13 +142,13 @@ impl Assembly {
             return None;
         }
         let gone = self.texts.iter().filter(|text| !new.contains(&Arc::as_ptr(text)));
-        for (_, info, object) in gone.flat_map(|text| text.objects()) {
-            self.objects.remove(info.kind, &object.key());
-            self.origins.remove(&(info.kind, object.key()));
+        for (_, kind, object) in gone.flat_map(|text| text.objects()) {
+            self.objects.remove(kind, &object.key());
+            self.origins.remove(&(kind, object.key()));
         }
         let added = texts.iter().filter(|text| !old.contains(&Arc::as_ptr(text)));
-        for (origin, info, object) in added.flat_map(|text| text.objects()) {
-            self.origins.insert((info.kind, object.key()), origin);
+        for (origin, kind, object) in added.flat_map(|text| text.objects()) {
+            self.origins.insert((kind, object.key()), origin);
             if self.objects.insert(object) {
                 return None;
             }
@@ -194,14 +194,14 @@ impl Parsed {
     /// Returns its objects, with their lines in the whole text.
     fn objects(&self) -> impl Iterator<Item = Found> {
         self.parts.iter().flat_map(|part| {
-            part.contribution.objects.iter().map(move |(origin, info, object)| {
-                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, *info, object.clone())
+            part.contribution.objects.iter().map(move |(origin, kind, object)| {
+                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, *kind, object.clone())
             })
         })
     }
 
     fn insert_into(&self, loading: &mut Loading<'_>) {
-        self.objects().for_each(|(origin, info, object)| loading.insert(origin, info, object));
+        self.objects().for_each(|(origin, kind, object)| loading.insert(origin, kind, object));
     }
 
     fn size(&self) -> usize {

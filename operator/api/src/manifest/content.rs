@@ -2,7 +2,7 @@
 
 use super::foreign::ENVOY_GATEWAY;
 use super::tree::{Content, Node};
-use crate::kinds::KINDS;
+use crate::kinds::Kind;
 use crate::types::{GROUP, OWN_GROUP, X_GROUP};
 
 /// The groups whose objects decide what a Gateway does.
@@ -10,12 +10,12 @@ pub(super) const API_GROUPS: [&str; 3] = [GROUP, X_GROUP, OWN_GROUP];
 
 /// Returns whether the kind is one of the Gateway API or of our own, or Ingress.
 pub(super) fn is_routing_kind(kind: &str) -> bool {
-    let mut kinds = KINDS.iter().filter(|info| API_GROUPS.contains(&info.group) || info.is_of_ingresses());
-    kinds.any(|info| info.kind.eq_ignore_ascii_case(kind))
+    Kind::find_ignoring_case(kind)
+        .is_some_and(|kind| API_GROUPS.contains(&kind.group()) || kind.is_of_ingresses())
 }
 
 fn is_known_kind(kind: &str) -> bool {
-    KINDS.iter().any(|info| info.kind.eq_ignore_ascii_case(kind))
+    Kind::find_ignoring_case(kind).is_some()
 }
 
 fn is_api_version(text: &str) -> bool {

@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 use super::object::{finding, label};
 use super::tree::{Content, Node};
 use super::{DEFAULT_NAMESPACE, ManifestError, Origin, Text, ingress};
-use crate::kinds::{self, Foreign, KINDS};
+use crate::kinds::{self, Foreign, Kind};
 
 /// The API group of Envoy Gateway.
 pub const ENVOY_GATEWAY: &str = "gateway.envoyproxy.io";
@@ -21,7 +21,7 @@ pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Fore
     let has_targets = node.field("spec").is_some_and(|spec| TARGET_FIELDS.iter().any(|it| spec.has(it)));
     let is_of_istio = matches!(node.text("kind"), Some("EnvoyFilter" | "WasmPlugin"));
     if !(has_targets || is_of_istio || GROUPS.contains(&group))
-        || KINDS.iter().any(|info| info.group == group)
+        || Kind::all().any(|kind| kind.group() == group)
     {
         return None;
     }
@@ -63,7 +63,7 @@ pub fn read_kind<T: DeserializeOwned>(
     for text in sources.iter().filter(|text| text.placement().treatment.is_loaded()) {
         let source = text.source();
         for mut node in super::objects(source, text.placement()).flatten() {
-            let is_ingress = kind == "Ingress" && ingress::is_ingress(&node);
+            let is_ingress = kind == Kind::Ingress && ingress::is_ingress(&node);
             if !is_ingress && (node.text("apiVersion"), node.text("kind")) != (Some(api_version), Some(kind))
             {
                 continue;

@@ -6,6 +6,7 @@ use postern_config::ObjectKey;
 
 use super::placement::Placement;
 use super::tree::Node;
+use crate::kinds::{Kind, ObjectRef};
 
 /// Annotations with which a controller copies a Secret or a ConfigMap into other namespaces.
 const COPIED: [&str; 4] = [
@@ -30,7 +31,7 @@ const WITHOUT_SERVICES: [&str; 6] =
 #[derive(Clone, Debug, Default)]
 pub struct Generated {
     /// The objects whose names are known, by kind.
-    named: BTreeSet<(&'static str, ObjectKey)>,
+    named: BTreeSet<ObjectRef>,
     /// The namespaces into which a chart or a remote manifest is installed.
     charts: BTreeSet<String>,
     /// Custom resources. Their operators name Services after them.
@@ -47,13 +48,13 @@ impl Generated {
     }
 
     /// Returns whether an object may be generated.
-    pub fn has(&self, kind: &'static str, key: &ObjectKey) -> bool {
+    pub fn has(&self, kind: Kind, key: &ObjectKey) -> bool {
         let namespaces = [key.namespace.as_str(), Self::ANY];
         let mut names = namespaces.iter().flat_map(|namespace| {
             [key.name.as_str(), Self::ANY].map(|name| ObjectKey::new(*namespace, name))
         });
         let is_named = names.any(|name| self.named.contains(&(kind, name)));
-        if is_named || kind != "Service" {
+        if is_named || kind != Kind::Service {
             return is_named;
         }
         let neighbors = self.operated.range(ObjectKey::new(&*key.namespace, "")..);
@@ -63,7 +64,7 @@ impl Generated {
     }
 
     /// Records an object.
-    pub fn add(&mut self, kind: &'static str, key: ObjectKey) {
+    pub fn add(&mut self, kind: Kind, key: ObjectKey) {
         self.named.insert((kind, key));
     }
 
@@ -92,10 +93,10 @@ impl Generated {
         let is_copied = annotations
             .any(|all| COPIED.iter().any(|name| all.text(name).is_some_and(|value| value != "false")));
         let reach = if is_copied || kind.starts_with("Cluster") { Self::ANY } else { namespace };
-        let mut secret = |name: &str| self.add("Secret", ObjectKey::new(reach, name));
+        let mut secret = |name: &str| self.add(Kind::Secret, ObjectKey::new(reach, name));
         match (group, kind) {
             ("", "Secret") if is_copied => secret(name),
-            ("", "ConfigMap") if is_copied => self.add("ConfigMap", ObjectKey::new(reach, name)),
+            ("", "ConfigMap") if is_copied => self.add(Kind::ConfigMap, ObjectKey::new(reach, name)),
             (_, "ClusterExternalSecret") => {
                 let target = text(node, "spec.externalSecretSpec.target.name");
                 secret(target.or(text(node, "spec.externalSecretName")).unwrap_or(name))
@@ -105,7 +106,7 @@ impl Generated {
                 templates.iter().filter_map(|template| template.text("name")).for_each(secret)
             }
             ("notification.toolkit.fluxcd.io", "Receiver") => {
-                self.add("Service", ObjectKey::new(Self::ANY, "webhook-receiver"))
+                self.add(Kind::Service, ObjectKey::new(Self::ANY, "webhook-receiver"))
             }
             (_, "FluxInstance") => self.add_chart(Some(namespace)),
             ("cert-manager.io", "Certificate") => text(node, "spec.secretName").into_iter().for_each(secret),
@@ -115,12 +116,12 @@ impl Generated {
             (_, "ClusterSecret" | "SealedSecret" | "OnePasswordItem") => secret(name),
             (_, "VaultStaticSecret") => text(node, "spec.destination.name").into_iter().for_each(secret),
             (crate::types::GROUP, "Gateway" | "ListenerSet") => self.certificates(node, namespace),
-            ("trust.cert-manager.io", "Bundle") => self.add("ConfigMap", ObjectKey::new(Self::ANY, name)),
+            ("trust.cert-manager.io", "Bundle") => self.add(Kind::ConfigMap, ObjectKey::new(Self::ANY, name)),
             (_, "HelmRelease" | "HelmChart") => {
                 self.add_chart(text(node, "spec.targetNamespace").or(Some(namespace)));
             }
             ("argoproj.io", "Application" | "ApplicationSet") => {
-                self.add("Service", ObjectKey::new(Self::ANY, "argocd-server"));
+                self.add(Kind::Service, ObjectKey::new(Self::ANY, "argocd-server"));
                 let Some(spec) = at(node, "spec.template.spec").or(node.field("spec")) else { return };
                 let mut sources = spec.field("source").into_iter().chain(spec.items("sources"));
                 if sources.any(|source| source.has("chart") || source.has("helm")) {
@@ -142,7 +143,7 @@ impl Generated {
         if node.items("resources").iter().filter_map(Node::as_text).any(is_remote) {
             self.add_chart(namespace);
         }
-        for (kind, field) in [("Secret", "secretGenerator"), ("ConfigMap", "configMapGenerator")] {
+        for (kind, field) in [(Kind::Secret, "secretGenerator"), (Kind::ConfigMap, "configMapGenerator")] {
             for name in node.items(field).iter().filter_map(|it| it.text("name")) {
                 self.add(kind, ObjectKey::new(namespace.unwrap_or(default), name));
             }
@@ -159,7 +160,7 @@ impl Generated {
         let references =
             listeners.iter().filter_map(|it| at(it, "tls.certificateRefs")).flat_map(Node::as_items);
         for name in references.filter_map(|it| it.text("name")) {
-            self.add("Secret", ObjectKey::new(namespace, name));
+            self.add(Kind::Secret, ObjectKey::new(namespace, name));
         }
     }
 }

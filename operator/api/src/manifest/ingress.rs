@@ -5,6 +5,7 @@
 
 use super::schema::metadata::FIELD_NAMES;
 use super::tree::{Finding, Node, push_index, push_key};
+use crate::kinds::Kind;
 use crate::nearest::{closest, is_typo_of};
 
 const VERSION: &str = "networking.k8s.io/v1";
@@ -64,7 +65,7 @@ pub(super) fn check(node: &Node) -> Vec<Finding> {
         );
         return wrong("apiVersion", format!("version {version} of Ingress is not supported"), hint);
     }
-    if kind != "Ingress" {
+    if kind != Kind::Ingress {
         return wrong("kind", format!("no kind {kind} in {version}"), "use kind: Ingress".into());
     }
     let mut found = Vec::new();

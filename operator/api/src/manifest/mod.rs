@@ -32,7 +32,7 @@ pub use generated::Generated;
 use object::Validated;
 pub use object::is_like_path;
 pub use placement::{Placed, Placement, Source, Text, Treatment};
-use postern_config::{ObjectKey, SharedMap};
+use postern_config::SharedMap;
 use rejected::Rejected;
 pub use report::{Duplicate, FieldError, Ignored, ManifestError, Rejection, Skip, Skipped, object_name};
 pub use schema::{openapi, openapi_of_version};
@@ -40,7 +40,7 @@ use tree::{Content, Finding, Node, Position};
 pub use variables::{Variables, has_unset_variable, is_variable_name};
 use yaml::SyntaxError;
 
-use crate::kinds::{AnyObject, Invalid, KINDS, KindInfo, ObjectSet};
+use crate::kinds::{AnyObject, Invalid, Kind, ObjectRef, ObjectSet};
 pub use crate::kinds::{Foreign, Origin};
 use crate::unread::{Effect, scope};
 
@@ -59,7 +59,7 @@ pub struct Loaded {
     /// The valid objects, with defaults.
     pub objects: ObjectSet,
     /// The origin of each object, by kind (`HTTPRoute`) and name.
-    pub origins: SharedMap<(&'static str, ObjectKey), Origin>,
+    pub origins: SharedMap<ObjectRef, Origin>,
     /// The errors in the order of the texts. An object with an error is not in `objects`, but may have a
     /// [stand-in](crate::unread) there.
     pub errors: Vec<ManifestError>,
@@ -206,8 +206,8 @@ impl<'a> Loading<'a> {
             let (name, Rejected { place, is_last, unread }) = (document.name(), document);
             let hides_gateway = name.is_none() && unread.keys.has_any(&["gatewayClassName"]);
             match (&effect, &name) {
-                (Effect::StandIn(kind, object), _) => {
-                    _ = loaded.origins.insert((*kind, object.key()), place.clone())
+                (Effect::StandIn(object), _) => {
+                    _ = loaded.origins.insert((object.kind(), object.key()), place.clone())
                 }
                 // Its kind may be misspelled.
                 (Effect::FailsIngresses, Some(name)) => {
@@ -362,14 +362,14 @@ impl<'a> Loading<'a> {
         let origin = Origin { source: source.into(), line: node.at.line };
         let foreign = foreign::keep(&node, &origin, self.namespace);
         let workload = reads_ingresses.then(|| foreign::keep_nginx(&node, &origin, self.namespace)).flatten();
-        if foreign.is_some() || workload.is_some() || node.text("kind").and_then(KindInfo::find).is_some() {
+        if foreign.is_some() || workload.is_some() || node.text("kind").and_then(Kind::find).is_some() {
             self.size +=
                 node.size() * if node.text("kind").is_some_and(content::is_routing_kind) { 2 } else { 1 };
         }
         self.loaded.foreign.extend(foreign);
         self.loaded.nginx_workloads.extend(workload);
         match object::read_for_use(node, self.namespace, reads_ingresses) {
-            Validated::Valid(info, object) => self.insert(origin, info, object),
+            Validated::Valid(kind, object) => self.insert(origin, kind, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
             Validated::Invalid { label, name, findings, node } => {
                 let place =
@@ -389,15 +389,15 @@ impl<'a> Loading<'a> {
         }
     }
 
-    fn insert(&mut self, origin: Origin, info: &'static KindInfo, object: AnyObject) {
+    fn insert(&mut self, origin: Origin, kind: Kind, object: AnyObject) {
         if let Some(held) = &mut self.held {
-            return held.push((origin, info, object));
+            return held.push((origin, kind, object));
         }
         let key = object.key();
-        let lost = self.loaded.objects.get(info.kind, &key).filter(|earlier| *earlier != object);
+        let lost = self.loaded.objects.get(kind, &key).filter(|earlier| *earlier != object);
         self.loaded.objects.insert(object);
-        if let Some(replaced) = self.loaded.origins.insert((info.kind, key.clone()), origin.clone()) {
-            self.loaded.duplicates.push(Duplicate { kind: info.kind, key, kept: origin, replaced, lost });
+        if let Some(replaced) = self.loaded.origins.insert((kind, key.clone()), origin.clone()) {
+            self.loaded.duplicates.push(Duplicate { kind, key, kept: origin, replaced, lost });
         }
     }
 
@@ -418,7 +418,7 @@ fn text_error(source: &str, at: Position, message: String) -> ManifestError {
 fn list_items(node: &mut Node) -> Option<Vec<Node>> {
     let kind = node.text("kind")?.strip_suffix("List")?.to_owned();
     let api_version = node.text("apiVersion")?.to_owned();
-    if !kind.is_empty() && !KINDS.iter().any(|info| info.kind == kind) {
+    if !kind.is_empty() && Kind::find(&kind).is_none() {
         return None;
     }
     let items = match node.field_mut("items") {

@@ -3,24 +3,24 @@
 use postern_config::ObjectKey;
 
 use super::defaults::set_defaults;
-use super::identity::{Kind, identify};
+use super::identity::{Identity, identify};
 use super::schema::check;
 use super::schema::metadata::{FIELD_NAMES, metadata_of};
 use super::tree::{Content, Entry, Finding, Node, push_key};
 use super::{base64, generated, ingress, schema, service};
-use crate::kinds::{AnyObject, KINDS, KindInfo, Scope};
+use crate::kinds::{AnyObject, Kind, ObjectRef, Scope};
 use crate::types;
 use crate::types::own::never_empty;
 use crate::unread::{empty, invalid_guarded_hosts, misplaced_data};
 
 /// The result of reading an object.
 pub(super) enum Validated {
-    Valid(&'static KindInfo, AnyObject),
+    Valid(Kind, AnyObject),
     Invalid {
         /// Such as `HTTPRoute shop/app`, as far as it is known.
         label: Option<String>,
         /// The kind and the name by which others would refer to it, if it has both.
-        name: Option<(&'static str, ObjectKey)>,
+        name: Option<ObjectRef>,
         findings: Vec<Finding>,
         /// What could be read of it.
         node: Node,
@@ -34,21 +34,21 @@ pub(super) enum Validated {
 
 /// Reads an object like [`read`], and also refuses the mistakes that remove protection although the schema allows them.
 pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -> Validated {
-    let (paths, message, hint) = match node.text("kind").unwrap_or_default() {
-        "Ingress" if reads_ingresses => {
+    let (paths, message, hint) = match node.text("kind").and_then(Kind::find) {
+        Some(Kind::Ingress) if reads_ingresses => {
             (invalid_guarded_hosts(&node.to_value()), "is not a hostname", "use letters, digits, `-` and `.`")
         }
-        "ConfigMap" if reads_ingresses => (
+        Some(Kind::ConfigMap) if reads_ingresses => (
             misplaced_data(&node.to_value()),
             "is not a field of a ConfigMap",
             "put the entries below `data`",
         ),
-        "PosternParameters" => (
+        Some(Kind::Parameters) => (
             empty::address_sources(&node.to_value()),
             "is empty, so guards could see another address than the client's",
             empty::HINT,
         ),
-        kind if !never_empty::fields(kind).is_empty() => {
+        Some(kind) if !never_empty::fields(kind).is_empty() => {
             (empty::checks(kind, &node.to_value()), empty::MESSAGE, empty::HINT)
         }
         _ => Default::default(),
@@ -67,9 +67,9 @@ pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -
 
 /// Reads an object, which is of `namespace` if it names none.
 pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Validated {
-    let info = match identify(&node, reads_ingresses) {
-        Ok(Kind::Known(info)) => info,
-        Ok(Kind::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
+    let kind = match identify(&node, reads_ingresses) {
+        Ok(Identity::Known(kind)) => kind,
+        Ok(Identity::Ignored { api_version, kind }) => return Validated::Ignored { api_version, kind },
         Err(finding) => return invalid(node, namespace, vec![finding]),
     };
     if encrypted(&node, namespace).is_some() {
@@ -77,21 +77,21 @@ pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Va
         let finding = finding(&node, "", "is encrypted with SOPS, and cannot be served", hint);
         return invalid(node, namespace, vec![finding]);
     }
-    let found = validate(&mut node, info, namespace);
+    let found = validate(&mut node, kind, namespace);
     if !found.is_empty() {
         return invalid(node, namespace, found);
     }
-    match typed(info, &node) {
+    match typed(kind, &node) {
         Ok(mut object) => {
             set_defaults(&mut object);
-            Validated::Valid(info, object)
+            Validated::Valid(kind, object)
         }
         Err(finding) => invalid(node, namespace, vec![finding]),
     }
 }
 
 /// Returns the kind and the name of a Secret or ConfigMap that SOPS has encrypted. Its ciphertext is public, and must not become a key.
-pub(super) fn encrypted(node: &Node, namespace: &str) -> Option<(&'static str, ObjectKey)> {
+pub(super) fn encrypted(node: &Node, namespace: &str) -> Option<ObjectRef> {
     let has_data =
         node.text("apiVersion") == Some("v1") && matches!(node.text("kind"), Some("Secret" | "ConfigMap"));
     (has_data && generated::is_encrypted(node)).then(|| name(node, namespace))?
@@ -102,47 +102,46 @@ fn invalid(node: Node, namespace: &str, findings: Vec<Finding>) -> Validated {
 }
 
 /// Returns the kind and the name of an object whose version or spelling of the kind may be wrong.
-fn name(node: &Node, namespace: &str) -> Option<(&'static str, ObjectKey)> {
-    let (kind, metadata) = (node.text("kind")?, node.field("metadata")?);
-    let info = KINDS.iter().find(|info| info.kind.eq_ignore_ascii_case(kind))?;
-    let namespace = match info.scope {
+fn name(node: &Node, namespace: &str) -> Option<ObjectRef> {
+    let (kind, metadata) = (Kind::find_ignoring_case(node.text("kind")?)?, node.field("metadata")?);
+    let namespace = match kind.scope() {
         Scope::Cluster => "",
         Scope::Namespaced => metadata.text("namespace").filter(|it| !it.is_empty()).unwrap_or(namespace),
     };
-    Some((info.kind, ObjectKey::new(namespace, metadata.text("name")?)))
+    Some((kind, ObjectKey::new(namespace, metadata.text("name")?)))
 }
 
 /// Validates an object, and sets its namespace and defaults. Returns the errors in the order of the text.
-fn validate(node: &mut Node, info: &KindInfo, namespace: &str) -> Vec<Finding> {
+fn validate(node: &mut Node, kind: Kind, namespace: &str) -> Vec<Finding> {
     let mut found = node.flaws();
-    set_namespace(node, info, namespace);
+    set_namespace(node, kind, namespace);
     if found.is_empty() {
-        found = validate_fields(node, info);
+        found = validate_fields(node, kind);
     }
     found.sort_by_key(|finding| (finding.at.line, finding.at.column));
     found
 }
 
 /// Sets the namespace of an invalid object, and returns all errors that it has as one of this kind.
-pub(super) fn all_findings(node: &mut Node, info: &KindInfo, namespace: &str) -> Vec<Finding> {
-    set_namespace(node, info, namespace);
+pub(super) fn all_findings(node: &mut Node, kind: Kind, namespace: &str) -> Vec<Finding> {
+    set_namespace(node, kind, namespace);
     // Validation removes empty fields, whose names say what the object was about.
-    let of_fields = validate_fields(&mut node.clone(), info);
+    let of_fields = validate_fields(&mut node.clone(), kind);
     node.flaws().into_iter().chain(of_fields).collect()
 }
 
-fn validate_fields(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
-    if [types::GROUP, types::X_GROUP, types::OWN_GROUP].contains(&info.group) {
-        validate_custom(node, info)
+fn validate_fields(node: &mut Node, kind: Kind) -> Vec<Finding> {
+    if [types::GROUP, types::X_GROUP, types::OWN_GROUP].contains(&kind.group()) {
+        validate_custom(node, kind)
     } else {
-        validate_core(node, info)
+        validate_core(node, kind)
     }
 }
 
 /// Sets the namespace as `kubectl apply -n` does, and removes that of cluster-scoped objects.
-fn set_namespace(node: &mut Node, info: &KindInfo, namespace: &str) {
+fn set_namespace(node: &mut Node, kind: Kind, namespace: &str) {
     let Some(metadata) = node.field_mut("metadata") else { return };
-    if info.scope == Scope::Cluster {
+    if kind.scope() == Scope::Cluster {
         metadata.remove("namespace");
     } else if !metadata.has("namespace") || metadata.text("namespace") == Some("") {
         metadata.set("namespace", Content::Text(namespace.into()));
@@ -161,12 +160,11 @@ pub(super) fn label(node: &Node) -> Option<String> {
     })
 }
 
-fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
-    let mut found = check(schema::top_of(info), node, "");
-    found.extend(validate_metadata(node, info));
+fn validate_custom(node: &mut Node, kind: Kind) -> Vec<Finding> {
+    let mut found = check(schema::top_of(kind), node, "");
+    found.extend(validate_metadata(node, kind));
     let version = node.text("apiVersion").and_then(|text| text.rsplit('/').next()).unwrap_or_default();
-    if let (Some(schema), Some(spec)) = (schema::spec_of_version(info.kind, version), node.field_mut("spec"))
-    {
+    if let (Some(schema), Some(spec)) = (schema::spec_of_version(kind, version), node.field_mut("spec")) {
         found.extend(check(schema, spec, "spec"));
     }
     found
@@ -174,10 +172,10 @@ fn validate_custom(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
 
 /// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
 /// release of Kubernetes. In an Ingress or an IngressClass, they are errors, and in a Service if they are near misses.
-fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
-    let typos = match info.kind {
-        "IngressClass" => ingress::check_class(node),
-        "Service" => service::check(node),
+fn validate_core(node: &mut Node, kind: Kind) -> Vec<Finding> {
+    let typos = match kind {
+        Kind::IngressClass => ingress::check_class(node),
+        Kind::Service => service::check(node),
         _ if ingress::is_ingress(node) => ingress::check(node),
         _ => Vec::new(),
     };
@@ -188,15 +186,15 @@ fn validate_core(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
         return vec![finding(node, "metadata", "is required", "give the object a name")];
     };
     entries.retain(|entry| FIELD_NAMES.contains(&entry.key.as_str()));
-    let mut found = validate_metadata(node, info);
-    let (text, binary) = match info.kind {
-        "Secret" => ("stringData", "data"),
-        "ConfigMap" => ("data", "binaryData"),
+    let mut found = validate_metadata(node, kind);
+    let (text, binary) = match kind {
+        Kind::Secret => ("stringData", "data"),
+        Kind::ConfigMap => ("data", "binaryData"),
         _ => return found,
     };
     for field in [text, binary] {
         empty_nulls(node, field);
-        if info.kind == "Secret" {
+        if kind == Kind::Secret {
             found.extend(secret_types(node, field));
         }
     }
@@ -267,16 +265,16 @@ fn empty_nulls(node: &mut Node, field: &str) {
     }
 }
 
-fn validate_metadata(node: &mut Node, info: &KindInfo) -> Vec<Finding> {
+fn validate_metadata(node: &mut Node, kind: Kind) -> Vec<Finding> {
     let Some(metadata_node) = node.field_mut("metadata") else { return Vec::new() };
     for field in ["labels", "annotations"] {
         empty_nulls(metadata_node, field);
     }
-    check(metadata_of(info.kind), metadata_node, "metadata")
+    check(metadata_of(kind), metadata_node, "metadata")
 }
 
-fn typed(info: &KindInfo, node: &Node) -> Result<AnyObject, Finding> {
-    AnyObject::parse_without_bad_status(info, &mut node.to_value())
+fn typed(kind: Kind, node: &Node) -> Result<AnyObject, Finding> {
+    AnyObject::parse_without_bad_status(kind, &mut node.to_value())
         .map_err(|error| finding(node, &error.path, error.message, ""))
 }
 

@@ -4,7 +4,7 @@ use postern_config::ObjectKey;
 
 use super::tree::{Content, Finding, Node};
 use super::{Origin, identity, object};
-use crate::kinds::{Invalid, Role};
+use crate::kinds::{Invalid, ObjectRef, Role};
 use crate::unread::{Keys, Mistake, Unread};
 
 /// The fields that follow the kind of an object.
@@ -37,7 +37,7 @@ impl Rejected {
         // Controllers write the status, so it says nothing about what the author meant.
         let parts = node.entries().iter().filter(|entry| entry.key != "status");
         parts.for_each(|entry| add_keys(&entry.key, &entry.value, false, &mut unread.keys));
-        if let (Role::Support, Content::Map(entries)) = (kind.role, &mut node.content) {
+        if let (Role::Support, Content::Map(entries)) = (kind.role(), &mut node.content) {
             entries.retain(|entry| entry.key == "metadata");
         }
         (unread.kind, unread.value) = (Some(kind), node.to_value());
@@ -46,9 +46,9 @@ impl Rejected {
     }
 
     /// Returns its kind and name, unless an error may have hidden them.
-    pub(super) fn name(&self) -> Option<(&'static str, ObjectKey)> {
+    pub(super) fn name(&self) -> Option<ObjectRef> {
         let unread = &self.unread;
-        Some((unread.kind?.kind, ObjectKey::new(unread.namespace()?, unread.name()?)))
+        Some((unread.kind?, ObjectKey::new(unread.namespace()?, unread.name()?)))
     }
 }
 

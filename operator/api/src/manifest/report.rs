@@ -5,7 +5,7 @@ use std::fmt;
 use postern_config::ObjectKey;
 
 use super::tree::{Finding, Position};
-use crate::kinds::{AnyObject, Origin};
+use crate::kinds::{AnyObject, Kind, ObjectRef, Origin};
 use crate::unread::Effect;
 
 /// An error in a text.
@@ -80,7 +80,7 @@ pub struct Rejection {
     /// The place of its first error.
     pub place: Origin,
     /// Its kind and name, unless an error may have hidden them.
-    pub name: Option<(&'static str, ObjectKey)>,
+    pub name: Option<ObjectRef>,
     /// Whether no document follows it in its text, which may therefore be cut off.
     pub is_last: bool,
     /// Whether it may be a Gateway whose name cannot be read.
@@ -157,7 +157,7 @@ pub enum Skip {
 #[derive(Clone, Debug, PartialEq)]
 pub struct Duplicate {
     /// As in `kind:`
-    pub kind: &'static str,
+    pub kind: Kind,
     /// Its name.
     pub key: ObjectKey,
     /// The definition that counts: the later one.

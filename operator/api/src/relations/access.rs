@@ -1,6 +1,7 @@
 //! The relations of AccessPolicies, and of the settings for tokens that HTTPFilters have too.
 
 use super::{Need, Relations};
+use crate::kinds::Kind;
 use crate::types::{AccessPolicySpec, AuthenticationMethod, EntryReference, JwtSettings, ProviderSettings};
 
 impl Relations {
@@ -32,10 +33,10 @@ impl Relations {
         let AuthenticationMethod { basic, api_key, jwt, oidc, client_certificate: _ } = method;
         for file in basic.iter().map(|it| &it.secret_ref) {
             let entry = file.key.as_deref().unwrap_or("auth");
-            self.add("Secret", file.namespace.as_deref(), &file.name, Need::Passwords(entry.into()));
+            self.add(Kind::Secret, file.namespace.as_deref(), &file.name, Need::Passwords(entry.into()));
         }
         for secret in api_key.iter().flat_map(|it| &it.secret_refs) {
-            self.add("Secret", None, &secret.name, Need::ApiKeys);
+            self.add(Kind::Secret, None, &secret.name, Need::ApiKeys);
         }
         jwt.iter().for_each(|it| self.tokens(it));
         let Some(login) = oidc else { return };
@@ -43,7 +44,7 @@ impl Relations {
         login.client_id_ref.iter().for_each(|it| self.entry(it, "client-id", Need::Token));
         login.client_secret_ref.iter().for_each(|it| self.entry(it, "client-secret", Need::Token));
         for secret in login.session.iter().flat_map(|it| &it.secret_ref) {
-            self.add("Secret", None, &secret.name, Need::Token("current".into()));
+            self.add(Kind::Secret, None, &secret.name, Need::Token("current".into()));
         }
     }
 
@@ -61,11 +62,11 @@ impl Relations {
         backend_ref.iter().for_each(|it| self.backend(&it.into()));
         token_secret_ref.iter().for_each(|it| self.entry(it, "token", Need::Token));
         if let Some(EntryReference { name, key }) = ca_certificate_ref {
-            self.add("ConfigMap", None, name, key.clone().map_or(Need::Whole, Need::Authorities));
+            self.add(Kind::ConfigMap, None, name, key.clone().map_or(Need::Whole, Need::Authorities));
         }
     }
 
     fn entry(&mut self, secret: &EntryReference, default_key: &str, need: fn(String) -> Need) {
-        self.add("Secret", None, &secret.name, need(secret.key.as_deref().unwrap_or(default_key).into()));
+        self.add(Kind::Secret, None, &secret.name, need(secret.key.as_deref().unwrap_or(default_key).into()));
     }
 }

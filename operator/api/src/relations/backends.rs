@@ -3,6 +3,7 @@
 use postern_config::{BackendKind, ObjectKey};
 
 use super::{Need, Protection, Reference, Relations};
+use crate::kinds::Kind;
 use crate::types::{
     AuthorityReference, EndpointSlice, ObjectReference, SLICE_LABELS, SecretObjectReference, Service,
     XBackendSpec, XBackendTlsMode,
@@ -29,7 +30,7 @@ pub fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, 
 impl Relations {
     pub(super) fn service(&mut self, service: &Service) {
         let alias = service.spec.as_ref().and_then(|spec| service_named(spec.external_name.as_ref()?));
-        self.references.extend(alias.map(|key| Reference { kind: "Service", key, need: Need::Whole }));
+        self.references.extend(alias.map(|key| Reference { kind: Kind::Service, key, need: Need::Whole }));
     }
 
     pub(super) fn endpoint_slice(&mut self, slice: &EndpointSlice) {
@@ -62,16 +63,16 @@ impl Relations {
     }
 
     pub(super) fn certificate(&mut self, secret: &SecretObjectReference) {
-        if secret.group.is_empty() && secret.kind == "Secret" {
-            self.add("Secret", secret.namespace.as_deref(), &secret.name, Need::Whole);
+        if secret.group.is_empty() && secret.kind == Kind::Secret {
+            self.add(Kind::Secret, secret.namespace.as_deref(), &secret.name, Need::Whole);
         }
     }
 
     pub(super) fn authorities(&mut self, references: &[AuthorityReference]) {
         for AuthorityReference { group, kind, namespace, name } in references {
             match (group.as_str(), kind.as_str()) {
-                ("", "ConfigMap") => self.add("ConfigMap", namespace.as_deref(), name, Need::Whole),
-                (_, "ClusterTrustBundle") => self.add("ClusterTrustBundle", Some(""), name, Need::Whole),
+                ("", "ConfigMap") => self.add(Kind::ConfigMap, namespace.as_deref(), name, Need::Whole),
+                (_, "ClusterTrustBundle") => self.add(Kind::ClusterTrustBundle, Some(""), name, Need::Whole),
                 _ => {}
             }
         }

@@ -4,7 +4,7 @@ use postern_config::ObjectKey;
 use serde_json::Value;
 
 use super::{Need, Protection, Relations};
-use crate::kinds::parse;
+use crate::kinds::{Kind, parse};
 use crate::types::{
     GatewayClassSpec, GatewaySpec, Listener, ListenerSetSpec, ParametersReference, RouteNamespaces,
 };
@@ -69,7 +69,7 @@ impl Relations {
         for provider in PROVIDERS.iter().filter_map(|place| spec.pointer(place)) {
             parse(&provider["backendRef"]).iter().for_each(|it| self.backend(it));
             if let Some(name) = provider["headersSecretName"].as_str() {
-                self.add("Secret", None, name, Need::Whole);
+                self.add(Kind::Secret, None, name, Need::Whole);
             }
         }
     }
@@ -85,7 +85,7 @@ impl Relations {
         if let Some(key) =
             tls.options.get(CLIENT_CA_SECRET).and_then(|it| client_ca_secret(it, &self.namespace))
         {
-            self.add("Secret", Some(&key.namespace), &key.name, Need::Whole);
+            self.add(Kind::Secret, Some(&key.namespace), &key.name, Need::Whole);
             self.protection = Some(Protection::OwnGuard);
         }
     }

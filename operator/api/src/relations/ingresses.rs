@@ -12,6 +12,7 @@ use crate::annotations::{
     NGINX_PREFIX, Url, is_among, is_of_other_controller, reference, resembles_foreign_guard, service_of_host,
 };
 use crate::ingress;
+use crate::kinds::Kind;
 use crate::types::{ConfigMap, Ingress, IngressClass};
 
 /// Words in the annotations that can refuse a request or its cleartext. A test of the conversion checks that none is missed.
@@ -62,13 +63,13 @@ pub fn annotated(ingress: &Ingress) -> impl Iterator<Item = Reference> {
         let value = value.trim();
         let (kind, key, need) = match name.strip_prefix(NGINX_PREFIX)? {
             "auth-proxy-set-headers" | "custom-headers" => {
-                ("ConfigMap", reference(value, namespace)?, Need::Whole)
+                (Kind::ConfigMap, reference(value, namespace)?, Need::Whole)
             }
             "auth-secret" | "auth-tls-secret" | "proxy-ssl-secret" => {
-                ("Secret", reference(value, namespace)?, Need::Whole)
+                (Kind::Secret, reference(value, namespace)?, Need::Whole)
             }
             "default-backend" if !value.is_empty() => {
-                ("Service", ObjectKey::new(namespace, value), Need::FirstPort)
+                (Kind::Service, ObjectKey::new(namespace, value), Need::FirstPort)
             }
             "auth-url" | "mirror-target" => return service_of_url(value),
             _ => return None,
@@ -86,7 +87,7 @@ pub fn named_globally(data: &BTreeMap<String, String>, namespace: &str) -> Vec<O
 fn service_of_url(text: &str) -> Option<Reference> {
     let url = Url::parse(text).ok()?;
     let key = service_of_host(&url.host.to_ascii_lowercase())?;
-    Some(Reference { kind: "Service", key, need: Need::Port(url.port()) })
+    Some(Reference { kind: Kind::Service, key, need: Need::Port(url.port()) })
 }
 
 /// Reads an entry of the TCP or UDP services, which is `PORT: NAMESPACE/NAME:PORT`.
@@ -95,7 +96,7 @@ fn service_of_stream((port, text): (&String, &String)) -> Option<Reference> {
     let mut parts = text.trim().split(':');
     let (key, port) = (parts.next()?.parse().ok()?, parts.next()?);
     let need = port.parse().map_or_else(|_| Need::PortName(port.into()), Need::Port);
-    Some(Reference { kind: "Service", key, need })
+    Some(Reference { kind: Kind::Service, key, need })
 }
 
 impl Relations {
@@ -112,7 +113,7 @@ impl Relations {
         let paths = rules.iter().flatten().flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
         paths.map(|path| &path.backend).chain(default_backend).for_each(|it| self.ingress_backend(it));
         for name in tls.iter().flatten().flat_map(|entry| &entry.secret_name) {
-            self.add("Secret", None, name, Need::Whole);
+            self.add(Kind::Secret, None, name, Need::Whole);
         }
     }
 
@@ -121,7 +122,7 @@ impl Relations {
             let port = service.port.as_ref();
             let number = port.and_then(|it| it.number?.try_into().ok()).map(Need::Port);
             let need = number.or_else(|| port?.name.clone().map(Need::PortName));
-            self.add("Service", None, &service.name, need.unwrap_or(Need::Whole));
+            self.add(Kind::Service, None, &service.name, need.unwrap_or(Need::Whole));
         }
         if let Some(resource) = resource {
             self.references.extend(self.chosen(&resource.kind, None, &resource.name, Need::Whole));
@@ -137,7 +138,7 @@ impl Relations {
     pub(super) fn config_map(&mut self, map: &ConfigMap) {
         let Some(data) = &map.data else { return };
         let maps = named_globally(data, &self.namespace).into_iter();
-        self.annotated.extend(maps.map(|key| Reference { kind: "ConfigMap", key, need: Need::Whole }));
+        self.annotated.extend(maps.map(|key| Reference { kind: Kind::ConfigMap, key, need: Need::Whole }));
         self.annotated.extend(data.get("global-auth-url").and_then(|url| service_of_url(url.trim())));
         self.annotated.extend(data.iter().filter_map(service_of_stream));
         let mut guards = GUARD_KEYS.iter().filter_map(|key| data.get(*key));

@@ -17,12 +17,12 @@ pub use self::gateways::{CLIENT_CA_SECRET, PROVIDERS, client_ca_secret};
 pub use self::ingresses::{GUARD_KEYS, adds_hosts, annotated, may_be_guard_annotation, named_globally};
 pub use self::policies::protecting_part;
 pub(crate) use self::policies::restricts_bodies;
-use crate::kinds::{AnyObject, AnyRoute, KindInfo, ObjectSet, RouteObject, Scope};
+use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, RouteObject, Scope};
 
 /// The kinds of policies that exist to refuse requests.
-pub const GUARD_KINDS: &[&str] = &["AccessPolicy", "RateLimitPolicy"];
+pub const GUARD_KINDS: &[Kind] = &[Kind::AccessPolicy, Kind::RateLimitPolicy];
 /// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
-pub const BACKEND_KINDS: &[&str] = &["Service", "ServiceImport", "XBackend"];
+pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::XBackend];
 
 /// The relations of one object. Names of kinds that Postern does not read are left out.
 #[derive(Debug, Default)]
@@ -37,7 +37,7 @@ pub struct Relations {
     /// The objects that a policy names.
     pub targets: Vec<Reference>,
     /// The kinds among which a policy selects targets by their labels.
-    pub selected_kinds: Vec<&'static str>,
+    pub selected_kinds: Vec<Kind>,
     /// The keys of the labels that its selectors read.
     pub labels: Vec<String>,
     /// The hostnames of a route, of listeners, or of the rules of an Ingress, where an empty one is all hosts.
@@ -54,7 +54,7 @@ pub struct Relations {
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Reference {
     /// As in `kind:`
-    pub kind: &'static str,
+    pub kind: Kind,
     /// The namespace is empty if the kind has none.
     pub key: ObjectKey,
     /// What is needed of the object.
@@ -105,7 +105,7 @@ pub enum Protection {
 
 impl ObjectSet {
     /// Returns the relations of an object; none if it does not exist.
-    pub fn relations(&self, kind: &str, key: &ObjectKey) -> Relations {
+    pub fn relations(&self, kind: Kind, key: &ObjectKey) -> Relations {
         self.get(kind, key).as_ref().map(Relations::of).unwrap_or_default()
     }
 }
@@ -113,7 +113,7 @@ impl ObjectSet {
 impl Reference {
     /// Returns whether it names a Secret or a ConfigMap.
     pub fn is_to_content(&self) -> bool {
-        matches!(self.kind, "ConfigMap" | "Secret")
+        self.kind.is_content()
     }
 
     /// Returns whether it names the Secret of an authentication method.
@@ -172,7 +172,7 @@ impl Relations {
     }
 
     /// Adds a reference to an object of a fixed kind.
-    fn add(&mut self, kind: &'static str, namespace: Option<&str>, name: &str, need: Need) {
+    fn add(&mut self, kind: Kind, namespace: Option<&str>, name: &str, need: Need) {
         let key = ObjectKey::new(namespace.unwrap_or(&self.namespace), name);
         self.references.push(Reference { kind, key, need });
     }
@@ -180,9 +180,10 @@ impl Relations {
     /// Reads a reference whose author chooses the kind. The group is ignored, because translation reports what was probably meant.
     /// Such a reference never leads to a Secret or ConfigMap, which the operator would then keep in memory.
     fn chosen(&self, kind: &str, namespace: Option<&str>, name: &str, need: Need) -> Option<Reference> {
-        let info = KindInfo::find(kind)?;
-        let namespace = if info.scope == Scope::Cluster { "" } else { namespace.unwrap_or(&self.namespace) };
-        let reference = Reference { kind: info.kind, key: ObjectKey::new(namespace, name), need };
+        let kind = Kind::find(kind)?;
+        let namespace =
+            if kind.scope() == Scope::Cluster { "" } else { namespace.unwrap_or(&self.namespace) };
+        let reference = Reference { kind, key: ObjectKey::new(namespace, name), need };
         (!reference.is_to_content()).then_some(reference)
     }
 }

@@ -1,7 +1,7 @@
 //! The relations of policies, except for those of AccessPolicies.
 
 use super::{Need, Protection, Relations};
-use crate::kinds::KindInfo;
+use crate::kinds::Kind;
 use crate::types::{
     BackendPolicySpec, BackendTlsPolicySpec, BackendTrafficPolicySpec, CacheSettings, GuardMode,
     PolicyTargetReference, RateLimitPolicySpec, TargetSelector, TelemetryPolicySpec, TrafficPolicySpec,
@@ -55,8 +55,8 @@ impl Relations {
         self.policy_targets(target_refs, &[]);
         self.authorities(&validation.ca_certificate_refs);
         // No other kind can have its CAs in a Secret.
-        for secret in validation.ca_certificate_refs.iter().filter(|it| it.kind == "Secret") {
-            self.add("Secret", secret.namespace.as_deref(), &secret.name, Need::Whole);
+        for secret in validation.ca_certificate_refs.iter().filter(|it| it.kind == Kind::Secret) {
+            self.add(Kind::Secret, secret.namespace.as_deref(), &secret.name, Need::Whole);
         }
         self.protection = Some(Protection::BackendTls);
     }
@@ -112,7 +112,7 @@ impl Relations {
         for rule in error_responses.iter().flatten() {
             self.bodies(&rule.bodies);
             if let Some(pages) = &rule.backend_ref {
-                self.add("Service", pages.namespace.as_deref(), &pages.name, Need::Port(pages.port));
+                self.add(Kind::Service, pages.namespace.as_deref(), &pages.name, Need::Port(pages.port));
             }
         }
         let is_cache_off = cache.as_ref().is_some_and(is_off);
@@ -130,7 +130,7 @@ impl Relations {
             self.targets.extend(self.chosen(&target.kind, None, &target.name, need));
         }
         for selector in selectors {
-            self.selected_kinds.extend(KindInfo::find(&selector.kind).map(|info| info.kind));
+            self.selected_kinds.extend(Kind::find(&selector.kind));
             self.labels.extend(selector.match_labels.iter().flatten().map(|(key, _)| key.clone()));
             self.labels.extend(selector.match_expressions.iter().map(|it| it.key.clone()));
         }

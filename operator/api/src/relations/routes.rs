@@ -1,7 +1,7 @@
 //! The relations of routes and their filters.
 
 use super::{Need, Protection, Relations};
-use crate::kinds::RouteObject;
+use crate::kinds::{Kind, RouteObject};
 use crate::types::{
     BodyVariant, FilterType, GrpcRouteRule, HostRouteSpec, HttpBackendRef, HttpFilter, HttpRouteRule,
     Layer4RouteRule, OwnFilterSpec, ParentReference, TcpRouteSpec, UdpRouteSpec, UnknownFields,
@@ -130,10 +130,10 @@ impl Relations {
         } = spec;
         direct_response.iter().for_each(|it| self.bodies(&it.bodies));
         for secret in credential.iter().map(|it| &it.secret_ref) {
-            self.add("Secret", None, &secret.name, Need::Text(secret.key.clone()));
+            self.add(Kind::Secret, None, &secret.name, Need::Text(secret.key.clone()));
         }
         for secret in backend.iter().flat_map(|it| &it.tls).flat_map(|it| &it.secret_ref) {
-            self.add("Secret", secret.namespace.as_deref(), &secret.name, Need::Whole);
+            self.add(Kind::Secret, secret.namespace.as_deref(), &secret.name, Need::Whole);
         }
         claims.iter().for_each(|it| self.tokens(&it.jwt));
         self.protection = claims.is_some().then_some(Protection::OwnGuard);
@@ -141,7 +141,7 @@ impl Relations {
 
     pub(super) fn bodies(&mut self, bodies: &[BodyVariant]) {
         for map in bodies.iter().flat_map(|it| &it.config_map_ref) {
-            self.add("ConfigMap", None, &map.name, Need::Text(map.key.clone()));
+            self.add(Kind::ConfigMap, None, &map.name, Need::Text(map.key.clone()));
         }
     }
 }

@@ -4,7 +4,8 @@ use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 
 use super::shared::{gateway_group, gateway_kind};
-use super::{GROUP, GatewaySpec, Kind, Listener, UnknownFields};
+use super::{GROUP, Listener, UnknownFields};
+use crate::kinds::Kind;
 
 /// `ListenerSet.spec`
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -43,7 +44,7 @@ impl ParentGatewayReference {
     /// Returns the Gateway that a ListenerSet of `namespace` names, or `None` if the parent is of another kind.
     pub fn gateway(&self, namespace: &str) -> Option<ObjectKey> {
         let namespace = self.namespace.as_deref().unwrap_or(namespace);
-        let is_gateway = (self.group.as_str(), self.kind.as_str()) == (GROUP, GatewaySpec::KIND);
+        let is_gateway = self.group == GROUP && self.kind == Kind::Gateway;
         is_gateway.then(|| ObjectKey::new(namespace, &*self.name))
     }
 }

@@ -25,6 +25,7 @@ mod x_backend;
 
 use std::collections::BTreeMap;
 
+use crate::kinds::Kind;
 pub use cluster_trust_bundle::ClusterTrustBundleSpec;
 pub use external_auth::*;
 pub use gateway::*;
@@ -122,19 +123,15 @@ pub type ServiceImport = Object<ServiceImportSpec>;
 pub type ClusterTrustBundle = Object<ClusterTrustBundleSpec>;
 
 /// The spec of a kind that has a type of ours.
-pub trait Kind: DeserializeOwned + Serialize + 'static {
-    /// The API group.
-    const GROUP: &'static str;
-    /// As in `kind:`
-    const KIND: &'static str;
-    /// The newest version that we support.
-    const VERSION: &'static str;
+pub trait ObjectSpec: DeserializeOwned + Serialize + 'static {
+    /// The kind.
+    const KIND: Kind;
     /// The type of `status`; `()` where the kind has none.
     type Status: Clone + std::fmt::Debug + PartialEq + Serialize + DeserializeOwned;
 }
 
 /// What the specs of all kinds of routes have.
-pub trait RouteSpec: Kind<Status = RouteStatus> {
+pub trait RouteSpec: ObjectSpec<Status = RouteStatus> {
     /// The kind.
     const ROUTE_KIND: RouteKind;
     /// The protocols of the listeners that carry it.
@@ -148,7 +145,7 @@ pub trait RouteSpec: Kind<Status = RouteStatus> {
 }
 
 /// What the specs of all kinds have whose status has an entry for each ancestor: policies, and what Gateways forward to.
-pub trait DescendantSpec: Kind<Status = PolicyStatus> {
+pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
     /// The objects that a policy is for, all of its own namespace.
     fn target_refs(&self) -> &[PolicyTargetReference] {
         &[]
@@ -162,8 +159,8 @@ pub trait DescendantSpec: Kind<Status = PolicyStatus> {
 
 /// An object with a spec of ours: metadata, spec and status.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(bound = "S: Kind")]
-pub struct Object<S: Kind> {
+#[serde(bound = "S: ObjectSpec")]
+pub struct Object<S: ObjectSpec> {
     /// Name, namespace, labels, generation and age.
     #[serde(default)]
     pub metadata: ObjectMeta,
@@ -181,11 +178,11 @@ impl<S: RouteSpec> Object<S> {
     pub const PROTOCOLS: &[ProtocolType] = S::PROTOCOLS;
 }
 
-impl<S: Kind> Serialize for Object<S> {
+impl<S: ObjectSpec> Serialize for Object<S> {
     fn serialize<T: Serializer>(&self, to: T) -> Result<T::Ok, T::Error> {
         let mut object = to.serialize_struct("Object", 5)?;
-        object.serialize_field("apiVersion", &format!("{}/{}", S::GROUP, S::VERSION))?;
-        object.serialize_field("kind", S::KIND)?;
+        object.serialize_field("apiVersion", &S::KIND.newest_api_version())?;
+        object.serialize_field("kind", &S::KIND)?;
         object.serialize_field("metadata", &self.metadata)?;
         object.serialize_field("spec", &self.spec)?;
         match &self.status {

@@ -4,6 +4,7 @@ use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 
 use super::{GROUP, UnknownFields};
+use crate::kinds::Kind;
 
 /// The name of a part of an object, such as a listener.
 pub type SectionName = String;
@@ -71,7 +72,7 @@ impl ParentReference {
 
     /// Returns the same as [`Self::key`], or `None` if the parent is not a Gateway.
     pub fn gateway(&self, own_namespace: &str) -> Option<ObjectKey> {
-        (self.group == GROUP && self.kind == "Gateway").then(|| self.key(own_namespace))
+        (self.group == GROUP && self.kind == Kind::Gateway).then(|| self.key(own_namespace))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::kinds::Kind;
 use crate::types::own::never_empty;
 
 /// What is wrong with such a field.
@@ -10,7 +11,7 @@ pub(crate) const MESSAGE: &str = "is empty, so it would protect nothing";
 pub(crate) const HINT: &str = "give it a value, indent the lines that belong to it, or remove it";
 
 /// Returns the paths of the empty checks of an object, such as `spec.exempt[0].path`.
-pub(crate) fn checks(kind: &str, object: &Value) -> Vec<String> {
+pub(crate) fn checks(kind: Kind, object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     for field in never_empty::fields(kind) {
         find(&object["spec"], "spec", field, &mut found);

@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::{Keys, Unread, items};
 use crate::annotations::{NGINX_PREFIX, is_among};
 use crate::ingress::{self as fields, CLASS_ANNOTATION, is_below};
-use crate::kinds::{AnyObject, ObjectSet, parse};
+use crate::kinds::{AnyObject, Kind, ObjectSet, parse};
 use crate::relations::{adds_hosts, may_be_guard_annotation};
 use crate::types::Ingress;
 
@@ -52,7 +52,7 @@ fn is_protected_by_others(own: Option<Vec<&str>>, objects: &ObjectSet) -> bool {
     let secured = objects.ingresses.values().filter(|other| has_tls(other));
     let is_own =
         |host: String| own.as_ref().is_none_or(|all| all.iter().any(|it| *it == host || is_below(it, &host)));
-    objects.config_maps.keys().any(|key| objects.relations("ConfigMap", key).protection.is_some())
+    objects.config_maps.keys().any(|key| objects.relations(Kind::ConfigMap, key).protection.is_some())
         || secured.flat_map(|other| fields::hosts(other)).any(is_own)
 }
 

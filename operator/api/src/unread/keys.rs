@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::kinds::Kind;
 use serde_json::Value;
 
 /// The keys with which a rule of a route can begin, after its name.
@@ -100,8 +101,8 @@ impl Keys {
     }
 
     /// Returns whether the text has an object of this kind.
-    pub(crate) fn declares(&self, kind: &str) -> bool {
-        self.declared.contains(kind)
+    pub(crate) fn declares(&self, kind: Kind) -> bool {
+        self.declared.contains(kind.as_str())
     }
 
     /// Returns whether the text has a rule that blocks its matches, by neither forwarding nor redirecting them.

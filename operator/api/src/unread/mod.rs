@@ -27,8 +27,8 @@ pub use self::keys::Keys;
 use self::protected::Protected;
 pub use self::protected::has_own_guard;
 pub use self::scope::Effect;
-use crate::kinds::{AnyObject, KindInfo, ObjectSet, Role, WrongShape, parse};
-use crate::types::{Kind, Object, UnknownFields};
+use crate::kinds::{AnyObject, Kind, ObjectSet, Role, WrongShape, parse};
+use crate::types::{Object, ObjectSpec, UnknownFields};
 
 /// The name of the unknown field that marks a stand-in, and part of the name of one that lacks its own. No real field or object can have it.
 const UNREADABLE: &str = "(unreadable)";
@@ -53,10 +53,10 @@ pub struct NotUnderstood {
 }
 
 /// Reads an object that an API server has stored. Fails if its spec is not understood.
-pub fn read_stored(info: &'static KindInfo, mut value: Value) -> Result<AnyObject, NotUnderstood> {
-    let parsed = match empty::checks(info.kind, &value).into_iter().next() {
+pub fn read_stored(kind: Kind, mut value: Value) -> Result<AnyObject, NotUnderstood> {
+    let parsed = match empty::checks(kind, &value).into_iter().next() {
         Some(path) => Err(WrongShape { path, message: empty::MESSAGE.into() }),
-        None => AnyObject::parse_without_bad_status(info, &mut value).and_then(policies::without_unknown_tls),
+        None => AnyObject::parse_without_bad_status(kind, &mut value).and_then(policies::without_unknown_tls),
     };
     parsed.map_err(|error| {
         let why = match error.message == empty::MESSAGE {
@@ -65,7 +65,7 @@ pub fn read_stored(info: &'static KindInfo, mut value: Value) -> Result<AnyObjec
             false => format!("this version of Postern does not understand `{:.200}`", error.path),
         };
         let (keys, mistakes) = (Keys::of_value(&value["spec"]), vec![Mistake::at(&error.path)]);
-        let unread = Unread { kind: Some(info), value, keys, mistakes, why, ..Unread::default() };
+        let unread = Unread { kind: Some(kind), value, keys, mistakes, why, ..Unread::default() };
         NotUnderstood { error, stand_in: unread.stand_in() }
     })
 }
@@ -74,33 +74,35 @@ pub fn read_stored(info: &'static KindInfo, mut value: Value) -> Result<AnyObjec
 /// If it `is_minimal`, it has none of the object's matches or targets, and so closes a route's hosts or a policy's namespace.
 pub fn untranslatable(
     objects: &ObjectSet,
-    kind: &str,
+    kind: Kind,
     key: &ObjectKey,
     is_minimal: bool,
 ) -> Option<AnyObject> {
-    let info = KindInfo::find(kind)?;
     let mut value = serde_json::to_value(objects.get(kind, key)?).ok()?;
     // The less a stand-in keeps, the less likely it has the same effect on translation.
     let needed = ["annotations", "creationTimestamp", "generation", "labels", "name", "namespace", "uid"];
     value["metadata"].as_object_mut()?.retain(|name, _| needed.contains(&name.as_str()));
-    let keys = Keys::of_value(if info.role == Role::Ingress { &value["metadata"] } else { &value["spec"] });
+    let keys = Keys::of_value(if kind.role() == Role::Ingress { &value["metadata"] } else { &value["spec"] });
     let why = "Postern cannot process it because of a bug: please report that with the operator's log".into();
-    let doubted: &[&str] = if is_minimal || info.role == Role::Ingress {
+    let doubted: &[&str] = if is_minimal || kind.role() == Role::Ingress {
         &["spec.rules.matches", "spec.targetSelectors.matchLabels"]
     } else {
         &[]
     };
     // A BackendTLSPolicy has no selectors, so it needs its targets.
-    let mistakes = doubted.iter().copied().filter(|_| kind != "BackendTLSPolicy").map(Mistake::at).collect();
-    let unread = Unread { kind: Some(info), value, keys, mistakes, why, ..Unread::default() };
-    unread.stand_in().filter(|_| info.role == Role::Descendant || Protected::new(objects).depends_on(&unread))
+    let mistakes =
+        doubted.iter().copied().filter(|_| kind != Kind::BackendTlsPolicy).map(Mistake::at).collect();
+    let unread = Unread { kind: Some(kind), value, keys, mistakes, why, ..Unread::default() };
+    unread
+        .stand_in()
+        .filter(|_| kind.role() == Role::Descendant || Protected::new(objects).depends_on(&unread))
 }
 
 /// Returns the stand-in for one of several definitions of a policy. With a `number`, it gets a name that no other object has.
-pub fn ambiguous(kind: &str, policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
+pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
     let value = serde_json::to_value(policy).ok()?;
     let mut stand_in =
-        Unread { kind: KindInfo::find(kind), value, why: why.into(), ..Unread::default() }.stand_in()?;
+        Unread { kind: Some(policy.kind()), value, why: why.into(), ..Unread::default() }.stand_in()?;
     if let Some(number) = number {
         stand_in.metadata_mut().name = Some(format!("{}{UNREADABLE}copy{number}", policy.key().name));
     }
@@ -111,7 +113,7 @@ pub fn ambiguous(kind: &str, policy: &AnyObject, why: &str, number: Option<usize
 #[derive(Default)]
 pub(crate) struct Unread {
     /// The kind that it was meant to have; `None` if that cannot be told, as after a syntax error.
-    pub(crate) kind: Option<&'static KindInfo>,
+    pub(crate) kind: Option<Kind>,
     /// What could be parsed of it.
     pub(crate) value: Value,
     /// The keys in all of its text.
@@ -174,8 +176,8 @@ impl Unread {
     /// that protects nothing, or whose referrers fail without it.
     fn stand_in(&self) -> Option<AnyObject> {
         let kind = self.kind?;
-        match kind.role {
-            Role::Descendant => policies::stand_in(self, kind.kind),
+        match kind.role() {
+            Role::Descendant => policies::stand_in(self, kind),
             Role::Route => routes::route(self, kind),
             Role::ListenerSet => routes::listener_set(self),
             Role::Ingress => ingresses::stand_in(self),
@@ -209,11 +211,11 @@ impl Unread {
     }
 
     fn has_role(&self, role: Role) -> bool {
-        self.kind.is_some_and(|info| info.role == role)
+        self.kind.is_some_and(|kind| kind.role() == role)
     }
 
-    fn is_of_kind(&self, kind: &str) -> bool {
-        self.kind.is_some_and(|info| info.kind == kind)
+    fn is_of_kind(&self, kind: Kind) -> bool {
+        self.kind.is_some_and(|it| it == kind)
     }
 
     /// Returns the fields of its metadata that can be read. An error in its labels must not hide its class or its age.
@@ -229,7 +231,7 @@ impl Unread {
     }
 
     /// Returns it with another spec.
-    fn with_spec<S: Kind>(&self, spec: S) -> std::sync::Arc<Object<S>> {
+    fn with_spec<S: ObjectSpec>(&self, spec: S) -> std::sync::Arc<Object<S>> {
         let status = parse(&self.value["status"]).ok();
         Object { metadata: self.metadata(), spec, status }.into()
     }

@@ -5,16 +5,16 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::{Keys, Mistake, Unread, bodies, caches, items};
-use crate::kinds::{AnyObject, KindInfo, WrongShape, parse};
+use crate::kinds::{AnyObject, Kind, WrongShape, parse};
 use crate::relations::{BACKEND_KINDS, GUARD_KINDS};
 use crate::types::{
     AccessPolicySpec, BackendPolicySpec, BackendSetting, BackendTlsPolicySpec, BackendTlsValidation,
-    CertificateCheck, GuardMode, Kind, LabelRequirement, PolicyTargetReference, RateLimitPolicySpec,
+    CertificateCheck, GuardMode, LabelRequirement, PolicyTargetReference, RateLimitPolicySpec,
     TargetSelector, TrafficPolicy, TrafficPolicySpec, TrafficSetting, UnknownFields, UnverifiedTlsSettings,
 };
 
 /// The kinds that guards can target. RateLimitPolicies and TrafficPolicies can target the first four.
-const GUARDED_KINDS: &[&str] = &AccessPolicySpec::TARGET_KINDS;
+const GUARDED_KINDS: &[Kind] = &AccessPolicySpec::TARGET_KINDS;
 /// The keys that show that a BackendPolicy turns on TLS.
 const TLS_KEYS: &[&str] = &["tls", "verify", "fingerprints"];
 
@@ -26,13 +26,13 @@ pub(super) struct Targets {
 
 impl Targets {
     /// Selects all objects of these kinds in a namespace.
-    fn all_of(kinds: &[&str]) -> Self {
+    fn all_of(kinds: &[Kind]) -> Self {
         Self { references: Vec::new(), selectors: kinds.iter().copied().map(all_of).collect() }
     }
 
     /// Reads the targets of a policy; `None` if it has none, or if any cannot be told.
     pub(super) fn of(policy: &Unread) -> Option<Self> {
-        let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?.kind));
+        let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?));
         // Groups and kinds are read leniently below.
         let is_harmless = |mistake: &&Mistake| {
             let in_targets =
@@ -45,7 +45,7 @@ impl Targets {
         let hides_target = |mistake: &Mistake| {
             mistake.concerns("spec.targetRefs", &["targetRefs", "sectionName"])
                 || mistake.concerns("spec.targetSelectors", &["targetSelectors", "matchLabels"])
-                || mistake.concerns("spec.targetRefs", kinds)
+                || mistake.concerns("spec.targetRefs", &Vec::from_iter(kinds.iter().map(|it| it.as_str())))
         };
         if policy.mistakes.iter().filter(|mistake| !is_harmless(mistake)).any(hides_target) {
             return None;
@@ -63,7 +63,7 @@ impl Targets {
 impl Unread {
     /// Returns whether it is a guard that certainly refuses nothing.
     pub(super) fn only_audits(&self) -> bool {
-        let is_guard = self.kind.is_some_and(|kind| GUARD_KINDS.contains(&kind.kind));
+        let is_guard = self.kind.is_some_and(|kind| GUARD_KINDS.contains(&kind));
         is_guard && self.value["spec"]["mode"] == "Audit" && !self.doubts("spec.mode", &[])
     }
 }
@@ -74,34 +74,34 @@ pub(super) fn may_have_tls(policy: &Unread) -> bool {
 }
 
 /// Returns the stand-in for a policy. If a target cannot be told, it covers everything in its namespace that its kind can select.
-pub(super) fn stand_in(policy: &Unread, kind: &str) -> Option<AnyObject> {
+pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     let known_targets = Targets::of(policy);
     let hides_its_targets = known_targets.is_none();
     let targets = known_targets.unwrap_or_else(|| Targets::all_of(target_kinds(kind)));
     Some(match kind {
-        AccessPolicySpec::KIND => AnyObject::AccessPolicy(policy.with_spec(AccessPolicySpec {
+        Kind::AccessPolicy => AnyObject::AccessPolicy(policy.with_spec(AccessPolicySpec {
             target_refs: targets.references,
             target_selectors: targets.selectors,
             mode: policy.only_audits().then_some(GuardMode::Audit),
             unreadable: Some(policy.why.clone()),
             ..AccessPolicySpec::default()
         })),
-        BackendPolicySpec::KIND if may_have_tls(policy) => refusing_backends(policy, targets),
-        RateLimitPolicySpec::KIND => AnyObject::RateLimitPolicy(policy.with_spec(RateLimitPolicySpec {
+        Kind::BackendPolicy if may_have_tls(policy) => refusing_backends(policy, targets),
+        Kind::RateLimitPolicy => AnyObject::RateLimitPolicy(policy.with_spec(RateLimitPolicySpec {
             target_refs: targets.references,
             target_selectors: targets.selectors,
             mode: policy.only_audits().then_some(GuardMode::Audit),
             unknown: policy.marker(),
             ..RateLimitPolicySpec::default()
         })),
-        BackendTlsPolicySpec::KIND => AnyObject::BackendTlsPolicy(policy.with_spec(BackendTlsPolicySpec {
+        Kind::BackendTlsPolicy => AnyObject::BackendTlsPolicy(policy.with_spec(BackendTlsPolicySpec {
             target_refs: targets.references,
             validation: BackendTlsValidation::default(),
             options: Default::default(),
             unknown: policy.marker(),
         })),
         // Its other settings protect nothing, and are left out.
-        TrafficPolicySpec::KIND => {
+        Kind::TrafficPolicy => {
             let mut settings = bodies::stand_in(policy);
             if caches::may_be_set(policy) {
                 caches::turn_off(settings.get_or_insert_default());
@@ -158,38 +158,37 @@ pub(super) fn without_unknown_tls(object: AnyObject) -> Result<AnyObject, WrongS
 }
 
 /// Returns the kinds that a kind of policy can target.
-fn target_kinds(policy_kind: &str) -> &'static [&'static str] {
+fn target_kinds(policy_kind: Kind) -> &'static [Kind] {
     match policy_kind {
-        AccessPolicySpec::KIND => GUARDED_KINDS,
-        RateLimitPolicySpec::KIND | TrafficPolicySpec::KIND => &GUARDED_KINDS[..4],
-        BackendPolicySpec::KIND => BACKEND_KINDS,
-        BackendTlsPolicySpec::KIND => &BACKEND_KINDS[..2],
+        Kind::AccessPolicy => GUARDED_KINDS,
+        Kind::RateLimitPolicy | Kind::TrafficPolicy => &GUARDED_KINDS[..4],
+        Kind::BackendPolicy => BACKEND_KINDS,
+        Kind::BackendTlsPolicy => &BACKEND_KINDS[..2],
         _ => &[],
     }
 }
 
-fn kind<'k>(target: &Value, kinds: &[&'k str]) -> Option<&'k str> {
-    let written = target["kind"].as_str()?;
-    kinds.iter().copied().find(|kind| kind.eq_ignore_ascii_case(written))
+fn kind(target: &Value, kinds: &[Kind]) -> Option<Kind> {
+    Kind::find_ignoring_case(target["kind"].as_str()?).filter(|kind| kinds.contains(kind))
 }
 
-fn reference(target: &Value, kinds: &[&str]) -> Option<PolicyTargetReference> {
-    let info = KindInfo::find(kind(target, kinds)?)?;
+fn reference(target: &Value, kinds: &[Kind]) -> Option<PolicyTargetReference> {
+    let kind = kind(target, kinds)?;
     Some(PolicyTargetReference {
-        group: info.group.into(),
-        kind: info.kind.into(),
+        group: kind.group().into(),
+        kind: kind.into(),
         name: target["name"].as_str().filter(|name| !name.is_empty())?.into(),
         section_name: target["sectionName"].as_str().map(Into::into),
         unknown: UnknownFields::new(),
     })
 }
 
-fn selector(target: &Value, kinds: &[&str]) -> Option<TargetSelector> {
+fn selector(target: &Value, kinds: &[Kind]) -> Option<TargetSelector> {
     let TargetSelector { match_labels, match_expressions, .. } = parse(target).ok()?;
     let is_valid = match_expressions.iter().all(LabelRequirement::is_valid);
     is_valid.then_some(TargetSelector { match_labels, match_expressions, ..all_of(kind(target, kinds)?) })
 }
 
-fn all_of(kind: &str) -> TargetSelector {
+fn all_of(kind: Kind) -> TargetSelector {
     TargetSelector { group: None, kind: kind.into(), match_labels: None, match_expressions: Vec::new() }
 }

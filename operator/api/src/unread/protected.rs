@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::policies::may_have_tls;
 use super::{Keys, Unread, bodies, caches, ingresses};
 use crate::ingress::is_below;
-use crate::kinds::{AnyDescendant, AnyRoute, ObjectSet};
+use crate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectSet};
 use crate::relations::{GUARD_KEYS, GUARD_KINDS, Protection, Relations};
 
 /// The keys and types of the filters that can refuse a request or its cleartext.
@@ -56,28 +56,29 @@ impl<'a> Protected<'a> {
         // Helm values and patches have the keys of objects, but not their outline.
         let is_object =
             ["apiVersion", "kind", "metadata", "spec"].iter().filter(|key| has(&[key])).count() > 1;
-        let may_be = |kind: &str, has_its_keys: bool| match unread.kind {
-            Some(info) => info.kind == kind,
+        let may_be = |kind: Kind, has_its_keys: bool| match unread.kind {
+            Some(known) => known == kind,
             None => is_object && (has_its_keys || unread.keys.declares(kind)),
         };
         let (is_policy, has_ingresses) =
             (has(&["targetRefs", "targetSelectors"]), !self.objects.ingresses.is_empty());
-        let is_route = RouteKind::ALL.iter().any(|kind| may_be(kind.as_str(), has(&["parentRefs"])));
-        let is_ingress = !unread.ignores_ingresses && may_be("Ingress", has(&["defaultBackend", "pathType"]));
+        let is_route = RouteKind::ALL.iter().any(|kind| may_be((*kind).into(), has(&["parentRefs"])));
+        let is_ingress =
+            !unread.ignores_ingresses && may_be(Kind::Ingress, has(&["defaultBackend", "pathType"]));
 
-        GUARD_KINDS.iter().any(|kind| may_be(kind, is_policy && has(CHECKS))) && !unread.only_audits()
-            || may_be("BackendTLSPolicy", is_policy && has(&["validation"]))
-            || may_be("BackendPolicy", is_policy) && may_have_tls(unread)
-            || may_be("TrafficPolicy", is_policy) && (bodies::may_restrict(unread) || caches::may_exempt(unread, self.objects))
+        GUARD_KINDS.iter().any(|kind| may_be(*kind, is_policy && has(CHECKS))) && !unread.only_audits()
+            || may_be(Kind::BackendTlsPolicy, is_policy && has(&["validation"]))
+            || may_be(Kind::BackendPolicy, is_policy) && may_have_tls(unread)
+            || may_be(Kind::TrafficPolicy, is_policy) && (bodies::may_restrict(unread) || caches::may_exempt(unread, self.objects))
             || is_route && self.needs_route(unread)
-            || may_be("ListenerSet", has(&["parentRef"])) && (self.may_be_target(unread) || self.needs_listener_set(unread))
+            || may_be(Kind::ListenerSet, has(&["parentRef"])) && (self.may_be_target(unread) || self.needs_listener_set(unread))
             || is_ingress && ingresses::may_be_protected(unread, self.objects)
-            || may_be("GatewayClass", has(&["controllerName"])) && self.needs_class(unread)
-            || may_be("Namespace", has(&["labels"]) && !has(&["spec"])) && self.needs_namespace(unread.name())
+            || may_be(Kind::GatewayClass, has(&["controllerName"])) && self.needs_class(unread)
+            || may_be(Kind::Namespace, has(&["labels"]) && !has(&["spec"])) && self.needs_namespace(unread.name())
             // Ingresses are served without these three, on a Gateway that lacks their settings.
-            || has_ingresses && may_be("IngressClass", has(&["controller"]) && has(&["apiGroup"]))
-            || has_ingresses && may_be("Gateway", has(&["gatewayClassName"]))
-            || has_ingresses && may_be("ConfigMap", true) && has(GUARD_KEYS)
+            || has_ingresses && may_be(Kind::IngressClass, has(&["controller"]) && has(&["apiGroup"]))
+            || has_ingresses && may_be(Kind::Gateway, has(&["gatewayClassName"]))
+            || has_ingresses && may_be(Kind::ConfigMap, true) && has(GUARD_KEYS)
             || unread.fragment_of.is_some() && has(OPTIONAL)
     }
 
@@ -102,7 +103,7 @@ impl<'a> Protected<'a> {
             self.objects
                 .own_filters
                 .keys()
-                .any(|key| self.objects.relations("HTTPFilter", key).protection.is_some())
+                .any(|key| self.objects.relations(Kind::OwnFilter, key).protection.is_some())
                 || self.objects.routes().any(|other| has_own_guard(&other))
         };
         route.keys.has_any(GUARD_FILTERS)
@@ -114,18 +115,17 @@ impl<'a> Protected<'a> {
 
     /// Returns whether a guard could target a route or ListenerSet. One without a name could be any target that is missing.
     fn may_be_target(&self, unread: &Unread) -> bool {
-        if let (Some(info), Some(namespace), Some(name)) = (unread.kind, unread.namespace(), unread.name()) {
-            return self
-                .guards
-                .iter()
-                .any(|guard| guard.may_target(info.kind, &ObjectKey::new(namespace, name)));
+        if let (Some(kind), Some(namespace), Some(name)) = (unread.kind, unread.namespace(), unread.name()) {
+            return self.guards.iter().any(|guard| guard.may_target(kind, &ObjectKey::new(namespace, name)));
         }
         self.guards.iter().any(|guard| {
-            let mut named = guard.target_refs.iter().filter(|target| target.kind != "Gateway");
-            guard.target_selectors.iter().any(|selector| selector.kind != "Gateway")
+            let mut named = guard.target_refs.iter().filter(|target| target.kind != Kind::Gateway);
+            guard.target_selectors.iter().any(|selector| selector.kind != Kind::Gateway)
                 || named.any(|target| {
-                    self.objects
-                        .get(&target.kind, &ObjectKey::new(&guard.key.namespace, &target.name))
+                    Kind::find(&target.kind)
+                        .and_then(|kind| {
+                            self.objects.get(kind, &ObjectKey::new(&guard.key.namespace, &target.name))
+                        })
                         .is_none()
                         || unread.fragment_of.as_ref() == Some(&target.name)
                 })
@@ -144,7 +144,7 @@ impl<'a> Protected<'a> {
 
     fn has_protected_route(&self, is_wanted: impl FnMut(&AnyRoute<'_>) -> bool) -> bool {
         self.objects.routes().filter(is_wanted).any(|route| {
-            self.guards.iter().any(|guard| guard.may_target(route.kind.as_str(), route.key))
+            self.guards.iter().any(|guard| guard.may_target(route.kind.into(), route.key))
                 || has_own_guard(&route)
         })
     }
@@ -153,7 +153,7 @@ impl<'a> Protected<'a> {
     fn needs_listener_set(&self, set: &Unread) -> bool {
         set.keys.names().any(|key| GUARD_FILTERS.contains(&key) || key.starts_with("postern.dev/client-"))
             || self.has_protected_route(|route| {
-                let mut parents = route.parent_refs.iter().filter(|parent| parent.kind == "ListenerSet");
+                let mut parents = route.parent_refs.iter().filter(|parent| parent.kind == Kind::ListenerSet);
                 parents.any(|parent| set.name().is_none_or(|name| parent.name == name))
             })
     }
@@ -168,7 +168,7 @@ impl<'a> Protected<'a> {
             gateways.values().any(|it| class.name().is_none_or(|name| it.spec.gateway_class_name == name))
                 || !ingresses.is_empty() && controller.is_none_or(|name| name.starts_with("postern.dev/"));
         let has_address_source = parameters.values().any(|it| it.has_address_source())
-            || invalid.keys().any(|(kind, _)| *kind == "PosternParameters")
+            || invalid.keys().any(|(kind, _)| *kind == Kind::Parameters)
             || class.keys.has_any(&["PosternParameters"]);
         is_used && has_address_source && !(self.guards.is_empty() && ingresses.is_empty())
     }

@@ -4,7 +4,7 @@
 use serde_json::{Map, Value};
 
 use super::{Unread, items};
-use crate::kinds::{AnyObject, KindInfo, parse};
+use crate::kinds::{AnyObject, Kind, parse};
 use crate::types::{Listener, ListenerSetSpec, ParentReference};
 
 /// The fields that decide which requests a listener gets.
@@ -14,8 +14,8 @@ impl Unread {
     /// Returns the parents of a route or ListenerSet, if they can be told.
     pub(super) fn parents(&self) -> Option<Vec<ParentReference>> {
         let spec = &self.value["spec"];
-        let parents = match self.kind?.kind {
-            "ListenerSet" => parse(&spec["parentRef"]).map(|parent| vec![parent]),
+        let parents = match self.kind? {
+            Kind::ListenerSet => parse(&spec["parentRef"]).map(|parent| vec![parent]),
             _ => parse(&spec["parentRefs"]),
         };
         let is_doubtful = self.doubts("spec.parentRefs", &["parentRefs", "sectionName"])
@@ -53,7 +53,7 @@ impl Unread {
 
 /// Returns the stand-in for a route. If its matches cannot be told, it has one rule for all requests. `None` if its parents or
 /// hostnames cannot be told.
-pub(super) fn route(route: &Unread, kind: &KindInfo) -> Option<AnyObject> {
+pub(super) fn route(route: &Unread, kind: Kind) -> Option<AnyObject> {
     route.parents().and(route.hostnames())?;
     let mut spec = only(&route.value["spec"], &["parentRefs", "hostnames"])?;
     spec.insert("rules".into(), route.matches().unwrap_or_else(|| vec![Map::new().into()]).into());

@@ -7,7 +7,7 @@ use postern_config::ObjectKey;
 use super::policies::Targets;
 use super::protected::Protected;
 use super::{UNREADABLE, Unread};
-use crate::kinds::{AnyObject, AnyRoute, ObjectSet, Role};
+use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, Role};
 
 /// What becomes of a document with an error, if there is no earlier input.
 #[derive(Clone, Debug, PartialEq)]
@@ -15,7 +15,7 @@ pub enum Effect {
     /// It protects nothing, and is left out.
     LeftOut,
     /// This object of its kind takes its place, and refuses its requests.
-    StandIn(&'static str, AnyObject),
+    StandIn(AnyObject),
     /// It may protect Ingresses, which fail while it is [invalid](ObjectSet::invalid).
     FailsIngresses,
     /// It may protect any request, so the input must not be served.
@@ -36,7 +36,7 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
             let stand_in =
                 unread.stand_in().filter(|_| (is_policy || may_protect) && has_known_scope(&before, unread));
             let is_named = unread.namespace().and(unread.name()).is_some();
-            effects[index] = match (unread.kind.map(|info| info.kind), stand_in) {
+            effects[index] = match (unread.kind, stand_in) {
                 (Some(kind), Some(mut stand_in)) => {
                     // It must displace no valid object.
                     let name = unread.name().unwrap_or_default();
@@ -44,10 +44,10 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
                         stand_in.metadata_mut().name = Some(format!("{name}{UNREADABLE}{index}"));
                     }
                     objects.insert(stand_in.clone());
-                    Effect::StandIn(kind, stand_in)
+                    Effect::StandIn(stand_in)
                 }
                 _ if !may_protect => Effect::LeftOut,
-                (Some("ConfigMap" | "Gateway"), _) if is_named => Effect::FailsIngresses,
+                (Some(Kind::ConfigMap | Kind::Gateway), _) if is_named => Effect::FailsIngresses,
                 _ => Effect::UnknownScope,
             };
         }
@@ -61,7 +61,7 @@ fn has_known_scope(objects: &ObjectSet, unread: &Unread) -> bool {
     // The name decides between routes with the same match, and between settings for the same target.
     let has_name = unread.name().is_some();
     if unread.has_role(Role::Descendant) {
-        return Targets::of(unread).is_some() && (has_name || !unread.is_of_kind("TrafficPolicy"));
+        return Targets::of(unread).is_some() && (has_name || !unread.is_of_kind(Kind::TrafficPolicy));
     }
     if !unread.has_role(Role::Route) {
         return has_name;

@@ -11,13 +11,12 @@ use kube::runtime::Controller;
 use kube::runtime::reflector::store::Writer;
 use kube::runtime::watcher::Event;
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, XBackendSpec};
+use postern_translate::kinds::{Kind, ObjectRef};
 
 use super::Applier;
-use crate::object::ObjectRef;
 
 /// Feeds the controllers, by kind.
-pub struct Controllers(BTreeMap<&'static str, Feed>);
+pub struct Controllers(BTreeMap<Kind, Feed>);
 
 struct Feed {
     resource: ApiResource,
@@ -29,8 +28,8 @@ impl Controllers {
     /// Returns the feeds, and the future that runs the controllers.
     pub fn start(applier: &Arc<Applier>) -> (Self, impl Future<Output = ()> + use<>) {
         let (mut feeds, mut running) = (BTreeMap::new(), Vec::new());
-        for kind in [GatewaySpec::KIND, XBackendSpec::KIND, GatewayClassSpec::KIND] {
-            let resource = ApiResource::from_gvk(&GroupVersionKind::gvk("", "", kind));
+        for kind in [Kind::Gateway, Kind::XBackend, Kind::GatewayClass] {
+            let resource = ApiResource::from_gvk(&GroupVersionKind::gvk("", "", kind.as_str()));
             let (mut store, (triggers, triggered)) = (Writer::new(resource.clone()), unbounded());
             store.apply_watcher_event(&Event::InitDone);
             let owner = move |object: &DynamicObject| {

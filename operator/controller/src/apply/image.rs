@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use super::object::{ApplyError, Outcome};
 use super::record::ApplyRecord;
 use super::{Applier, TIMEOUT, rollout};
-use crate::object::{MANAGER, ObjectRef, annotation, is_made_by};
+use crate::object::{MANAGER, ManagedRef, annotation, is_made_by};
 use crate::translate::daemon_sets::POD_KINDS;
 use crate::translate::names::workload_name;
 use crate::watch::{ClusterState, ManagedObject};
@@ -25,7 +25,7 @@ impl Applier {
         &self,
         cluster: &'a ClusterState,
         key: &ObjectKey,
-    ) -> Option<(ObjectRef, &'a ManagedObject)> {
+    ) -> Option<(ManagedRef, &'a ManagedObject)> {
         let gateway = cluster.objects.gateways.get(key)?;
         let name = workload_name(cluster, key, gateway);
         POD_KINDS.into_iter().find_map(|kind| {
@@ -49,7 +49,7 @@ impl Applier {
         cluster: &ClusterState,
         gateway: Option<&ObjectKey>,
         is_dry_run: bool,
-    ) -> Option<(ObjectRef, Result<Outcome, ApplyError>)> {
+    ) -> Option<(ManagedRef, Result<Outcome, ApplyError>)> {
         let (name, present) =
             self.running_pods(cluster, gateway?).filter(|(_, present)| !self.has_image(present))?;
         let result = timeout(TIMEOUT, self.patch_image(cluster, &name, present, is_dry_run)).await;
@@ -59,7 +59,7 @@ impl Applier {
     async fn patch_image(
         &self,
         cluster: &ClusterState,
-        name @ (kind, key): &ObjectRef,
+        name @ (kind, key): &ManagedRef,
         present: &ManagedObject,
         is_dry_run: bool,
     ) -> Result<Outcome, ApplyError> {

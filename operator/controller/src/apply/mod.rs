@@ -32,7 +32,7 @@ use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use orders::{Orders, Planner};
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
+use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::snapshot::{Infrastructure, Settings};
 use reconcile::Attempts;
 use record::ApplyRecord;
@@ -40,7 +40,7 @@ use slots::Slots;
 use tokio::sync::{Notify, watch};
 use tokio::time::{Instant, sleep_until};
 
-use crate::object::ObjectRef;
+use crate::object::ManagedRef;
 use crate::sync::lock;
 use crate::telemetry::{KindLabel, Telemetry, Write};
 use crate::translate::DesiredState;
@@ -69,9 +69,9 @@ pub struct Applier {
 #[derive(Default)]
 struct State {
     orders: Option<Arc<Orders>>,
-    records: BTreeMap<ObjectRef, ApplyRecord>,
+    records: BTreeMap<ManagedRef, ApplyRecord>,
     /// The Deployments and DaemonSets that are getting a new revision right now. They keep their turns.
-    writing: BTreeSet<ObjectRef>,
+    writing: BTreeSet<ManagedRef>,
     /// By owner, for those with unfinished work.
     attempts: BTreeMap<ObjectRef, Attempts>,
 }
@@ -143,11 +143,11 @@ impl Applier {
         }
     }
 
-    fn last_apply(&self, name: &ObjectRef) -> Option<ApplyRecord> {
+    fn last_apply(&self, name: &ManagedRef) -> Option<ApplyRecord> {
         lock(&self.state).records.get(name).cloned()
     }
 
-    fn remember(&self, name: ObjectRef, record: ApplyRecord) {
+    fn remember(&self, name: ManagedRef, record: ApplyRecord) {
         let was_contended = self.last_apply(&name).is_some_and(|last| last.is_contended());
         let is_newly_contended = record.is_contended() && !was_contended;
         if is_newly_contended {
@@ -191,6 +191,6 @@ fn delete_params(uid: Option<String>) -> DeleteParams {
 
 /// Returns the name of the Gateway or XBackend that owns an object of a namespace.
 fn owner_name(namespace: &str, owner: &OwnerReference) -> ObjectRef {
-    let kind = if owner.kind == GatewaySpec::KIND { GatewaySpec::KIND } else { XBackendSpec::KIND };
+    let kind = if owner.kind == Kind::Gateway { Kind::Gateway } else { Kind::XBackend };
     (kind, ObjectKey::new(namespace, owner.name.as_str()))
 }

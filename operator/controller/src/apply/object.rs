@@ -14,7 +14,7 @@ use super::adopt::is_being_deleted;
 use super::drift::{Drift, drift};
 use super::record::ApplyRecord;
 use super::{Applier, delete_params, probe, replicas, rollout};
-use crate::object::{MANAGER, ObjectRef, annotation, gateway_api_owner};
+use crate::object::{MANAGER, ManagedRef, annotation, gateway_api_owner};
 use crate::translate::daemon_sets::POD_KINDS;
 use crate::watch::ClusterState;
 
@@ -103,7 +103,7 @@ pub enum ApplyError {
 
 impl ApplyError {
     /// Classifies the error of a write to an object.
-    pub fn of((kind, key): &ObjectRef, error: kube::Error) -> Self {
+    pub fn of((kind, key): &ManagedRef, error: kube::Error) -> Self {
         match error {
             kube::Error::Api(status) if matches!(status.code, 400 | 403 | 422) => {
                 Self::Rejected(status.message)

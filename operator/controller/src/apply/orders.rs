@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, XBackendSpec};
-use postern_translate::kinds::key;
+use postern_translate::kinds::{Kind, ObjectRef, key};
 use tokio::time::Instant;
 
 use super::budgets::Budgets;
@@ -14,7 +13,7 @@ use super::load_balancers::LoadBalancers;
 use super::prune::Orphan;
 use super::rollout::{Pods, Queue, Turn, Turns};
 use super::{Applier, State};
-use crate::object::{ObjectRef, gateway_api_owner};
+use crate::object::{ManagedRef, gateway_api_owner};
 use crate::sync::lock;
 use crate::translate::DesiredState;
 
@@ -34,7 +33,7 @@ pub struct Order {
     /// Whether the Deployment or DaemonSet may be written.
     pub turn: Turn,
     /// The Deployment or DaemonSet, if it gets a new revision now.
-    pub rollout: Option<ObjectRef>,
+    pub rollout: Option<ManagedRef>,
     /// The Service whose load balancer waits for a turn.
     pub waiting_service: Option<ObjectKey>,
     pub has_default_budget: bool,
@@ -143,21 +142,21 @@ impl Planner {
                     .is_some_and(|workload| self.budgets.allows(&desired.cluster, workload)),
                 ..Order::default()
             };
-            orders.insert((GatewaySpec::KIND, gateway.clone()), order);
+            orders.insert((Kind::Gateway, gateway.clone()), order);
         }
         orders.extend(
             desired
                 .translation
                 .pod_selectors
                 .keys()
-                .map(|key| ((XBackendSpec::KIND, key.clone()), Order::default())),
+                .map(|key| ((Kind::XBackend, key.clone()), Order::default())),
         );
         for (owner, orphan) in applier.orphans(desired, &withdrawn_budgets) {
             orders.entry(owner).or_default().orphans.push(orphan);
         }
         for (class, is_used) in applier.outdated_finalizers(&desired.cluster) {
             orders.insert(
-                (GatewayClassSpec::KIND, class.clone()),
+                (Kind::GatewayClass, class.clone()),
                 Order { finalizer: Some(is_used), ..Order::default() },
             );
         }
@@ -192,13 +191,13 @@ fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>
     let mut changed = BTreeSet::new();
     let plans = old.translation.plans.changes(&new.translation.plans);
     let plans = plans.filter(|change| change.differs_in(|plan| &plan.workload)).map(|change| change.key);
-    changed.extend(plans.chain(changed_gateways(old, new)).map(|key| (GatewaySpec::KIND, key.clone())));
+    changed.extend(plans.chain(changed_gateways(old, new)).map(|key| (Kind::Gateway, key.clone())));
     let classes = old.cluster.objects.gateway_classes.changed_keys(&new.cluster.objects.gateway_classes);
-    changed.extend(classes.map(|key| (GatewayClassSpec::KIND, key.clone())));
+    changed.extend(classes.map(|key| (Kind::GatewayClass, key.clone())));
     let selectors = new.translation.pod_selectors.iter();
     let selectors =
         selectors.filter(|(key, service)| old.translation.pod_selectors.get(*key) != Some(service));
-    changed.extend(selectors.map(|(key, _)| (XBackendSpec::KIND, key.clone())));
+    changed.extend(selectors.map(|(key, _)| (Kind::XBackend, key.clone())));
     for change in old.cluster.managed.changes(&new.cluster.managed) {
         let owners = change.values().filter_map(|object| gateway_api_owner(&object.metadata));
         changed.extend(owners.map(|owner| super::owner_name(&change.key.1.namespace, owner)));

@@ -9,15 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference};
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewaySpec, Kind, XBackendSpec};
-use postern_translate::kinds::key;
+use postern_translate::kinds::{Kind, ObjectRef, key};
 use postern_translate::workload::orphans::{INSTANCE_LABEL, is_name_for, label_of};
 use postern_translate::workload::{self, Workload};
 use tokio::time::timeout;
 
 use super::adopt::is_being_deleted;
 use super::{Applier, TIMEOUT, budgets, delete_params, owner_name};
-use crate::object::{ObjectRef, gateway_api_owner, is_made_by};
+use crate::object::{ManagedRef, gateway_api_owner, is_made_by};
 use crate::sync::lock;
 use crate::translate::DesiredState;
 use crate::translate::daemon_sets::{POD_KINDS, has_ready_pod};
@@ -27,7 +26,7 @@ use crate::watch::ClusterState;
 /// An object that may have to be deleted.
 #[derive(PartialEq)]
 pub struct Orphan {
-    name: ObjectRef,
+    name: ManagedRef,
     cause: Cause,
 }
 
@@ -94,7 +93,7 @@ impl Applier {
     fn judge(
         &self,
         desired: &DesiredState,
-        (kind, key): &ObjectRef,
+        (kind, key): &ManagedRef,
         metadata: &ObjectMeta,
         owner: &OwnerReference,
         is_withdrawn: bool,
@@ -105,7 +104,7 @@ impl Applier {
         if is_withdrawn {
             return Some(Cause::Unneeded);
         }
-        if owner.kind == XBackendSpec::KIND {
+        if owner.kind == Kind::XBackend {
             return judge_pod_selector(desired, key, metadata, owner);
         }
         let gateway = ObjectKey::new(key.namespace.as_str(), owner.name.as_str());
@@ -242,6 +241,6 @@ fn judge_pod_selector(
     let wanted = desired.translation.pod_selectors.get(&x_backend);
     let is_needed = wanted.is_some_and(|service| service.metadata.name.as_ref() == Some(&key.name));
     // While the cluster does not serve Gateways, nobody knows what they forward to.
-    let is_known = desired.cluster.resources.contains_key(GatewaySpec::KIND);
+    let is_known = desired.cluster.resources.contains_key(Kind::Gateway.as_str());
     (!is_needed && is_known).then_some(Cause::Unneeded)
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use kube::runtime::controller::Action;
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::{Kind, ObjectRef};
 use serde_json::json;
 use tokio::time::{Instant, timeout};
 
@@ -14,7 +14,7 @@ use super::orders::{Order, Orders};
 use super::record::ApplyRecord;
 use super::rollout::Turn;
 use super::{Applier, TIMEOUT, budgets};
-use crate::object::{ObjectRef, is_made_by};
+use crate::object::{ManagedRef, is_made_by};
 use crate::queue::RETRY_BACKOFF;
 use crate::sync::lock;
 use crate::translate::daemon_sets::POD_KINDS;
@@ -38,7 +38,7 @@ pub struct Attempts {
 }
 
 /// The objects of one owner with what came of each.
-pub type Results = Vec<(ObjectRef, Result<Outcome, ApplyError>)>;
+pub type Results = Vec<(ManagedRef, Result<Outcome, ApplyError>)>;
 
 impl Applier {
     /// Follows the newest order for an owner.
@@ -93,8 +93,7 @@ impl Applier {
         }
         let applied = async {
             let mut results = self.apply(cluster, self.due_objects(owner, orders, order)).await;
-            let plan =
-                orders.desired.translation.plans.get(&owner.1).filter(|_| owner.0 == GatewaySpec::KIND);
+            let plan = orders.desired.translation.plans.get(&owner.1).filter(|_| owner.0 == Kind::Gateway);
             let workload = plan.and_then(|plan| plan.workload.as_deref());
             if workload.is_none() && order.turn != Turn::Waiting {
                 results.extend(
@@ -120,7 +119,7 @@ impl Applier {
         order: &Order,
     ) -> Vec<DesiredObject> {
         let (cluster, translation) = (&desired.cluster, &desired.translation);
-        if *kind != GatewaySpec::KIND {
+        if *kind != Kind::Gateway {
             return Vec::from_iter(
                 translation.pod_selectors.get(key).map(|it| desired_object("Service", "v1", json!(it))),
             );
@@ -210,8 +209,8 @@ impl Applier {
         &self,
         owner: &ObjectRef,
         results: Results,
-        before: Option<&BTreeMap<ObjectRef, String>>,
-    ) -> (bool, BTreeMap<ObjectRef, String>) {
+        before: Option<&BTreeMap<ManagedRef, String>>,
+    ) -> (bool, BTreeMap<ManagedRef, String>) {
         let is_done = results.iter().all(|(_, result)| matches!(result, Ok(Outcome::InSync)));
         let mut found = BTreeMap::new();
         for (name, result) in results {

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use super::drift::Drift;
 use super::stopwatches::Stopwatches;
 use super::{Applier, State};
-use crate::object::{ObjectRef, annotation};
+use crate::object::{ManagedRef, annotation};
 use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
 use crate::watch::ManagedObject;
@@ -54,7 +54,7 @@ pub enum Turn {
 
 /// The Deployment or DaemonSet that runs a Gateway.
 pub struct Pods<'a> {
-    pub name: ObjectRef,
+    pub name: ManagedRef,
     present: &'a ManagedObject,
     /// The revision that it should have. For a Gateway that is not accepted, the image stands for that.
     revision: Option<&'a str>,
@@ -163,7 +163,7 @@ impl Queue {
         limit: usize,
         turns: &mut Turns,
     ) -> Self {
-        let rejected: BTreeSet<&ObjectRef> = errors.values().flat_map(BTreeMap::keys).collect();
+        let rejected: BTreeSet<&ManagedRef> = errors.values().flat_map(BTreeMap::keys).collect();
         let (mut begun, mut under_way, mut due, mut paused) =
             (Begun::default(), Vec::new(), Vec::new(), Vec::new());
         let (mut dry_runs, finished) = (BTreeSet::new(), std::mem::take(&mut turns.finished));

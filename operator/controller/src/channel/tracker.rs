@@ -9,6 +9,7 @@ use postern_config::{
     BackendKey, Config, Filter, Listener, ListenerName, ObjectKey, ResourceKey, RouteRule, TOO_LARGE,
     Version, VersionedConfig,
 };
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::PolicyGenerations;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -424,7 +425,7 @@ mod tests {
             let config =
                 Config { backends: [(key, Arc::new(Backend::default()))].into(), ..Config::default() };
             let config = VersionedConfig::new(&config);
-            let policies = [(("TrafficPolicy", gateway.clone()), 1 + number as i64)].into();
+            let policies = [((Kind::TrafficPolicy, gateway.clone()), 1 + number as i64)].into();
             DesiredConfig { config, generation: Some(generation), policies, ..DesiredConfig::default() }
         };
         let (sender, acknowledged) = watch::channel(Acknowledgements::default());

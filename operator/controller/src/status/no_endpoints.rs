@@ -6,10 +6,11 @@ use std::time::Duration;
 
 use postern_config::{Backend, BackendKey, Config, ObjectKey, RouteName, RuleAction, SharedMap};
 use postern_translate::Plan;
+use postern_translate::kinds::{Kind, ObjectRef};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
 
-use crate::object::{ObjectRef, regarding};
+use crate::object::regarding;
 use crate::status::events::{Events, Notice};
 use crate::translate::DesiredState;
 
@@ -85,8 +86,8 @@ impl Outages {
             let uses = self.plans.get(gateway).into_iter().flat_map(|plan| uses(&plan.config));
             for (route, backend) in uses {
                 if since.get(backend).is_some_and(|since| since.elapsed() >= GRACE) {
-                    let ingress = route.key.ingress().map(|key| ("Ingress", key));
-                    let object = ingress.unwrap_or_else(|| (route.kind.as_str(), route.key.clone()));
+                    let ingress = route.key.ingress().map(|key| (Kind::Ingress, key));
+                    let object = ingress.unwrap_or_else(|| (route.kind.into(), route.key.clone()));
                     affected.entry(object).or_default().insert(backend);
                 }
             }
@@ -99,15 +100,12 @@ impl Outages {
                 continue;
             }
             let Some((resource, object)) =
-                state.cluster.resources.get(kind).zip(state.cluster.objects.get(kind, key))
+                state.cluster.resources.get(kind.as_str()).zip(state.cluster.objects.get(*kind, key))
             else {
                 continue;
             };
             *count += 1;
-            if events
-                .publish(&regarding(resource, kind, object.metadata()), vec![notice(backends)])
-                .is_empty()
-            {
+            if events.publish(&regarding(resource, object.metadata()), vec![notice(backends)]).is_empty() {
                 self.published.insert(name.clone(), Instant::now());
             }
         }

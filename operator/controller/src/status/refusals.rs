@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::ObjectReference;
 use postern_config::{ObjectKey, ResourceKey};
-use postern_translate::api::{Kind, ListenerSetSpec};
+use postern_translate::kinds::Kind;
 use postern_translate::listener_set_of;
 use tokio::sync::watch;
 
@@ -51,13 +51,13 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
     let objects = &desired.cluster.objects;
     let (kind, metadata) = match resource {
         ResourceKey::Route(route) if let Some(ingress) = route.key.ingress() => {
-            ("Ingress", &objects.ingresses.get(&ingress)?.metadata)
+            (Kind::Ingress, &objects.ingresses.get(&ingress)?.metadata)
         }
         ResourceKey::Route(route) | ResourceKey::Layer4Route(route) => {
-            (route.kind.as_str(), objects.route(route)?.metadata)
+            (Kind::from(route.kind), objects.route(route)?.metadata)
         }
         ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
-            (ListenerSetSpec::KIND, &objects.listener_sets.get(&set)?.metadata)
+            (Kind::ListenerSet, &objects.listener_sets.get(&set)?.metadata)
         }
         // Older data planes refuse those with a new field until they are replaced, and the statuses of the policies say so.
         ResourceKey::BackendSettings(_)
@@ -89,7 +89,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::TicketKeys(_)
         | ResourceKey::Tracing(_)
         | ResourceKey::LogLevel(_)
-        | ResourceKey::Unknown(_) => ("Gateway", &objects.gateways.get(gateway)?.metadata),
+        | ResourceKey::Unknown(_) => (Kind::Gateway, &objects.gateways.get(gateway)?.metadata),
     };
-    Some(regarding(desired.cluster.resources.get(kind)?, kind, metadata))
+    Some(regarding(desired.cluster.resources.get(kind.as_str())?, metadata))
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use postern_config::ObjectKey;
 use postern_controller_support::Cluster;
 use postern_controller_support::shop::{CONTROLLER, SHOP, condition, gateway_is, parents, route};
-use postern_translate::kinds::AnyObject;
+use postern_translate::kinds::{AnyObject, Kind};
 use postern_translate::snapshot::{Annotations, Settings};
 use serde_json::json;
 use tokio::sync::watch;
@@ -66,7 +66,7 @@ impl Leader {
     }
 }
 
-fn wait_for(state: &mut ClusterState, kind: &'static str, affected: &[(&'static str, &str)]) {
+fn wait_for(state: &mut ClusterState, kind: Kind, affected: &[(Kind, &str)]) {
     let waiting = Arc::get_mut(state.waiting.insert(Arc::default())).expect("it is new");
     waiting.kinds.insert(kind);
     waiting.affected.extend(affected.iter().map(|(kind, name)| (*kind, ObjectKey::new("shop", *name))));
@@ -78,8 +78,8 @@ async fn affected_objects_name_the_kind_although_the_cluster_has_a_newer_generat
     let cluster = &leader.cluster;
     cluster.change("httproutes", "shop", "app", |route| route["spec"]["hostnames"] = json!(["new.test"]));
     assert_eq!(cluster.get("httproutes", "shop", "app")["metadata"]["generation"], 2);
-    for kind in ["AccessPolicy", "UDPRoute"] {
-        let affected = [("HTTPRoute", "app"), ("Gateway", "web"), ("Service", "app")];
+    for kind in [Kind::AccessPolicy, Kind::UdpRoute] {
+        let affected = [(Kind::HttpRoute, "app"), (Kind::Gateway, "web"), (Kind::Service, "app")];
         leader.serve(|state| wait_for(state, kind, &affected)).await;
         let conditions = &parents(cluster)[0]["conditions"];
         assert_eq!(condition(conditions, WAITING), "True/WaitingForPolicies");
@@ -106,12 +106,11 @@ async fn policy_that_the_cluster_lacks_gets_no_status_and_no_event() {
     });
     // A write would reach this namesake.
     leader.cluster.put_object(policy.clone());
-    let policy =
-        AnyObject::parse("postern.dev", "AccessPolicy", &policy).expect("a known kind").expect("it is valid");
+    let policy = AnyObject::parse(Kind::AccessPolicy, &policy).expect("it is valid");
     let add = |state: &mut ClusterState| {
         state.objects.insert(policy);
         state.revision += 1;
-        wait_for(state, "UDPRoute", &[("AccessPolicy", "copy")]);
+        wait_for(state, Kind::UdpRoute, &[(Kind::AccessPolicy, "copy")]);
     };
     let written = leader.serve(add).await;
     assert!(!written.iter().any(|write| write.contains("accesspolicies")), "{written:?}");

@@ -7,7 +7,7 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 use postern_translate::ingress::fields::our_class;
-use postern_translate::kinds::{AnyRoute, ObjectSet};
+use postern_translate::kinds::{AnyRoute, Kind, ObjectSet};
 use postern_translate::snapshot::Annotations;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until};
@@ -63,7 +63,7 @@ fn publish(
     let Some(waiting) = &state.cluster.waiting else { return true };
     let mut affected = ObjectSet::default();
     for (kind, key) in &waiting.affected {
-        affected.copy_from(&state.cluster.objects, kind, key);
+        affected.copy_from(&state.cluster.objects, *kind, key);
     }
     let unserved_message = format!("this version is not served yet. {}", cause(&waiting.kinds));
     let (before, mut seen, mut is_complete) = (std::mem::take(published), BTreeSet::new(), true);
@@ -71,15 +71,14 @@ fn publish(
         [(&waiting.objects, unserved_message), (&affected, affected_message(&waiting.kinds))]
     {
         for (kind, metadata) in ours(objects, state, annotations) {
-            let Some(resource) = state.cluster.resources.get(kind) else { continue };
+            let Some(resource) = state.cluster.resources.get(kind.as_str()) else { continue };
             // An object without a uid is not in the cluster. One with a waiting edit is in both sets.
             if metadata.uid.is_none() || !seen.insert(&metadata.uid) {
                 continue;
             }
             let version = (metadata.uid.clone(), metadata.generation);
             let notices = vec![Notice::warning(REASON, message.clone())];
-            if before.contains(&version)
-                || events.publish(&regarding(resource, kind, metadata), notices).is_empty()
+            if before.contains(&version) || events.publish(&regarding(resource, metadata), notices).is_empty()
             {
                 published.insert(version);
             } else {
@@ -91,18 +90,18 @@ fn publish(
 }
 
 /// Returns the message for a served object that is affected by changes that wait for these kinds.
-pub(super) fn affected_message(kinds: &BTreeSet<&str>) -> String {
+pub(super) fn affected_message(kinds: &BTreeSet<Kind>) -> String {
     format!(
         "changes that concern this object are waiting, so its requests may be refused or served as before. {}",
         cause(kinds)
     )
 }
 
-fn cause(kinds: &BTreeSet<&str>) -> String {
+fn cause(kinds: &BTreeSet<Kind>) -> String {
     format!(
         "The operator may not know all earlier changes, because its watch of {} has not caught up: if this persists, run \
          `postern check --cluster`",
-        Vec::from_iter(kinds.iter().copied()).join(", ")
+        Vec::from_iter(kinds.iter().map(|kind| kind.as_str())).join(", ")
     )
 }
 
@@ -111,7 +110,7 @@ fn ours<'a>(
     waiting: &'a ObjectSet,
     state: &DesiredState,
     annotations: &Annotations,
-) -> Vec<(&'static str, &'a ObjectMeta)> {
+) -> Vec<(Kind, &'a ObjectMeta)> {
     let statuses = &state.translation.statuses;
     let has_our_parent = |route: &AnyRoute<'_>| {
         route.parent_refs.iter().any(|parent| {
@@ -120,15 +119,16 @@ fn ours<'a>(
         })
     };
     let classes = &annotations.adopt(&state.cluster.objects.ingress_classes);
-    let routes = waiting.routes().filter(has_our_parent).map(|route| (route.kind.as_str(), route.metadata));
+    let routes =
+        waiting.routes().filter(has_our_parent).map(|route| (Kind::from(route.kind), route.metadata));
     let ingresses = waiting
         .ingresses
         .values()
         .filter(|ingress| our_class(|key| classes.get(key), || classes, ingress).is_some());
-    let mut ours = Vec::from_iter(routes.chain(ingresses.map(|ingress| ("Ingress", &ingress.metadata))));
+    let mut ours = Vec::from_iter(routes.chain(ingresses.map(|ingress| (Kind::Ingress, &ingress.metadata))));
     for gateway in waiting.gateways.values() {
         if statuses.gateway_classes.contains_key(&gateway.spec.gateway_class_name) {
-            ours.push(("Gateway", &gateway.metadata));
+            ours.push((Kind::Gateway, &gateway.metadata));
         }
     }
     for (key, set) in &waiting.listener_sets {
@@ -137,7 +137,7 @@ fn ours<'a>(
             .gateways
             .contains_key(&ObjectKey::new(parent.namespace.as_ref().unwrap_or(&key.namespace), &parent.name))
         {
-            ours.push(("ListenerSet", &set.metadata));
+            ours.push((Kind::ListenerSet, &set.metadata));
         }
     }
     let policies = waiting

@@ -3,14 +3,14 @@
 use std::collections::BTreeMap;
 
 use postern_translate::api::{Condition, ConditionStatus};
-use postern_translate::kinds::{KINDS, Role};
+use postern_translate::kinds::{Kind, Role};
 use postern_translate::{Part, Statuses};
 
 use super::{State, Telemetry};
 
 /// Counts the objects of each kind that has a status.
 pub(super) fn count(statuses: &Statuses, telemetry: &Telemetry) {
-    let mut counts: BTreeMap<(&str, &str), i64> = BTreeMap::new();
+    let mut counts: BTreeMap<(Kind, &str), i64> = BTreeMap::new();
     let of_objects = statuses.conditions().filter(|it| !matches!(it.part, Part::Listener(_)));
     let of_objects = Vec::from_iter(of_objects);
     // An object has the conditions of each of its parents, and these are in a row.
@@ -25,11 +25,11 @@ pub(super) fn count(statuses: &Statuses, telemetry: &Telemetry) {
         }
     }
     // An Ingress has no conditions.
-    for info in KINDS.iter().filter(|info| info.has_status() && info.role != Role::Ingress) {
-        let programmed = matches!(info.role, Role::Gateway | Role::ListenerSet).then_some("programmed");
+    for kind in Kind::all().filter(|kind| kind.has_status() && kind.role() != Role::Ingress) {
+        let programmed = matches!(kind.role(), Role::Gateway | Role::ListenerSet).then_some("programmed");
         for state in ["accepted", "refused"].into_iter().chain(programmed) {
-            let count = counts.get(&(info.kind, state)).copied().unwrap_or_default();
-            telemetry.objects.get_or_create(&State { kind: info.kind, state }).set(count);
+            let count = counts.get(&(kind, state)).copied().unwrap_or_default();
+            telemetry.objects.get_or_create(&State { kind: kind.as_str(), state }).set(count);
         }
     }
 }

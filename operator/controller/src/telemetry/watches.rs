@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::Gauge;
 use tokio::sync::watch;
@@ -78,7 +78,7 @@ impl WatchAges {
 
     fn oldest_watch(&self) -> Duration {
         let watches = lock(&self.watches);
-        let inputs = watches.iter().filter(|(kind, _)| KindInfo::find(kind).is_some());
+        let inputs = watches.iter().filter(|(kind, _)| Kind::find(kind).is_some());
         let ages = inputs.filter_map(|(_, watch)| watch.upgrade()).map(WatchAge);
         // A refused kind ages on all replicas alike, and would hide their differences. It counts only if all are refused.
         let oldest = ages.filter_map(|age| Some((age.0.is_refused.load(Relaxed), age.since()?))).min();

@@ -13,8 +13,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use postern_config::{Config, ObjectKey, SharedMap};
-use postern_translate::api::{Kind, XBackendSpec};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::snapshot::{Observed, Settings, Snapshot};
 use postern_translate::{LastGood, Notes, Translation, Translator};
 use tokio::sync::watch;
@@ -206,7 +205,7 @@ impl Last {
             telemetry.panics.inc();
             if !self.suspects.names.contains(&(*kind, object.clone())) {
                 tracing::error!(
-                    kind,
+                    kind = kind.as_str(),
                     %object,
                     "translation panicked on this object, keeping its last working version: please report this bug"
                 );
@@ -228,7 +227,7 @@ impl Last {
 
 /// Returns the errors that are about XBackends.
 fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
-    let of_x_backends = errors.iter().filter(|((kind, _), _)| *kind == XBackendSpec::KIND);
+    let of_x_backends = errors.iter().filter(|((kind, _), _)| *kind == Kind::XBackend);
     let first = of_x_backends.filter_map(|((_, key), errors)| Some((key, errors.values().next()?)));
     first.map(|(key, error)| (key.clone(), error.clone())).collect()
 }
@@ -236,7 +235,7 @@ fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
 /// Logs each note once for as long as it holds.
 fn log_notes(notes: &Notes, logged: &mut Notes) {
     for note in notes.since(logged) {
-        tracing::info!(kind = note.kind, object = %note.object, "{}", note.message);
+        tracing::info!(kind = note.kind.as_str(), object = %note.object, "{}", note.message);
     }
     logged.clone_from(notes);
 }

@@ -6,17 +6,15 @@ use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{Change, ObjectKey, Port, ResourceKey, RouteName, SharedMap};
-use postern_translate::api::{
-    Condition, ConditionStatus, Gateway, GatewayClassSpec, GatewaySpec, Kind, ListenerSet,
-};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::api::{Condition, ConditionStatus, Gateway, ListenerSet};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::{ObservedGateway, PolicyGenerations, RequestedAddresses};
 use postern_translate::workload;
 
 use super::daemon_sets::{self, OnNodes, POD_KINDS, has_ready_pod};
 use super::failures;
 use super::names::{gateway_of_orphan, workload_name};
-use crate::object::{ObjectRef, is_made_by};
+use crate::object::{ManagedRef, is_made_by};
 use crate::watch::{ClusterState, ManagedObject};
 
 /// Acknowledgements of all data planes of one Gateway, combined.
@@ -62,7 +60,7 @@ pub type Generations = Arc<BTreeMap<ObjectKey, i64>>;
 pub type Acknowledgements = SharedMap<ObjectKey, Acknowledged>;
 
 /// Errors of applying objects, by the Gateway or XBackend that they are for and by the object itself.
-pub type WorkloadErrors = SharedMap<ObjectRef, BTreeMap<ObjectRef, String>>;
+pub type WorkloadErrors = SharedMap<ObjectRef, BTreeMap<ManagedRef, String>>;
 
 /// All that the cluster and data planes report at one instant.
 #[derive(Default)]
@@ -147,7 +145,7 @@ impl Reports {
         let (mut addresses, mut further) = workload::addresses(&self.cluster.objects, &name, gateway);
         let on_nodes = OnNodes::find(&self.cluster, &name, gateway);
         on_nodes.iter().for_each(|it| it.replace_addresses(&mut addresses, &mut further));
-        let errors = self.workload_errors.get(&(GatewaySpec::KIND, key.clone()));
+        let errors = self.workload_errors.get(&(Kind::Gateway, key.clone()));
         let (obstacles, obstacle) = address_obstacles(errors, &workload::other_services(&name, gateway));
         let service =
             self.cluster.objects.services.get(&name).filter(|it| workload::is_of(&it.metadata, gateway));
@@ -196,12 +194,12 @@ pub fn owners(metadata: &ObjectMeta) -> impl Iterator<Item = ObjectKey> {
 
 /// Divides the errors of a Gateway's workload: those of Services for single addresses, by their places, and the first of all others.
 fn address_obstacles(
-    errors: Option<&BTreeMap<ObjectRef, String>>,
+    errors: Option<&BTreeMap<ManagedRef, String>>,
     services: &[ObjectKey],
 ) -> (BTreeMap<usize, String>, Option<String>) {
     let (mut of_addresses, mut other) = (BTreeMap::new(), None);
     for ((kind, object), error) in errors.into_iter().flatten() {
-        match services.iter().position(|service| *kind == "Service" && service == object) {
+        match services.iter().position(|service| *kind == Kind::Service && service == object) {
             Some(index) => _ = of_addresses.insert(index, error.clone()),
             None => _ = other.get_or_insert_with(|| error.clone()),
         }
@@ -237,7 +235,7 @@ fn programmed_policies(
             let (name, ancestor) = ((policy.kind, policy.key.clone()), &entry.ancestor_ref);
             let generation = last_programmed_generation(&entry.conditions);
             match &ancestor.namespace {
-                _ if ancestor.kind == GatewayClassSpec::KIND => of_classes.set(&name, generation),
+                _ if ancestor.kind == Kind::GatewayClass => of_classes.set(&name, generation),
                 Some(namespace) => {
                     of_gateways.push((ObjectKey::new(namespace, &ancestor.name), name, generation))
                 }

@@ -9,7 +9,7 @@ use kube::api::{DynamicObject, ListParams};
 use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use tokio::sync::Notify;
 
 use super::source::Listed;
@@ -32,33 +32,33 @@ enum Presence {
 /// Fails if the API server gives no clear response.
 pub async fn complete(
     client: &Client,
-    kinds: Vec<&'static KindInfo>,
+    kinds: Vec<Kind>,
     found: &mut Resources,
     known: Option<&Resources>,
-) -> kube::Result<Vec<&'static str>> {
+) -> kube::Result<Vec<Kind>> {
     // Every supported version of Kubernetes has these.
     for ManagedKind { group, version, kind, .. } in MANAGED_KINDS {
         let built_in = || ApiResource::from_gvk(&GroupVersionKind::gvk(group, version, kind));
-        found.entry(WatchTarget { kind, managed: true }).or_insert_with(built_in);
+        found.entry(WatchTarget::Managed(kind)).or_insert_with(built_in);
     }
     let mut unconfirmed = Vec::new();
-    for info in kinds {
-        let target = WatchTarget { kind: info.kind, managed: false };
+    for kind in kinds {
+        let target = WatchTarget::Input(kind);
         if found.contains_key(&target) {
             continue;
         }
         let before = known.and_then(|known| known.get(&target));
         let presence = match known {
-            _ if info.has_crd() => by_crd(client, info, before.is_some()).await?,
-            _ if !info.is_optional() => Presence::Served(resource(info, info.versions[0])),
-            None => by_list(client, info).await?,
+            _ if kind.has_crd() => by_crd(client, kind, before.is_some()).await?,
+            _ if !kind.is_optional() => Presence::Served(resource(kind, kind.versions()[0])),
+            None => by_list(client, kind).await?,
             Some(_) => Presence::Unknown,
         };
         match presence {
             Presence::Served(resource) => _ = found.insert(target, resource),
             Presence::Gone => {}
             Presence::Unknown => {
-                unconfirmed.push(info.kind);
+                unconfirmed.push(kind);
                 found.extend(before.map(|resource| (target, resource.clone())));
             }
         }
@@ -77,8 +77,8 @@ pub struct MissingKind {
 
 impl MissingKind {
     /// Returns an empty list while the kind has no CRD, and `None` if it may have objects.
-    pub async fn list(self, kind: &'static str) -> Option<Listed> {
-        if matches!(by_crd(&self.client, KindInfo::find(kind)?, false).await.ok()?, Presence::Served(_)) {
+    pub async fn list(self, kind: Kind) -> Option<Listed> {
+        if matches!(by_crd(&self.client, kind, false).await.ok()?, Presence::Served(_)) {
             self.discovery.inspect(|discovery| discovery.notify_one());
             return None;
         }
@@ -87,8 +87,8 @@ impl MissingKind {
 }
 
 /// Asks for the CRD of a kind, which the API server reads from its storage.
-async fn by_crd(client: &Client, info: &KindInfo, was_served: bool) -> kube::Result<Presence> {
-    let name = format!("{}.{}", info.plural(), info.group);
+async fn by_crd(client: &Client, kind: Kind, was_served: bool) -> kube::Result<Presence> {
+    let name = format!("{}.{}", kind.plural(), kind.group());
     let crd = match Api::<CustomResourceDefinition>::all(client.clone()).get(&name).await {
         Ok(crd) => crd,
         Err(kube::Error::Api(status)) if status.code == 403 => return Ok(Presence::Unknown),
@@ -103,14 +103,14 @@ async fn by_crd(client: &Client, info: &KindInfo, was_served: bool) -> kube::Res
     let mut conditions = crd.status.iter().flat_map(|status| status.conditions.iter().flatten());
     let is_established = was_served || conditions.any(|it| it.type_ == "Established" && it.status == "True");
     let is_served = |version: &str| crd.spec.versions.iter().any(|it| it.served && it.name == version);
-    let version = info.versions.iter().find(|version| is_established && is_served(version));
-    Ok(version.map_or(Presence::Gone, |version| Presence::Served(resource(info, version))))
+    let version = kind.versions().iter().find(|version| is_established && is_served(version));
+    Ok(version.map_or(Presence::Gone, |version| Presence::Served(resource(kind, version))))
 }
 
 /// Tries to list a built-in kind that not every cluster serves, as it has no CRD to ask for.
-async fn by_list(client: &Client, info: &KindInfo) -> kube::Result<Presence> {
-    for version in info.versions {
-        let resource = resource(info, version);
+async fn by_list(client: &Client, kind: Kind) -> kube::Result<Presence> {
+    for version in kind.versions() {
+        let resource = resource(kind, version);
         let api = Api::<DynamicObject>::all_with(client.clone(), &resource);
         match api.list_metadata(&ListParams::default().limit(1)).await {
             Ok(_) => return Ok(Presence::Served(resource)),
@@ -122,6 +122,9 @@ async fn by_list(client: &Client, info: &KindInfo) -> kube::Result<Presence> {
     Ok(Presence::Gone)
 }
 
-fn resource(info: &KindInfo, version: &str) -> ApiResource {
-    ApiResource::from_gvk_with_plural(&GroupVersionKind::gvk(info.group, version, info.kind), &info.plural())
+fn resource(kind: Kind, version: &str) -> ApiResource {
+    ApiResource::from_gvk_with_plural(
+        &GroupVersionKind::gvk(kind.group(), version, kind.as_str()),
+        &kind.plural(),
+    )
 }

@@ -9,10 +9,8 @@ use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomRe
 use kube::core::GroupVersionKind;
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client, ResourceExt};
-use postern_translate::api::{
-    CERTIFICATES_GROUP, GROUP, GatewaySpec, Kind, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP,
-};
-use postern_translate::kinds::{KINDS, KindInfo};
+use postern_translate::api::{CERTIFICATES_GROUP, GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
+use postern_translate::kinds::Kind;
 use postern_translate::minor_version;
 use postern_translate::snapshot::Channel;
 use tokio::sync::{Notify, mpsc};
@@ -31,7 +29,7 @@ pub struct Discovered {
     /// The channel of the Gateway API's CRDs.
     pub channel: Channel,
     /// The release that the CRD of each kind of the Gateway API is from. Those that may not be read are left out.
-    pub crds: BTreeMap<&'static str, String>,
+    pub crds: BTreeMap<Kind, String>,
 }
 
 /// Interval between two discoveries: a kind that is installed or removed goes unnoticed no longer.
@@ -43,8 +41,8 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 const START_DELAY: Duration = Duration::from_secs(15);
 
 /// Returns the kinds to look for. Those of Ingresses concern nobody who does not serve any.
-fn kinds(has_ingresses: bool) -> impl Iterator<Item = &'static KindInfo> {
-    KINDS.iter().filter(move |info| has_ingresses || !info.is_of_ingresses())
+fn kinds(has_ingresses: bool) -> impl Iterator<Item = Kind> {
+    Kind::all().filter(move |kind| has_ingresses || !kind.is_of_ingresses())
 }
 
 /// Polls the API server in the background, and sends each result that differs from the one before. `wake` cuts a pause short.
@@ -77,7 +75,7 @@ pub fn start(
                     telemetry.api_available.set(1);
                     for kind in now_kept.iter().copied().filter(|kind| !kept.contains(kind)) {
                         tracing::warn!(
-                            kind,
+                            kind = kind.as_str(),
                             "API discovery no longer lists the kind, but the removal of its CRD cannot be confirmed: its \
                              last known objects are still served. If it was removed on purpose, restart the operator"
                         );
@@ -111,23 +109,19 @@ pub fn start(
 }
 
 /// Logs each kind once when it is missing, and again when it has been installed.
-fn log_missing_kinds(
-    kinds: impl Iterator<Item = &'static KindInfo>,
-    found: &Discovered,
-    missing: &mut BTreeSet<&'static str>,
-) {
-    for info in kinds {
-        if found.resources.contains_key(&WatchTarget { kind: info.kind, managed: false }) {
-            if missing.remove(info.kind) {
+fn log_missing_kinds(kinds: impl Iterator<Item = Kind>, found: &Discovered, missing: &mut BTreeSet<Kind>) {
+    for kind in kinds {
+        if found.resources.contains_key(&WatchTarget::Input(kind)) {
+            if missing.remove(&kind) {
                 tracing::info!(
-                    kind = info.kind,
-                    group = info.group,
+                    kind = kind.as_str(),
+                    group = kind.group(),
                     "kind has been installed and is watched"
                 );
             }
-        } else if missing.insert(info.kind) {
+        } else if missing.insert(kind) {
             // Objects that refer to one of these say so in their status.
-            let source = match info.group {
+            let source = match kind.group() {
                 OWN_GROUP => Some("it comes with the chart postern-crds"),
                 X_GROUP => Some("it comes with the experimental channel of the Gateway API"),
                 MULTICLUSTER_GROUP => {
@@ -137,12 +131,12 @@ fn log_missing_kinds(
                 _ => None,
             };
             if let Some(source) = source {
-                tracing::info!(kind = info.kind, "kind is not installed: {source}");
+                tracing::info!(kind = kind.as_str(), "kind is not installed: {source}");
                 continue;
             }
             tracing::warn!(
-                kind = info.kind,
-                group = info.group,
+                kind = kind.as_str(),
+                group = kind.group(),
                 "kind is not installed and is not watched: install the Gateway API CRDs to use it"
             );
         }
@@ -155,7 +149,7 @@ struct Polled {
     /// Whether something is missing that the API server did not let us ask about.
     is_doubtful: bool,
     /// The kinds that are in `found` only because they were there before.
-    kept: Vec<&'static str>,
+    kept: Vec<Kind>,
 }
 
 /// Finds what the cluster serves. Whatever is `known` stays until the API server clearly says otherwise.
@@ -168,11 +162,11 @@ async fn poll(client: &Client, has_ingresses: bool, known: Option<&Discovered>) 
     let is_doubtful = !unconfirmed.is_empty() || !forbidden.is_empty();
     if let Some(known) = known {
         found.crds.extend(forbidden.iter().filter_map(|kind| Some((*kind, known.crds.get(kind)?.clone()))));
-        if forbidden.contains(&GatewaySpec::KIND) {
+        if forbidden.contains(&Kind::Gateway) {
             found.channel = known.channel;
         }
     }
-    unconfirmed.retain(|&kind| found.resources.contains_key(&WatchTarget { kind, managed: false }));
+    unconfirmed.retain(|&kind| found.resources.contains_key(&WatchTarget::Input(kind)));
     Ok(Polled { found, is_doubtful, kept: unconfirmed })
 }
 
@@ -185,31 +179,29 @@ pub async fn discover(client: &Client, has_ingresses: bool) -> kube::Result<Disc
 async fn resources(client: &Client, has_ingresses: bool) -> kube::Result<Resources> {
     let mut found = BTreeMap::new();
     let mut plurals = BTreeMap::new();
-    for info in kinds(has_ingresses) {
-        for version in info.versions {
-            if let Some(resource) = find(client, &mut plurals, info.group, version, info.kind).await? {
-                found.insert(WatchTarget { kind: info.kind, managed: false }, resource);
+    for kind in kinds(has_ingresses) {
+        for version in kind.versions() {
+            if let Some(resource) = find(client, &mut plurals, kind.group(), version, kind.as_str()).await? {
+                found.insert(WatchTarget::Input(kind), resource);
                 break;
             }
         }
     }
     for ManagedKind { group, version, kind, .. } in MANAGED_KINDS {
         if let Some(resource) = find(client, &mut plurals, group, version, kind).await? {
-            found.insert(WatchTarget { kind, managed: true }, resource);
+            found.insert(WatchTarget::Managed(kind), resource);
         }
     }
     Ok(found)
 }
 
 /// Adds what the CRDs of the Gateway API say of its release and channel. Also returns the kinds whose CRDs may not be read.
-async fn with_releases(
-    client: &Client,
-    resources: Resources,
-) -> kube::Result<(Discovered, Vec<&'static str>)> {
+async fn with_releases(client: &Client, resources: Resources) -> kube::Result<(Discovered, Vec<Kind>)> {
     let api = &Api::<CustomResourceDefinition>::all(client.clone());
-    let of_gateway_api = resources.iter().filter(|(_, it)| [GROUP, X_GROUP].contains(&it.group.as_str()));
-    let requests = of_gateway_api.map(|(target, resource)| async move {
-        (target.kind, api.get_metadata_opt(&format!("{}.{}", resource.plural, resource.group)).await)
+    let of_gateway_api = resources.keys().filter_map(|target| target.input());
+    let of_gateway_api = of_gateway_api.filter(|kind| [GROUP, X_GROUP].contains(&kind.group()));
+    let requests = of_gateway_api.map(|kind| async move {
+        (kind, api.get_metadata_opt(&format!("{}.{}", kind.plural(), kind.group())).await)
     });
     let responses = join_all(requests.collect::<Vec<_>>()).await;
     // Where it may not be read, nothing is done with experimental fields.
@@ -219,7 +211,7 @@ async fn with_releases(
         match response {
             Ok(Some(crd)) => {
                 found.crds.insert(kind, release_of(crd.annotations()).into());
-                if kind == GatewaySpec::KIND {
+                if kind == Kind::Gateway {
                     found.channel = channel_of(crd.annotations());
                 }
             }

@@ -35,7 +35,7 @@ impl Store {
             self.take_back(target);
             if !found.contains_key(&target) {
                 self.view.refused.remove(&target);
-                self.view.lists.sources.remove(target.kind);
+                self.view.lists.sources.retain(|kind, _| target != WatchTarget::Input(*kind));
                 self.receive_list(target, BTreeMap::new());
             }
         }
@@ -47,11 +47,11 @@ impl Store {
             }
         }
         self.view.served.resources =
-            found.into_iter().map(|(target, resource)| (target.kind, resource)).collect();
+            found.into_iter().map(|(target, resource)| (target.name(), resource)).collect();
     }
 
     fn start(&mut self, target: WatchTarget, resource: ApiResource, is_synced: bool, batch: Option<u64>) {
-        let scopes = self.settings.scopes(target.kind);
+        let scopes = self.settings.scopes(target.name());
         self.epoch += 1;
         let epoch = self.epoch;
         let mut sources = Vec::new();
@@ -63,7 +63,7 @@ impl Store {
         };
         let stream = match &scopes {
             Some(all) => scopes::join(
-                target.kind,
+                target.name(),
                 all.iter().map(|scope| (scope.clone(), reflect(Some(scope)))).collect(),
                 self.telemetry.clone(),
             )
@@ -107,7 +107,7 @@ impl Store {
             (false, true) => "the operator continues as if no objects of this kind existed",
             (false, false) => "this replica stays unready because it cannot work safely without them",
         };
-        let (kind, group, plural) = (target.kind, &watch.resource.group, &watch.resource.plural);
+        let (kind, group, plural) = (target.name(), &watch.resource.group, &watch.resource.plural);
         if absence == Absence::Forbidden {
             tracing::warn!(
                 kind,
@@ -134,8 +134,8 @@ impl Store {
 
     /// Takes back what [`Self::leave_out`] has said.
     pub(super) fn take_back(&mut self, target: WatchTarget) {
-        self.telemetry.forbidden.remove(&KindLabel { kind: target.kind });
-        self.view.served.forbidden_kinds.remove(target.kind);
-        self.view.served.failing_kinds.remove(target.kind);
+        self.telemetry.forbidden.remove(&KindLabel { kind: target.name() });
+        self.view.served.forbidden_kinds.remove(target.name());
+        self.view.served.failing_kinds.remove(target.name());
     }
 }

@@ -8,12 +8,12 @@ use futures::future::{BoxFuture, FutureExt};
 use futures::stream::{FuturesUnordered, StreamExt};
 use postern_common::Backoff;
 use postern_config::ObjectKey;
+use postern_translate::kinds::{Kind, ObjectRef};
 use tokio::time::Instant;
 
 use super::confirm::MissingKind;
 use super::references::Collection;
 use super::source::{Listed, Source, Versions};
-use crate::object::ObjectRef;
 
 /// How long a watch that is behind a list may deliver nothing that the list has.
 const MAX_SILENCE: Duration = Duration::from_secs(2);
@@ -36,7 +36,7 @@ pub struct Scope {
 
 impl Scope {
     /// Returns the scope of one object.
-    pub fn object(kind: &'static str, key: &ObjectKey) -> Self {
+    pub fn object(kind: Kind, key: &ObjectKey) -> Self {
         Self { collection: Collection::of(&(kind, key.clone())), name: Some(key.name.clone()) }
     }
 
@@ -66,13 +66,13 @@ pub enum Verdict {
 #[derive(Default)]
 pub struct Lists {
     /// The watches of the kinds that have been listed once. Nothing waits for any other kind, except the `missing`.
-    pub sources: BTreeMap<&'static str, Vec<Arc<Source>>>,
+    pub sources: BTreeMap<Kind, Vec<Arc<Source>>>,
     /// The kinds of guards whose objects could not be served yet, if there were any.
-    pub missing: BTreeMap<&'static str, MissingKind>,
+    pub missing: BTreeMap<Kind, MissingKind>,
     delivered: BTreeMap<Collection, Versions>,
     checks: BTreeMap<Scope, Check>,
     requests: FuturesUnordered<BoxFuture<'static, (Vec<Scope>, Option<Listed>)>>,
-    running: BTreeMap<&'static str, usize>,
+    running: BTreeMap<Kind, usize>,
     tick: Tick,
 }
 
@@ -114,9 +114,9 @@ impl Lists {
     }
 
     /// Returns the objects of a kind.
-    pub fn keys(&self, kind: &str) -> impl Iterator<Item = ObjectKey> {
+    pub fn keys(&self, kind: Kind) -> impl Iterator<Item = ObjectKey> {
         self.delivered.keys().filter(move |it| it.kind == kind).flat_map(|collection| {
-            let namespace = if collection.kind == "Namespace" { "" } else { &collection.namespace };
+            let namespace = if collection.kind == Kind::Namespace { "" } else { &collection.namespace };
             self.names(collection).map(move |name| ObjectKey::new(namespace, name))
         })
     }
@@ -125,7 +125,7 @@ impl Lists {
     /// revealed has no `version`.
     pub fn deliver(&mut self, name: &ObjectRef, version: Option<u64>, exists: bool) -> bool {
         let collection = Collection::of(name);
-        let of_kind = self.checks.range_mut(Scope::from(Collection::default().with(name.0))..);
+        let of_kind = self.checks.range_mut(Scope::from(Collection::of_cluster(name.0))..);
         for (checked, check) in of_kind.take_while(|(checked, _)| checked.collection.kind == name.0) {
             if checked.collection == collection && checked.has(&name.1.name) {
                 check.events.insert(name.1.name.clone(), version.unwrap_or(u64::MAX));
@@ -140,7 +140,7 @@ impl Lists {
         known.newest = known.newest.max(version);
         if exists {
             known.by_name.insert(name.1.name.clone(), version);
-        } else if known.by_name.remove(&name.1.name).is_some() && name.0 == "Namespace" {
+        } else if known.by_name.remove(&name.1.name).is_some() && name.0 == Kind::Namespace {
             self.delivered.retain(|_, versions| !versions.by_name.is_empty());
         }
         is_newest
@@ -154,14 +154,14 @@ impl Lists {
 
     /// Returns the watches that deliver a collection.
     pub fn sources_of(&self, collection: &Collection) -> impl Iterator<Item = &Arc<Source>> {
-        self.sources.get(collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
+        self.sources.get(&collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
     }
 
     /// Returns whether a scope is known as of a tick. If not, the next [`Self::start`] lists it.
     pub fn verdict(&mut self, scope: &Scope, tick: Tick) -> Verdict {
         let collection = &scope.collection;
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
-        if sources.is_empty() && !self.missing.contains_key(collection.kind) {
+        if sources.is_empty() && !self.missing.contains_key(&collection.kind) {
             return Verdict::Current;
         }
         let check = self.checks.entry(scope.clone()).or_default();
@@ -204,10 +204,10 @@ impl Lists {
         });
         for (kind, oldest_first) in due {
             let all = Vec::from_iter(oldest_first.into_iter().map(|(_, scope)| scope));
-            let missing = self.missing.get(kind).cloned();
+            let missing = self.missing.get(&kind).cloned();
             let is_whole = missing.is_some()
-                || all.len() > LISTS_PER_KIND && self.sources[kind].iter().all(|it| it.covers(""));
-            let free = LISTS_PER_KIND - self.running.get(kind).unwrap_or(&0);
+                || all.len() > LISTS_PER_KIND && self.sources[&kind].iter().all(|it| it.covers(""));
+            let free = LISTS_PER_KIND - self.running.get(&kind).unwrap_or(&0);
             for scopes in all.chunks(if is_whole { all.len() } else { 1 }).take(free) {
                 let (began, until) = (self.tick(), Some(Instant::now() + SLOW_LIST));
                 for scope in scopes {
@@ -219,11 +219,11 @@ impl Lists {
                 *self.running.entry(kind).or_default() += 1;
                 let sources = Vec::from_iter(self.sources_of(&scopes[0].collection).cloned());
                 let Scope { collection, name } =
-                    if is_whole { Collection::default().into() } else { scopes[0].clone() };
+                    if is_whole { Collection::of_cluster(kind).into() } else { scopes[0].clone() };
                 let scopes = scopes.to_vec();
                 let list = match missing.clone() {
                     Some(missing) => missing.list(kind).boxed(),
-                    None => Source::list(sources, collection.namespace, name).map(Result::ok).boxed(),
+                    None => Source::list(sources, collection, name).map(Result::ok).boxed(),
                 };
                 self.requests.push(list.map(|it| (scopes, it)).boxed());
             }

@@ -34,8 +34,8 @@ pub use managed::ManagedObject;
 pub use order::LINGER;
 use order::Order;
 use postern_config::ObjectKey;
-use postern_convert::foreign::kinds::WATCHED;
-use postern_translate::kinds::KINDS;
+use postern_convert::foreign::kinds::{WATCHED, WatchedKind};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Absence, Settings};
 use references::Index;
 use reflector::{Parsed, WatchEvent};
@@ -74,18 +74,36 @@ pub const MANAGED_KINDS: [ManagedKind; 9] = [
     ManagedKind { group: "", version: "v1", kind: "Pod", is_optional: true },
 ];
 
-/// A kind, watched either as an input of translation or as a part of workloads.
+/// What one watch follows. Services and ConfigMaps are watched both as inputs and as parts of workloads.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub struct WatchTarget {
-    /// As in `kind:`, or the name of the CRD for a kind of another implementation.
-    pub kind: &'static str,
-    /// Whether only objects with our label are watched.
-    pub managed: bool,
+pub enum WatchTarget {
+    /// An input of translation.
+    Input(Kind),
+    /// One of the [`MANAGED_KINDS`].
+    Managed(&'static str),
+    /// A guard of another implementation.
+    Foreign(&'static WatchedKind),
+}
+
+impl WatchTarget {
+    /// Returns the name of its kind. A kind of another implementation goes by the name of its CRD, since kinds share their names.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Input(kind) => kind.as_str(),
+            Self::Managed(kind) => kind,
+            Self::Foreign(kind) => kind.crd,
+        }
+    }
+
+    /// Returns its kind if it is an input of translation.
+    pub fn input(self) -> Option<Kind> {
+        if let Self::Input(kind) = self { Some(kind) } else { None }
+    }
 }
 
 /// Returns how many watches these settings need at most, in addition to one of each kind.
 pub fn extra_watches(settings: &Settings) -> usize {
-    let kinds = KINDS.iter().map(|info| info.kind).chain(MANAGED_KINDS.iter().map(|managed| managed.kind));
+    let kinds = Kind::all().map(Kind::as_str).chain(MANAGED_KINDS.iter().map(|managed| managed.kind));
     let kinds = kinds.chain(WATCHED.iter().map(|foreign| foreign.crd));
     kinds.filter_map(|kind| settings.scopes(kind)).map(|scopes| scopes.len()).sum()
 }
@@ -228,11 +246,11 @@ impl Store {
         if !std::mem::replace(&mut watch.is_synced, true) {
             self.last_listed = Some(Instant::now());
         }
-        if !target.managed {
-            self.view.lists.sources.insert(target.kind, watch.sources.clone());
+        if let Some(kind) = target.input() {
+            self.view.lists.sources.insert(kind, watch.sources.clone());
         }
         if watch.unread.take().is_some() {
-            tracing::info!(kind = target.kind, "can read the kind now");
+            tracing::info!(kind = target.name(), "can read the kind now");
             self.take_back(target);
         }
     }
@@ -240,6 +258,6 @@ impl Store {
     /// Returns whether everything else can be served safely where a kind cannot be read. A kind that has been installed since the
     /// first state was published is no more needed than before.
     fn can_do_without(&self, target: WatchTarget) -> bool {
-        target.is_optional() || self.has_started && !target.managed
+        target.is_optional() || self.has_started && target.input().is_some()
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Absence;
 use postern_translate::{ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, LIMITS_AFFECTED};
 use tokio::time::Instant;
@@ -51,10 +51,10 @@ impl Store {
         let listing = self.watches.values().filter(|watch| !watch.is_synced && watch.unread.is_none());
         let mut batches = BTreeSet::from_iter(listing.filter_map(|watch| watch.batch));
         // Routes that arrive with the Gateway API itself are held back together with its guards.
-        let of_routes = self.watches.get(&WatchTarget { kind: "HTTPRoute", managed: false });
+        let of_routes = self.watches.get(&WatchTarget::Input(Kind::HttpRoute));
         batches.retain(|batch| of_routes.is_none_or(|routes| routes.batch != Some(*batch)));
         let missing = GUARD_KINDS.into_iter().filter(|_| self.order.is_serving).filter_map(|kind| {
-            let watch = self.watches.get(&WatchTarget { kind, managed: false });
+            let watch = self.watches.get(&WatchTarget::Input(kind));
             let discovery = watch.is_none().then(|| Arc::clone(&self.discovery));
             let is_missing =
                 watch.is_none_or(|watch| watch.batch.is_some_and(|batch| batches.contains(&batch)));
@@ -66,8 +66,8 @@ impl Store {
     /// Returns the state without the kinds that are held back.
     pub(super) fn publishable(&self, mut state: ClusterState) -> ClusterState {
         for (target, _) in self.watches.iter().filter(|(_, watch)| watch.batch.is_some()) {
-            state.objects.clear(target.kind);
-            state.resources.remove(&target.kind);
+            target.input().into_iter().for_each(|kind| state.objects.clear(kind));
+            state.resources.remove(&target.name());
         }
         state
     }
@@ -86,24 +86,31 @@ impl WatchTarget {
     /// Guards and TLS protect requests, so a failure that will pass is waited for. A missing permission is not, because an installation
     /// with its own RBAC rules has to keep serving when a CRD arrives. That ends once an operator has applied a policy of the kind.
     pub(super) fn may_be_left_out(self, absence: Absence, view: &View) -> bool {
-        match (self.kind, absence) {
-            ("AccessPolicy" | "BackendPolicy" | "RateLimitPolicy", Absence::Failing) => false,
+        let kind = match self {
+            Self::Input(kind) => kind,
+            Self::Managed(_) => return self.is_optional(),
+            Self::Foreign(_) => return !has_closed_objects(&view.latest),
+        };
+        match (kind, absence) {
+            (Kind::AccessPolicy | Kind::BackendPolicy | Kind::RateLimitPolicy, Absence::Failing) => false,
             // Data planes may be serving the rules that refer to it.
             (kind, Absence::Failing) if view.index.collections().any(|it| it.kind == kind) => false,
-            ("AccessPolicy", _) => !has_marked_objects(&view.latest, ACCESS_AFFECTED),
-            ("BackendPolicy", _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),
-            ("RateLimitPolicy", _) => !has_marked_objects(&view.latest, LIMITS_AFFECTED),
-            ("TrafficPolicy", _) => !has_marked_objects(&view.latest, AFFECTED),
-            _ if self.foreign().is_some() => !has_closed_objects(&view.latest),
+            (Kind::AccessPolicy, _) => !has_marked_objects(&view.latest, ACCESS_AFFECTED),
+            (Kind::BackendPolicy, _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),
+            (Kind::RateLimitPolicy, _) => !has_marked_objects(&view.latest, LIMITS_AFFECTED),
+            (Kind::TrafficPolicy, _) => !has_marked_objects(&view.latest, AFFECTED),
             _ => self.is_optional(),
         }
     }
 
     /// Returns whether everything else can be served safely without its objects.
     pub fn is_optional(self) -> bool {
-        match self.managed {
-            true => MANAGED_KINDS.iter().any(|managed| managed.kind == self.kind && managed.is_optional),
-            false => self.foreign().is_some() || KindInfo::find(self.kind).is_some_and(KindInfo::is_optional),
+        match self {
+            Self::Input(kind) => kind.is_optional(),
+            Self::Managed(kind) => {
+                MANAGED_KINDS.iter().any(|managed| managed.kind == kind && managed.is_optional)
+            }
+            Self::Foreign(_) => true,
         }
     }
 }

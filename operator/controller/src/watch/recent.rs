@@ -3,8 +3,6 @@
 
 use std::collections::VecDeque;
 
-use postern_config::ObjectKey;
-
 /// The latest changes of objects that translation may depend on. Most changes of statuses are not among them.
 #[derive(Clone, Debug, Default)]
 pub struct RecentChanges {
@@ -19,16 +17,14 @@ pub struct RecentChanges {
 const MAX_NAMESPACES: usize = 100;
 
 impl RecentChanges {
-    /// Adds a change of an object. Objects without a namespace share an empty one.
-    pub fn add(&mut self, kind: &str, object: &ObjectKey) {
-        // Whoever may do everything in a namespace may label it, too.
-        let changed = if kind == "Namespace" { &object.name } else { &object.namespace };
+    /// Adds a change in a namespace. Objects without a namespace share an empty one.
+    pub fn add(&mut self, changed: &str) {
         self.count += 1;
         self.namespaces.retain(|(namespace, _)| namespace != changed);
         if self.namespaces.len() == MAX_NAMESPACES {
             self.namespaces.pop_front();
         }
-        self.namespaces.push_back((changed.clone(), self.count));
+        self.namespaces.push_back((changed.into(), self.count));
     }
 
     /// Returns the namespaces with changes that an earlier state does not have.
@@ -50,20 +46,20 @@ mod tests {
     #[test]
     fn namespaces_of_skipped_states_are_known() {
         let mut recent = RecentChanges::default();
-        recent.add("HTTPRoute", &ObjectKey::new("a", "app"));
-        recent.add("Namespace", &ObjectKey::new("", "b"));
+        recent.add("a");
+        recent.add("b");
         let earlier = recent.clone();
         assert_eq!(changed(&recent, &RecentChanges::default()), ["b", "a"]);
         assert!(changed(&recent, &earlier).is_empty());
-        recent.add("GatewayClass", &ObjectKey::new("", "postern"));
-        recent.add("Service", &ObjectKey::new("a", "app"));
+        recent.add("");
+        recent.add("a");
         assert_eq!(changed(&recent, &earlier), ["a", ""]);
     }
 
     #[test]
     fn remembered_namespaces_are_bounded() {
         let mut recent = RecentChanges::default();
-        (0..1_000).for_each(|number| recent.add("Service", &ObjectKey::new(number.to_string(), "app")));
+        (0..1_000).for_each(|number| recent.add(&number.to_string()));
         let all = changed(&recent, &RecentChanges::default()).len();
         assert_eq!(all, MAX_NAMESPACES);
     }

@@ -4,33 +4,42 @@ use std::collections::BTreeMap;
 
 use postern_config::ObjectKey;
 use postern_translate::api::EndpointSlice;
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Relations, services_of};
 use postern_translate::snapshot::Settings;
 use serde_json::Value;
 
-use crate::object::ObjectRef;
-
 /// The kinds that routes and Ingresses attach to.
-pub const PARENT_KINDS: [&str; 3] = ["Gateway", "IngressClass", "ListenerSet"];
+pub const PARENT_KINDS: [Kind; 3] = [Kind::Gateway, Kind::IngressClass, Kind::ListenerSet];
 
 /// The objects of one kind in one namespace, which one list returns. A Namespace counts as an object in itself.
-#[derive(Clone, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Collection {
     /// As in `kind:`
-    pub kind: &'static str,
+    pub kind: Kind,
     /// Empty for a cluster-scoped kind.
     pub namespace: String,
 }
 
 impl Collection {
+    /// Comes before all others.
+    const FIRST: Self = Self::of_cluster(Kind::FIRST);
+
+    /// Returns the collection of a kind without namespaces.
+    pub const fn of_cluster(kind: Kind) -> Self {
+        Self { kind, namespace: String::new() }
+    }
+
     /// Returns the collection that an object is in.
     pub fn of((kind, key): &ObjectRef) -> Self {
-        Self { kind, namespace: if *kind == "Namespace" { &key.name } else { &key.namespace }.clone() }
+        Self {
+            kind: *kind,
+            namespace: if *kind == Kind::Namespace { &key.name } else { &key.namespace }.clone(),
+        }
     }
 
     /// Returns the collection of another kind in the same namespace.
-    pub fn with(&self, kind: &'static str) -> Self {
+    pub fn with(&self, kind: Kind) -> Self {
         Self { kind, namespace: self.namespace.clone() }
     }
 }
@@ -46,7 +55,7 @@ pub struct Reference {
 
 /// Returns the references of an object, valid or not, except for the targets of a policy.
 pub fn references(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<Reference> {
-    let relations = match objects.get(kind, key) {
+    let relations = match objects.get(*kind, key) {
         None => return Vec::new(),
         Some(AnyObject::EndpointSlice(slice)) => return endpoints(&slice),
         Some(object) => Relations::of(&object),
@@ -64,9 +73,9 @@ pub fn references(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<Reference
     let crossing = all.filter(|(_, target)| target.namespace != key.namespace && !key.namespace.is_empty());
     let permissions = Vec::from_iter(crossing.filter_map(|(kind, target)| {
         if PARENT_KINDS.contains(kind) {
-            return Some(("Namespace", ObjectKey::new("", &key.namespace)));
+            return Some((Kind::Namespace, ObjectKey::new("", &key.namespace)));
         }
-        (!target.namespace.is_empty()).then(|| ("ReferenceGrant", ObjectKey::new(&target.namespace, "")))
+        (!target.namespace.is_empty()).then(|| (Kind::ReferenceGrant, ObjectKey::new(&target.namespace, "")))
     }));
     found.extend(permissions.into_iter().map(|target| Reference { target, port: Value::Null }));
     found
@@ -86,7 +95,7 @@ fn endpoints(slice: &EndpointSlice) -> Vec<Reference> {
         keys.extend(ports.map(|port| ObjectKey::new(&service.namespace, port)));
         keys.push(service);
     }
-    keys.into_iter().map(|key| Reference { target: ("EndpointSlice", key), port: Value::Null }).collect()
+    keys.into_iter().map(|key| Reference { target: (Kind::EndpointSlice, key), port: Value::Null }).collect()
 }
 
 /// Returns the spec of an object, or null.
@@ -96,7 +105,7 @@ pub fn spec(object: &AnyObject) -> Value {
 
 /// Returns the Service or ServiceImport that an EndpointSlice is for.
 pub fn backends_of(slice: &EndpointSlice) -> impl Iterator<Item = ObjectRef> {
-    services_of(slice).map(|(kind, namespace, name)| (kind.as_str(), ObjectKey::new(namespace, name)))
+    services_of(slice).map(|(kind, namespace, name)| (kind.into(), ObjectKey::new(namespace, name)))
 }
 
 /// Counts references by the collection that they are in, which takes far less memory than the names of all referrers.
@@ -109,14 +118,14 @@ pub struct Index {
 impl Index {
     /// Returns an index of the references that the settings of IngressClasses make.
     pub fn new(settings: &Settings) -> Self {
-        let (mut index, classes) = (Self::default(), Collection::default().with("IngressClass"));
+        let (mut index, classes) = (Self::default(), Collection::of_cluster(Kind::IngressClass));
         for class in settings.annotations.iter().flat_map(|annotations| annotations.all()) {
-            for (kind, key) in [("Gateway", &class.gateway), ("ConfigMap", &class.config_map)] {
+            for (kind, key) in [(Kind::Gateway, &class.gateway), (Kind::ConfigMap, &class.config_map)] {
                 key.iter().for_each(|key| index.add(&classes, (kind, key.clone()), 1));
             }
             // No Ingress depends on these, so they count as their own referrers.
             for map in
-                class.tcp_services.iter().chain(&class.udp_services).map(|key| ("ConfigMap", key.clone()))
+                class.tcp_services.iter().chain(&class.udp_services).map(|key| (Kind::ConfigMap, key.clone()))
             {
                 index.add(&Collection::of(&map), map, 1);
             }
@@ -147,7 +156,7 @@ impl Index {
     /// Returns the collections that refer to an object, or to any of its collection if the name is empty.
     pub fn referrers(&self, name: &ObjectRef) -> impl Iterator<Item = &Collection> + use<'_> {
         let (kind, key) = name.clone();
-        let rest = self.by_target.range((name.clone(), Collection::default())..).map(|(entry, _)| entry);
+        let rest = self.by_target.range((name.clone(), Collection::FIRST)..).map(|(entry, _)| entry);
         rest.take_while(move |((of, it), _)| {
             *of == kind && it.namespace == key.namespace && (key.name.is_empty() || it.name == key.name)
         })
@@ -156,7 +165,7 @@ impl Index {
 
     /// Returns the collections that a collection refers to.
     pub fn targets(&self, referrer: &Collection) -> impl Iterator<Item = &Collection> {
-        let rest = self.by_referrer.range((referrer.clone(), Collection::default())..);
+        let rest = self.by_referrer.range((referrer.clone(), Collection::FIRST)..);
         rest.take_while(move |((of, _), _)| of == referrer).map(|((_, target), _)| target)
     }
 

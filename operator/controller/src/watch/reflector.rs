@@ -11,7 +11,7 @@ use kube::runtime::watcher::{self, watcher};
 use kube::{Api, Client};
 use postern_common::Backoff;
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, Foreign, KindInfo, key};
+use postern_translate::kinds::{AnyObject, Foreign, Kind, key};
 use postern_translate::snapshot::{Absence, Scope};
 use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::MANAGED_BY;
@@ -130,14 +130,13 @@ pub fn reflect(
     };
     let source = Arc::new(Source {
         client: client.clone(),
-        kind: target.kind,
         resource: resource.clone(),
         namespace: scope.map(|scope| scope.namespace.clone()),
         field_selector: config.field_selector.clone(),
         is_failing: false.into(),
         restart: Notify::new(),
     });
-    let liveness = Liveness::new(telemetry.watch_ages.add(target.kind), Arc::clone(&source));
+    let liveness = Liveness::new(telemetry.watch_ages.add(target.name()), Arc::clone(&source));
     let api = match scope {
         Some(scope) => Api::namespaced_with(liveness.observe(client), &scope.namespace, resource),
         None => Api::all_with(liveness.observe(client), resource),
@@ -150,7 +149,7 @@ pub fn reflect(
         events,
         liveness,
         is_scoped: scope.is_some(),
-        keeps_annotations: has_annotations && target.kind == "Ingress",
+        keeps_annotations: has_annotations && target == WatchTarget::Input(Kind::Ingress),
         failures: 0,
         refusals: 0,
         failing_since: Instant::now(),
@@ -191,7 +190,7 @@ impl Reflector {
                 event = self.events.next() => event?,
                 () = self.liveness.source.restart.notified(), if !self.is_listing => {
                     if Instant::now() >= self.next_restart {
-                        tracing::info!(kind = self.target.kind, "a list does not confirm the watch, restarting it");
+                        tracing::info!(kind = self.target.name(), "a list does not confirm the watch, restarting it");
                         self.next_restart = Instant::now() + RESTART_INTERVAL;
                         self.liveness.failed();
                         self.events = watcher(self.api.clone(), self.config.clone()).boxed();
@@ -241,7 +240,7 @@ impl Reflector {
 
     /// Counts a failure. Returns what it means, if it lasts.
     fn fail(&mut self, error: &watcher::Error) -> Option<Absence> {
-        let kind = self.target.kind;
+        let kind = self.target.name();
         self.liveness.failed();
         // A quiet watch may have worked since the last failure, without an event.
         if self.failures == 0 || self.liveness.age.since() > Some(self.failing_since) {
@@ -293,40 +292,37 @@ fn backoff(failures: u32) -> Duration {
 /// Returns the selectors and the time limit that the API server applies for us.
 fn config(target: WatchTarget) -> watcher::Config {
     let config = watcher::Config::default().timeout(WATCH_SECONDS);
-    // The budgets of users decide whether a Gateway gets a default one.
-    if target.managed && target.kind != "PodDisruptionBudget" {
+    let ours = format!("{}={}", MANAGED_BY.0, MANAGED_BY.1);
+    match target {
+        // The budgets of users decide whether a Gateway gets a default one.
+        WatchTarget::Managed("PodDisruptionBudget") => config,
         // Kubernetes gives this label to the pods of DaemonSets, and not to those of Deployments.
-        let of_daemon_sets = if target.kind == "Pod" { ",controller-revision-hash" } else { "" };
-        return config.labels(&format!("{}={}{of_daemon_sets}", MANAGED_BY.0, MANAGED_BY.1));
-    }
-    match target.kind {
-        "Secret" => config.fields(EXCLUDED_SECRETS).page_size(MAX_PAGE),
-        "ConfigMap" => config.page_size(MAX_PAGE),
+        WatchTarget::Managed("Pod") => config.labels(&format!("{ours},controller-revision-hash")),
+        WatchTarget::Managed(_) => config.labels(&ours),
+        WatchTarget::Input(Kind::Secret) => config.fields(EXCLUDED_SECRETS).page_size(MAX_PAGE),
+        WatchTarget::Input(Kind::ConfigMap) => config.page_size(MAX_PAGE),
         _ => config,
     }
 }
 
 /// Parses an object. A malformed one is logged, and is left out or replaced by its stand-in.
 pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
-    if let Some(kind) = target.foreign() {
+    if let WatchTarget::Foreign(kind) = target {
         return foreign::parse(kind, object);
     }
     trim(target, &mut object);
     let key = key(&object.metadata);
-    if target.managed {
-        return Parsed::Managed(key, Arc::new(object.into()));
-    }
-    let info = KindInfo::find(target.kind).expect("targets are made from the table of kinds");
+    let WatchTarget::Input(kind) = target else { return Parsed::Managed(key, Arc::new(object.into())) };
     let DynamicObject { metadata, data: mut value, .. } = object;
     value["metadata"] = serde_json::json!({});
-    match unread::read_stored(info, value) {
+    match unread::read_stored(kind, value) {
         Ok(object) => Parsed::Input(object.with_metadata(metadata)),
         Err(NotUnderstood { error, stand_in: Some(object) }) => {
-            tracing::warn!(kind = target.kind, object = %key, %error, "malformed object refuses all of its requests");
+            tracing::warn!(kind = target.name(), object = %key, %error, "malformed object refuses all of its requests");
             Parsed::Input(object.with_metadata(metadata))
         }
         Err(NotUnderstood { error, stand_in: None }) => {
-            tracing::warn!(kind = target.kind, object = %key, %error, "ignoring malformed object");
+            tracing::warn!(kind = target.name(), object = %key, %error, "ignoring malformed object");
             Parsed::Malformed(key, version_number(metadata.resource_version.as_deref()))
         }
     }

@@ -9,11 +9,11 @@ use kube::Client;
 use kube::api::{ApiResource, DynamicObject, ListMeta, ListParams};
 use kube::core::{Request, Resource};
 use postern_config::ObjectKey;
+use postern_translate::kinds::Kind;
 use serde::Deserialize;
 use tokio::sync::Notify;
 use tokio::time::timeout;
 
-use super::contents::CONTENT_KINDS;
 use super::references::Collection;
 
 /// How long the next watch waits for [`Source::newest_version`].
@@ -22,7 +22,6 @@ const VERSION_WAIT: Duration = Duration::from_secs(2);
 /// The objects of one watch.
 pub struct Source {
     pub(super) client: Client,
-    pub(super) kind: &'static str,
     pub(super) resource: ApiResource,
     /// `None` is the whole cluster.
     pub(super) namespace: Option<String>,
@@ -101,13 +100,13 @@ impl Source {
     /// The result has every write that was complete before.
     pub async fn list(
         sources: Vec<Arc<Self>>,
-        namespace: String,
+        Collection { kind, namespace }: Collection,
         name: Option<String>,
     ) -> kube::Result<Listed> {
         let mut listed = Listed::default();
         for source in sources {
-            source.add_to(&mut listed, &namespace, name.as_deref()).await.inspect_err(|error| {
-                tracing::debug!(kind = source.kind, namespace, %error, "cannot confirm that a watch is current");
+            source.add_to(&mut listed, kind, &namespace, name.as_deref()).await.inspect_err(|error| {
+                tracing::debug!(kind = kind.as_str(), namespace, %error, "cannot confirm that a watch is current");
                 // The watch would not notice the loss of this permission, since it is resumed without a list.
                 if matches!(error, kube::Error::Api(status) if status.code == 403) {
                     source.restart();
@@ -126,15 +125,20 @@ impl Source {
         timeout(VERSION_WAIT, page).await.ok()?.ok()?.metadata.resource_version?.parse().ok()
     }
 
-    async fn add_to(&self, listed: &mut Listed, namespace: &str, name: Option<&str>) -> kube::Result<()> {
+    async fn add_to(
+        &self,
+        listed: &mut Listed,
+        kind: Kind,
+        namespace: &str,
+        name: Option<&str>,
+    ) -> kube::Result<()> {
         // `kubectl apply` copies the contents of an object into its metadata.
-        let mut params =
-            ListParams::default().limit(if CONTENT_KINDS.contains(&self.kind) { 100 } else { 500 });
+        let mut params = ListParams::default().limit(if kind.is_content() { 100 } else { 500 });
         let mut namespace = Some(namespace).filter(|namespace| !namespace.is_empty());
         // A tenant can write any text into a reference, and a list with a malformed selector would fail for ever.
         let name =
             name.filter(|name| name.bytes().all(|it| it.is_ascii_alphanumeric() || b"-.".contains(&it)));
-        let name = namespace.take_if(|_| self.kind == "Namespace").or(name);
+        let name = namespace.take_if(|_| kind == Kind::Namespace).or(name);
         let by_name = name.map(|name| format!("metadata.name={name}"));
         params.field_selector = by_name.or_else(|| self.field_selector.clone());
         let request = Request::new(DynamicObject::url_path(&self.resource, namespace));
@@ -142,7 +146,7 @@ impl Source {
             let request = request.list_metadata(&params).map_err(kube::Error::BuildRequest)?;
             let page: Page = self.client.request(request).await?;
             for Item { metadata } in page.items.into_iter().flatten() {
-                let name = (self.kind, ObjectKey::new(metadata.namespace, metadata.name));
+                let name = (kind, ObjectKey::new(metadata.namespace, metadata.name));
                 let version = version_number(metadata.resource_version.as_deref());
                 listed
                     .collections

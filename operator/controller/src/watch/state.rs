@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use kube::core::discovery::ApiResource;
 use postern_config::{ObjectKey, SharedMap};
-use postern_translate::kinds::{KINDS, ObjectSet};
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::snapshot::{Absence, Channel};
 use tokio::time::Instant;
 
 use super::ManagedObject;
 use super::order::Overdue;
 use super::recent::RecentChanges;
-use crate::object::ObjectRef;
+use crate::object::ManagedRef;
 
 /// All watched objects at one instant.
 #[derive(Clone, Debug, Default)]
@@ -32,7 +32,7 @@ pub struct ClusterState {
     /// When the oldest change of each namespace arrived that is not among `objects` yet.
     pub waiting_since: BTreeMap<String, Instant>,
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
-    pub managed: SharedMap<ObjectRef, Arc<ManagedObject>>,
+    pub managed: SharedMap<ManagedRef, Arc<ManagedObject>>,
     /// The API resource of each kind that the cluster serves.
     pub resources: SharedMap<&'static str, ApiResource>,
     /// The kinds that are served without their objects, since we may not read them.
@@ -42,7 +42,7 @@ pub struct ClusterState {
     /// The channel of the Gateway API's CRDs.
     pub channel: Channel,
     /// The release that the CRD of each kind of the Gateway API is from.
-    pub crds: BTreeMap<&'static str, String>,
+    pub crds: BTreeMap<Kind, String>,
 }
 
 /// Maximum number of remembered arrivals. There is one every few milliseconds at most, and no state waits for seconds.
@@ -79,10 +79,16 @@ impl ClusterState {
     }
 
     /// Returns the kinds of which we see no object, whether there are any or not.
-    pub fn absent_kinds(&self) -> BTreeMap<&'static str, Absence> {
-        let missing = KINDS.iter().map(|info| info.kind).filter(|kind| !self.resources.contains_key(kind));
-        let forbidden = self.forbidden_kinds.iter().map(|kind| (*kind, Absence::Forbidden));
-        let failing = self.failing_kinds.iter().map(|kind| (*kind, Absence::Failing));
-        missing.map(|kind| (kind, Absence::NotInstalled)).chain(forbidden).chain(failing).collect()
+    pub fn absent_kinds(&self) -> BTreeMap<Kind, Absence> {
+        let absence = |name: &str| {
+            if self.failing_kinds.contains(name) {
+                Some(Absence::Failing)
+            } else if self.forbidden_kinds.contains(name) {
+                Some(Absence::Forbidden)
+            } else {
+                (!self.resources.contains_key(name)).then_some(Absence::NotInstalled)
+            }
+        };
+        Kind::all().filter_map(|kind| Some((kind, absence(kind.as_str())?))).collect()
     }
 }

@@ -1,16 +1,15 @@
 //! Applies the events of all watches to the latest state, and passes each change on to be ordered.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{Invalid, KindInfo, ObjectSet, Role, is_route};
+use postern_translate::kinds::{Invalid, Kind, ObjectRef, ObjectSet, Role};
 use tokio::time::Instant;
 
 use super::contents::is_content;
 use super::reflector::{Event, Parsed, WatchEvent};
-use super::{ManagedObject, Store, WatchTarget};
-use crate::object::ObjectRef;
+use super::{Store, WatchTarget};
+use crate::object::ManagedRef;
 
 impl Store {
     /// Applies an event; returns whether there is something to publish or to decide.
@@ -56,13 +55,14 @@ impl Store {
 
     /// Takes a complete list from a watch. What it lacks is deleted, except in the namespaces that refuse the kind.
     pub(super) fn receive_list(&mut self, target: WatchTarget, listed: BTreeMap<ObjectKey, Option<Parsed>>) {
-        self.view.served.revision += u64::from(!target.managed && !is_content(target));
-        let known: BTreeSet<ObjectKey> = if let Some(kind) = target.foreign() {
-            self.foreign_keys(kind).collect()
-        } else if target.managed {
-            self.view.served.managed_of(target.kind, None).map(|(key, _)| key.clone()).collect()
-        } else {
-            self.view.lists.keys(target.kind).collect()
+        self.view.served.revision +=
+            u64::from(!matches!(target, WatchTarget::Managed(_)) && !is_content(target));
+        let known: BTreeSet<ObjectKey> = match target {
+            WatchTarget::Input(kind) => self.view.lists.keys(kind).collect(),
+            WatchTarget::Managed(kind) => {
+                self.view.served.managed_of(kind, None).map(|(key, _)| key.clone()).collect()
+            }
+            WatchTarget::Foreign(kind) => self.foreign_keys(kind).collect(),
         };
         let refusing = self.view.refused.get(&target).cloned().unwrap_or_default();
         for key in
@@ -83,14 +83,11 @@ impl Store {
         object: Option<Parsed>,
         version: Option<u64>,
     ) -> bool {
-        if let Some(kind) = target.foreign() {
-            return self.receive_foreign(kind, key, object);
-        }
-        let name = (target.kind, key);
-        if target.managed {
-            let object = if let Some(Parsed::Managed(_, object)) = object { Some(object) } else { None };
-            return self.receive_managed(name, object);
-        }
+        let name = match target {
+            WatchTarget::Input(kind) => (kind, key),
+            WatchTarget::Managed(kind) => return self.receive_managed((kind, key), object),
+            WatchTarget::Foreign(kind) => return self.receive_foreign(kind, key, object),
+        };
         let is_newest = self.view.lists.deliver(
             &name,
             object.as_ref().map(Parsed::version).or(version),
@@ -120,11 +117,11 @@ impl Store {
             Some(_) => _ = self.view.latest.invalid.insert(name.clone(), Invalid::InCluster),
             None => {}
         }
-        if name.0 != "EndpointSlice" {
+        if name.0 != Kind::EndpointSlice {
             self.view.latest_index.count(&before, &name, -1);
             self.view.latest_index.count(&self.view.latest, &name, 1);
         }
-        self.has_edit |= self.has_started && is_route(name.0);
+        self.has_edit |= self.has_started && name.0.is_route();
         self.pass_on(&before, name, version);
         true
     }
@@ -138,9 +135,8 @@ impl Store {
 
     fn pass_on(&mut self, before: &ObjectSet, name: ObjectRef, version: Option<u64>) {
         // No route has waited for a kind that was never listed, so its policies are overdue already.
-        let is_overdue = !self.view.lists.sources.contains_key(name.0)
-            && KindInfo::find(name.0)
-                .is_some_and(|info| matches!(info.role, Role::Descendant | Role::Support));
+        let is_overdue = !self.view.lists.sources.contains_key(&name.0)
+            && matches!(name.0.role(), Role::Descendant | Role::Support);
         if !self.has_started || is_overdue {
             self.view.serve_latest(&name);
         } else {
@@ -148,7 +144,8 @@ impl Store {
         }
     }
 
-    fn receive_managed(&mut self, name: ObjectRef, object: Option<Arc<ManagedObject>>) -> bool {
+    fn receive_managed(&mut self, name: ManagedRef, object: Option<Parsed>) -> bool {
+        let object = if let Some(Parsed::Managed(_, object)) = object { Some(object) } else { None };
         let served = &mut self.view.served;
         let before = served.managed.get(&name).cloned();
         served.managed.set(&name, object.clone());
@@ -157,7 +154,7 @@ impl Store {
         if is_busy && before.zip(object).is_some_and(|(before, object)| before.is_same(&object)) {
             return false;
         }
-        served.recent.add(name.0, &name.1);
+        served.recent.add(&name.1.namespace);
         true
     }
 }

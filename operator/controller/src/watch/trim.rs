@@ -8,9 +8,10 @@ use kube::api::DynamicObject;
 use postern_convert::foreign::IGNORE;
 use postern_convert::foreign::annotations::Annotation;
 use postern_convert::targets::REPLACES;
-use postern_translate::api::{Kind, ListenerSetSpec, PasswordFile};
+use postern_translate::api::PasswordFile;
 use postern_translate::credential::{MAX_CREDENTIAL, TLS_SECRET_TYPE};
 use postern_translate::ingress::is_foreign_guard;
+use postern_translate::kinds::Kind;
 use postern_translate::workload::orphans::{ORPHAN_LABELS, orphaned_by};
 use postern_translate::workload::{CA_KEY, CONTROLLER_ANNOTATION, GATEWAY_LABEL, tells_about_clients};
 use postern_translate::{
@@ -19,7 +20,7 @@ use postern_translate::{
 };
 use serde_json::{Map, Value};
 
-use super::WatchTarget;
+use super::WatchTarget::{self, Foreign, Input, Managed};
 use crate::object::gateway_api_owner;
 
 /// The longest annotation that is kept, in bytes. If the annotations of Ingresses are applied, the reflector keeps those whole.
@@ -27,19 +28,19 @@ const MAX_ANNOTATION: usize = 1024;
 /// The annotation in which `kubectl apply` keeps the whole object.
 pub(super) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 /// The kinds whose labels are read. Those after the first two can be selected by the `targetSelectors` of policies.
-const LABELED: [&str; 12] = [
-    "EndpointSlice",
-    "Namespace",
-    "GRPCRoute",
-    "Gateway",
-    "HTTPRoute",
-    "ListenerSet",
-    "Service",
-    "ServiceImport",
-    "TCPRoute",
-    "TLSRoute",
-    "UDPRoute",
-    "XBackend",
+const LABELED: [Kind; 12] = [
+    Kind::EndpointSlice,
+    Kind::Namespace,
+    Kind::GrpcRoute,
+    Kind::Gateway,
+    Kind::HttpRoute,
+    Kind::ListenerSet,
+    Kind::Service,
+    Kind::ServiceImport,
+    Kind::TcpRoute,
+    Kind::TlsRoute,
+    Kind::UdpRoute,
+    Kind::XBackend,
 ];
 
 /// Removes what neither translation nor the comparison with the desired state reads.
@@ -47,42 +48,42 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     let DynamicObject { metadata, data, .. } = object;
     let written = metadata.managed_fields.take();
     metadata.owner_references.iter_mut().for_each(Vec::shrink_to_fit);
-    if [ListenerSetSpec::KIND, "Ingress"].contains(&target.kind) {
+    if matches!(target, Input(Kind::ListenerSet | Kind::Ingress)) {
         metadata.managed_fields = written.map(status_writers);
     }
     // Pods are for Kubernetes to adopt.
-    let is_adopted = target.managed && target.kind != "Pod" || target.kind == "Service";
+    let is_adopted = matches!(target, Managed(_) | Input(Kind::Service)) && target != Managed("Pod");
     let marks = is_adopted.then(|| marks_of_orphan(metadata)).flatten();
-    match (target.managed, target.kind) {
-        (true, "Pod") => {
+    match target {
+        Managed("Pod") => {
             keep(data, &["status"]);
             data.get_mut("status").into_iter().for_each(|it| keep(it, &["conditions", "hostIP", "hostIPs"]));
             (metadata.annotations, metadata.labels) = (None, None);
         }
-        (true, "PodDisruptionBudget") if gateway_api_owner(metadata).is_none() => {
+        Managed("PodDisruptionBudget") if gateway_api_owner(metadata).is_none() => {
             *data = selector_of_budget(data);
             (metadata.annotations, metadata.labels) = (None, None);
         }
         // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
-        (true, _) if gateway_api_owner(metadata).is_none() => {
+        Managed(_) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());
             (metadata.annotations, metadata.labels) = (None, None);
         }
-        (true, "ConfigMap") => {
+        Managed("ConfigMap") => {
             keep(data, &["data"]);
             data.get_mut("data").into_iter().for_each(|data| keep(data, &[CA_KEY]));
         }
         // Nobody reads their status, which changes every few seconds.
-        (true, "HorizontalPodAutoscaler" | "PodDisruptionBudget") => keep(data, &["spec"]),
-        (true, _) => {}
-        (false, kind) => {
+        Managed("HorizontalPodAutoscaler" | "PodDisruptionBudget") => keep(data, &["spec"]),
+        Managed(_) | Foreign(_) => {}
+        Input(kind) => {
             metadata.annotations = metadata.annotations.take().and_then(|all| read_annotations(kind, all));
             // Those of all others are for people and their tools, and may be longer than the rest.
             if !LABELED.contains(&kind) {
                 metadata.labels = None;
             }
             match kind {
-                "EndpointSlice" => trim_endpoints(metadata.labels.as_ref(), data),
+                Kind::EndpointSlice => trim_endpoints(metadata.labels.as_ref(), data),
                 _ => trim_input(kind, data),
             }
         }
@@ -96,14 +97,14 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
 }
 
 /// Returns the annotations of an input that translation reads, if it has any.
-fn read_annotations(kind: &str, mut all: BTreeMap<String, String>) -> Option<BTreeMap<String, String>> {
+fn read_annotations(kind: Kind, mut all: BTreeMap<String, String>) -> Option<BTreeMap<String, String>> {
     all.retain(|name, value| match kind {
-        "Ingress" | "IngressClass" => {
+        Kind::Ingress | Kind::IngressClass => {
             name.contains("ingress") || name == IGNORE || is_foreign_guard(name, value)
         }
-        "ConfigMap" | "EndpointSlice" | "Namespace" | "Secret" => false,
+        Kind::ConfigMap | Kind::EndpointSlice | Kind::Namespace | Kind::Secret => false,
         // It may be the `existingService` of a Gateway.
-        "Service" if tells_about_clients(name) => true,
+        Kind::Service if tells_about_clients(name) => true,
         _ => {
             [IGNORE, REPLACES].contains(&name.as_str())
                 || Annotation::new(kind, name, value).is_some_and(|it| it.is_guard)
@@ -163,12 +164,12 @@ fn trim_endpoints(labels: Option<&BTreeMap<String, String>>, data: &mut Value) {
     }
 }
 
-fn trim_input(kind: &str, data: &mut Value) {
+fn trim_input(kind: Kind, data: &mut Value) {
     match kind {
-        "ServiceImport" => keep(data, &["spec"]),
+        Kind::ServiceImport => keep(data, &["spec"]),
         // Its labels say it all.
-        "Namespace" => *data = Value::Object(Map::new()),
-        "Secret" => {
+        Kind::Namespace => *data = Value::Object(Map::new()),
+        Kind::Secret => {
             keep(data, &["data", "type"]);
             let may_hold_credentials = data["type"] != TLS_SECRET_TYPE;
             if let Some(entries) = data.get_mut("data") {
@@ -191,7 +192,7 @@ fn trim_input(kind: &str, data: &mut Value) {
                 }
             }
         }
-        "ConfigMap" => {
+        Kind::ConfigMap => {
             keep(data, &["data"]);
             if let Some(entries) = data.get_mut("data") {
                 shorten_bodies(entries, &[AUTHORITY_ENTRY, REVOCATION_ENTRY]);
@@ -247,7 +248,7 @@ mod tests {
 
     use base64::Engine;
     use base64::engine::general_purpose::STANDARD;
-    use postern_translate::kinds::{AnyObject, KINDS};
+    use postern_translate::kinds::{AnyObject, Kind};
     use postern_translate::snapshot::{Infrastructure, Snapshot};
     use postern_translate::translate;
     use serde_json::json;
@@ -256,17 +257,17 @@ mod tests {
 
     /// Adds an object to a snapshot as the watch does, trimmed or not.
     fn insert(snapshot: &mut Snapshot, document: &Value, is_trimmed: bool) {
-        let Some(info) = KINDS.iter().find(|info| document["kind"] == info.kind) else { return };
+        let Some(kind) = document["kind"].as_str().and_then(Kind::find) else { return };
         let mut object: DynamicObject = serde_json::from_value(document.clone()).expect("an object");
         // The API server returns these as `data`.
         for (name, text) in object.data["stringData"].take().as_object().into_iter().flatten() {
             object.data["data"][name] = STANDARD.encode(text.as_str().expect("a string")).into();
         }
         if is_trimmed {
-            trim(WatchTarget { kind: info.kind, managed: false }, &mut object);
+            trim(WatchTarget::Input(kind), &mut object);
         }
         let value = serde_json::to_value(&object).expect("an object");
-        if let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &value) {
+        if let Ok(object) = AnyObject::parse(kind, &value) {
             snapshot.objects.insert(object);
         }
     }
@@ -301,24 +302,24 @@ mod tests {
         const TARGETS: &str = "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type";
         let object = json!({ "metadata": { "name": "a", "annotations": { "a": "b", TARGETS: "ip" } } });
         let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-        trim(WatchTarget { kind: "Service", managed: false }, &mut object);
+        trim(WatchTarget::Input(Kind::Service), &mut object);
         assert_eq!(json!(object.metadata.annotations), json!({ TARGETS: "ip" }));
     }
 
     #[test]
     fn labels_are_kept_where_they_mean_something() {
         for (kind, is_kept) in [
-            ("Secret", false),
-            ("TrafficPolicy", false),
-            ("HTTPRoute", true),
-            ("Service", true),
-            ("EndpointSlice", true),
-            ("Namespace", true),
+            (Kind::Secret, false),
+            (Kind::TrafficPolicy, false),
+            (Kind::HttpRoute, true),
+            (Kind::Service, true),
+            (Kind::EndpointSlice, true),
+            (Kind::Namespace, true),
         ] {
             let object =
                 json!({ "metadata": { "name": "a", "labels": { "a": "b" }, "annotations": { "a": "b" } } });
             let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-            trim(WatchTarget { kind, managed: false }, &mut object);
+            trim(WatchTarget::Input(kind), &mut object);
             assert_eq!(
                 (object.metadata.labels.is_some(), object.metadata.annotations),
                 (is_kept, None),
@@ -338,7 +339,7 @@ mod tests {
             let owner = json!({ "apiVersion": api_version, "kind": kind, "name": "web", "uid": "1" });
             let object = json!({ "metadata": { "name": "a", "ownerReferences": [owner] }, "spec": {} });
             let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-            trim(WatchTarget { kind: "Deployment", managed: true }, &mut object);
+            trim(WatchTarget::Managed("Deployment"), &mut object);
             assert_eq!(object.data.get("spec").is_some(), is_kept, "{kind} of {api_version}");
         }
     }
@@ -349,7 +350,7 @@ mod tests {
             "nginx.ingress.kubernetes.io/server-snippet": "QUJD".repeat(1000) });
         let object = json!({ "metadata": { "name": "a", "annotations": annotations } });
         let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-        trim(WatchTarget { kind: "Ingress", managed: false }, &mut object);
+        trim(WatchTarget::Input(Kind::Ingress), &mut object);
         let kept = object.metadata.annotations.unwrap_or_default();
         let kept: Vec<(&str, usize)> =
             kept.iter().map(|(name, value)| (name.as_str(), value.len())).collect();
@@ -366,7 +367,7 @@ mod tests {
             "data": { "tls.crt": "QUJD", "tls.key": long, "password": long },
         }))
         .expect("a Secret");
-        trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+        trim(WatchTarget::Input(Kind::Secret), &mut secret);
         assert_eq!(secret.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         assert_eq!(secret.data["data"]["tls.crt"], "QUJD");
         assert_eq!(secret.data["data"]["password"], Value::Null);
@@ -382,7 +383,7 @@ mod tests {
                 "apiVersion": "v1", "kind": "Secret", "type": kind, "metadata": { "name": "a" }, "data": { "ca.crl": lists },
             }))
             .expect("a Secret");
-            trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+            trim(WatchTarget::Input(Kind::Secret), &mut secret);
             assert_eq!(secret.data["data"]["ca.crl"], lists, "{kind}");
         }
     }
@@ -393,7 +394,7 @@ mod tests {
         for (kind, is_kept) in [("Opaque", true), (TLS_SECRET_TYPE, false)] {
             let secret = json!({ "metadata": { "name": "a" }, "type": kind, "data": { "token": longest } });
             let mut secret: DynamicObject = serde_json::from_value(secret).expect("a Secret");
-            trim(WatchTarget { kind: "Secret", managed: false }, &mut secret);
+            trim(WatchTarget::Input(Kind::Secret), &mut secret);
             assert_eq!(secret.data["data"]["token"] == longest, is_kept, "{kind}");
         }
     }
@@ -406,7 +407,7 @@ mod tests {
             "data": { "ca.crt": long, "ca.crl": long, "settings": long }, "binaryData": { "more": long },
         }))
         .expect("a ConfigMap");
-        trim(WatchTarget { kind: "ConfigMap", managed: false }, &mut map);
+        trim(WatchTarget::Input(Kind::ConfigMap), &mut map);
         assert_eq!(map.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         let kept = map.data["data"]["ca.crt"].as_str().expect("the authorities").len();
         assert!(kept > MAX_AUTHORITY_ENTRY && kept < 2 * MAX_AUTHORITY_ENTRY, "{kept}");

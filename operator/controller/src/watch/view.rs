@@ -2,12 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_translate::kinds::{KindInfo, ObjectSet, Role};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet, Role};
 
 use super::lists::Lists;
 use super::references::{Collection, Index};
 use super::{ClusterState, WatchTarget};
-use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
 
 /// What the operator knows of the cluster.
@@ -36,11 +35,12 @@ impl View {
     pub fn serve(&mut self, objects: &ObjectSet, name @ (kind, key): &ObjectRef) {
         let served = &mut self.served;
         served.revision += 1;
-        served.recent.add(kind, key);
+        // Whoever may do everything in a namespace may label it, too.
+        served.recent.add(&Collection::of(name).namespace);
         if let Some(Telemetry { traces, .. }) = &self.telemetry {
-            match objects.get(kind, key) {
-                Some(object) => traces.changed(kind, &object, &served.objects, served.revision),
-                None => traces.deleted(kind, key, &served.objects, served.revision),
+            match objects.get(*kind, key) {
+                Some(object) => traces.changed(*kind, &object, &served.objects, served.revision),
+                None => traces.deleted(*kind, key, &served.objects, served.revision),
             }
         }
         self.index.count(&served.objects, name, -1);
@@ -55,18 +55,16 @@ impl View {
 
     /// Returns whether a watched namespace does not permit to read a collection.
     pub fn is_refused(&self, collection: &Collection) -> bool {
-        let namespaces = self.refused.get(&WatchTarget { kind: collection.kind, managed: false });
+        let namespaces = self.refused.get(&WatchTarget::Input(collection.kind));
         namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
     }
 
     /// Returns the refused kinds that freeze a namespace (design/operator.md). What refers to any other kind fails closed without it.
-    pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<&'static str> {
+    pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<Kind> {
         let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
-        let freezes = |target: &WatchTarget| {
-            !target.is_optional() && target.kind != "Secret"
-                || KindInfo::find(target.kind).is_some_and(|info| info.role == Role::Descendant)
-        };
-        refused.map(|(target, _)| *target).filter(freezes).map(|target| target.kind).collect()
+        let freezes =
+            |kind: &Kind| !kind.is_optional() && *kind != Kind::Secret || kind.role() == Role::Descendant;
+        refused.filter_map(|(target, _)| target.input()).filter(freezes).collect()
     }
 }
 

@@ -1,5 +1,6 @@
 //! Converts the methods of authentication of a SecurityPolicy.
 
+use postern_api::kinds::Kind;
 use postern_api::types::JwtSettings;
 use postern_config::ObjectKey;
 use postern_config::access::ProviderUrl;
@@ -68,7 +69,7 @@ pub fn convert(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
 
 fn basic(fields: &mut Fields<'_>) -> Option<Value> {
     fields.has("basicAuth").then(|| {
-        let secret = json!({ "name": fields.local("basicAuth.users", "Secret"), "key": ".htpasswd" });
+        let secret = json!({ "name": fields.local("basicAuth.users", Kind::Secret), "key": ".htpasswd" });
         let mut method = json!({ "secretRef": secret, "forwardCredential": true });
         fields.copy("basicAuth.", &mut method, &[("forwardUsernameHeader", "header")]);
         json!({ "basic": method })
@@ -79,7 +80,7 @@ fn api_key(fields: &mut Fields<'_>) -> Option<Value> {
     fields.has("apiKeyAuth").then(|| {
         let secrets = fields.list("apiKeyAuth.credentialRefs");
         let secrets =
-            Vec::from_iter(secrets.iter().map(|path| json!({ "name": fields.local(path, "Secret") })));
+            Vec::from_iter(secrets.iter().map(|path| json!({ "name": fields.local(path, Kind::Secret) })));
         let mut from = Vec::new();
         for place in fields.list("apiKeyAuth.extractFrom") {
             for header in fields.texts(&format!("{place}.headers")) {
@@ -225,8 +226,8 @@ fn oidc(context: &Context<'_>, fields: &mut Fields<'_>) -> Value {
         "session.cookieDomain",
         fields.text("oidc.cookieDomain").map(|domain| domain.trim_start_matches('.')),
     );
-    set(&mut method, "clientIDRef.name", fields.local("oidc.clientIDRef", "Secret"));
-    set(&mut method, "clientSecretRef.name", fields.local("oidc.clientSecret", "Secret"));
+    set(&mut method, "clientIDRef.name", fields.local("oidc.clientIDRef", Kind::Secret));
+    set(&mut method, "clientSecretRef.name", fields.local("oidc.clientSecret", Kind::Secret));
     set(&mut method, "provider.backendRef", backends::reference(context, fields, "oidc.provider"));
     set(&mut method, "forward", fields.flag("oidc.forwardAccessToken").then_some("AccessToken"));
     let resources =

@@ -4,6 +4,7 @@
 //! where both give the same result.
 
 use ipnet::IpNet;
+use postern_api::kinds::Kind;
 use postern_config::access::spelling::folded;
 use serde_json::{Value, json};
 
@@ -70,8 +71,8 @@ fn may_cover_connections(context: &Context<'_>, fields: &Fields<'_>) -> bool {
     let objects = context.index.objects;
     context.index.targets(fields.source).iter().any(|target| {
         let own = match target.kind {
-            "Gateway" => objects.gateways.get(&target.key).map(|gateway| &gateway.spec.listeners),
-            "ListenerSet" => objects.listener_sets.get(&target.key).map(|set| &set.spec.listeners),
+            Kind::Gateway => objects.gateways.get(&target.key).map(|gateway| &gateway.spec.listeners),
+            Kind::ListenerSet => objects.listener_sets.get(&target.key).map(|set| &set.spec.listeners),
             _ => return false,
         };
         let Some(own) = own else { return true };

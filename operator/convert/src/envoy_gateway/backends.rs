@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::ENVOY_GATEWAY;
 use postern_api::types::X_GROUP;
 use postern_config::ObjectKey;
@@ -42,7 +43,8 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
             .note_hole("rules that use it", "they respond with 500 until you replace the backendRef");
     }
     let first = objects.remove(0);
-    let (group, kind) = if first["kind"] == "XBackend" { (X_GROUP, "XBackend") } else { ("", "Service") };
+    let (group, kind) =
+        if first["kind"] == Kind::XBackend { (X_GROUP, Kind::XBackend) } else { ("", Kind::Service) };
     let port = first["spec"]["ports"][0]["port"].clone();
     let name = context.write(fields, first);
     for mut slice in objects {
@@ -53,7 +55,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     if is_unverified {
         let mut spec = json!({ "targetRefs": [reference], "tls": { "verify": "None" } });
         set(&mut spec, "tls.hostname", server_name);
-        context.write(fields, object("BackendPolicy", &key, spec));
+        context.write(fields, object(Kind::BackendPolicy, &key, spec));
     }
     set(&mut reference, "port", port);
     context.references.insert((role, key), reference);
@@ -99,7 +101,7 @@ fn external_host(fields: &mut Fields<'_>, path: &str, validation: Option<Value>,
         }
         set(&mut spec, "tls", json!({ "mode": "ServerOnly", "validation": validation }));
     }
-    object("XBackend", &fields.source.key, spec)
+    object(Kind::XBackend, &fields.source.key, spec)
 }
 
 /// Returns a Service without a selector, and an EndpointSlice for each endpoint, since each has its own port and family.
@@ -115,7 +117,7 @@ fn addresses(fields: &mut Fields<'_>, endpoints: &[String], is_h2c: bool) -> Vec
         };
         let port = fields.take(&format!("{path}.ip.port"));
         if objects.is_empty() {
-            let mut service = manifest("v1", "Service", &ObjectKey::new(&key.namespace, &name));
+            let mut service = manifest("v1", Kind::Service, &ObjectKey::new(&key.namespace, &name));
             let mut first = json!({ "name": "backend", "port": port });
             set(&mut first, "appProtocol", is_h2c.then_some("kubernetes.io/h2c"));
             service["spec"] = json!({ "clusterIP": "None", "ports": [first] });
@@ -123,7 +125,7 @@ fn addresses(fields: &mut Fields<'_>, endpoints: &[String], is_h2c: bool) -> Vec
         }
         let mut slice = manifest(
             "discovery.k8s.io/v1",
-            "EndpointSlice",
+            Kind::EndpointSlice,
             &ObjectKey::new(&key.namespace, format!("{name}-{index}")),
         );
         slice["addressType"] = if address.is_ipv4() { "IPv4" } else { "IPv6" }.into();

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds::Kind;
 use postern_api::names::quoted;
 use serde_json::{Value, json};
 
@@ -89,7 +90,7 @@ pub fn convert(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
         ))
     };
     fields.remark("settings of backends", verdict);
-    Context::policies(source, "BackendPolicy", &attachments, &spec)
+    Context::policies(source, Kind::BackendPolicy, &attachments, &spec)
 }
 
 fn load_balancing(fields: &mut Fields<'_>) -> Value {

@@ -1,5 +1,6 @@
 //! Converts a ClientTrafficPolicy into PosternParameters and the TLS options of listeners.
 
+use postern_api::kinds::Kind;
 use postern_api::types::{
     ClientAddressParameters, ClientAddressSource, DataPlaneParameters, ProtocolType, ProxyProtocolParameters,
 };
@@ -57,7 +58,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     let source = fields.source;
     let attachments = context.attachments(fields);
     let mut targets = context.index.targets(source);
-    targets.retain(|target| target.kind == "Gateway" && context.parameters.contains_key(&target.key));
+    targets.retain(|target| target.kind == Kind::Gateway && context.parameters.contains_key(&target.key));
     let listeners = |target: &Target| {
         context.index.objects.gateways.get(&target.key).map_or(0, |it| it.spec.listeners.len())
     };
@@ -118,7 +119,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     ];
     fields.copy("headers.lateResponseHeaders.", &mut headers, &names);
     fields.header_patterns("headers.lateResponseHeaders.remove");
-    for policy in Context::policies(source, "TrafficPolicy", &attachments, &headers) {
+    for policy in Context::policies(source, Kind::TrafficPolicy, &attachments, &headers) {
         context.write(fields, policy);
     }
     fields.accept("timeout.http.requestReceivedTimeout", "0s");

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::{self, Foreign, TARGET_FIELDS};
 use postern_api::types::GROUP;
 use postern_config::ObjectKey;
@@ -101,7 +102,7 @@ impl<'a> Context<'a> {
     pub fn routes(&self, policy: &Foreign) -> Vec<Target> {
         let targets = self.index.targets(policy);
         let mut found = Vec::new();
-        for route in self.index.objects.routes().map(|route| Target::new(route.kind.as_str(), route.key)) {
+        for route in self.index.objects.routes().map(|route| Target::new(route.kind.into(), route.key)) {
             found.extend(targets.iter().filter(|target| target.whole() == route).cloned());
             let ancestors = route.ancestors(self.index.objects);
             if ancestors.iter().any(|parent| targets.iter().any(|target| target.overlaps(parent)))
@@ -148,7 +149,7 @@ impl<'a> Context<'a> {
             let of_class = self.index.objects.gateways.iter();
             let of_class = of_class.filter(|(_, it)| it.spec.gateway_class_name == target.key.name);
             let targets = match target.kind {
-                "GatewayClass" => of_class.map(|(key, _)| Target::new("Gateway", key)).collect(),
+                Kind::GatewayClass => of_class.map(|(key, _)| Target::new(Kind::Gateway, key)).collect(),
                 _ => vec![target.clone()],
             };
             for Target { kind, key, section } in targets {
@@ -174,7 +175,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns a policy of Postern for each namespace of the targets, or none if `settings` is null.
-    pub fn policies(source: &Foreign, kind: &str, attachments: &Attachments, settings: &Value) -> Vec<Value> {
+    pub fn policies(source: &Foreign, kind: Kind, attachments: &Attachments, settings: &Value) -> Vec<Value> {
         let Some(settings) = settings.as_object() else { return Vec::new() };
         let policies = attachments.iter().map(|(namespace, targets)| {
             let mut spec = targets.clone();
@@ -195,7 +196,7 @@ impl<'a> Context<'a> {
             let mut spec = targets.clone();
             set(&mut spec, "addresses.allow", json!([]));
             set(&mut spec, "replaceable", is_replaceable.then_some(true));
-            let mut policy = object("AccessPolicy", &ObjectKey::new(namespace, &source.key.name), spec);
+            let mut policy = object(Kind::AccessPolicy, &ObjectKey::new(namespace, &source.key.name), spec);
             if *namespace == source.key.namespace {
                 replaces(&mut policy, source);
             }
@@ -226,7 +227,7 @@ impl<'a> Context<'a> {
         let wanted = key_of(value);
         let (mut key, mut number) = (wanted.clone(), 1);
         let is_users = |key: &ObjectKey| {
-            let found = self.index.objects.get(&kind, key);
+            let found = Kind::find(&kind).and_then(|kind| self.index.objects.get(kind, key));
             found.is_some_and(|it| {
                 it.metadata().labels.as_ref().is_none_or(|labels| !labels.contains_key(CONVERTED))
             })
@@ -267,8 +268,7 @@ impl<'a> Context<'a> {
             if self.written.iter().chain(self.edited.values()).any(is_replacement) {
                 continue;
             }
-            for target in
-                targets.iter().filter(|it| policies::may_close(source, it) && !it.kind.starts_with("Service"))
+            for target in targets.iter().filter(|it| policies::may_close(source, it) && !it.kind.is_service())
             {
                 self.edit(target).into_iter().for_each(|object| replaces(&mut object.value, source));
             }

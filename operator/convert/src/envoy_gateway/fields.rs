@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::Foreign;
 use postern_config::access::header_list::{self, Patterns};
 use serde_json::{Map, Value};
@@ -163,7 +164,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Keeps a reference to an object of a core kind in the same namespace, and returns its name.
-    pub fn local(&mut self, path: &str, kind: &str) -> Value {
+    pub fn local(&mut self, path: &str, kind: Kind) -> Value {
         self.accept(&format!("{path}.group"), "");
         self.accept(&format!("{path}.kind"), kind);
         let (namespace, own) = (format!("{path}.namespace"), self.source.key.namespace.as_str());

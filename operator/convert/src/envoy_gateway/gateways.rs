@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds::ObjectSet;
+use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::manifest::ENVOY_GATEWAY;
 use postern_api::types::OWN_GROUP;
 use postern_config::ObjectKey;
@@ -36,7 +36,7 @@ pub fn start(context: &mut Context<'_>, classes: &[String], new_class: &str) -> 
     for (key, gateway) in
         objects.gateways.iter().filter(|(_, it)| is_converted(objects, &it.spec.gateway_class_name, classes))
     {
-        let target = Target::new("Gateway", key);
+        let target = Target::new(Kind::Gateway, key);
         let class = objects.gateway_classes.get(&ObjectKey::new("", &gateway.spec.gateway_class_name));
         let references = [
             json!(class)["spec"]["parametersRef"].take(),
@@ -97,7 +97,7 @@ pub fn start(context: &mut Context<'_>, classes: &[String], new_class: &str) -> 
 /// Writes the parameters. An `incomplete` Gateway names parameters that do not exist, so that it gets no load balancer.
 pub fn finish(context: &mut Context<'_>, incomplete: &BTreeSet<ObjectKey>) {
     for (key, spec) in std::mem::take(&mut context.parameters) {
-        let (target, mut value) = (Target::new("Gateway", &key), object("PosternParameters", &key, spec));
+        let (target, mut value) = (Target::new(Kind::Gateway, &key), object(Kind::Parameters, &key, spec));
         let name = context.reserve(&mut value);
         if let Some(fix) = invalid(&value) {
             context.judge(&target, "parameters", Verdict::Unsupported(fix));

@@ -1,5 +1,6 @@
 //! Converts HTTPRouteFilters into HTTPFilters, and points routes at the new filters and backends.
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::ENVOY_GATEWAY;
 use postern_api::types::OWN_GROUP;
 use postern_config::ObjectKey;
@@ -28,7 +29,7 @@ pub fn filter(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     } else if fields.accept("urlRewrite.path.type", "ReplaceRegexMatch") {
         spec = json!({ "type": "RegexRewrite", "regexRewrite": fields.take("urlRewrite.path.replaceRegexMatch") });
     } else if fields.has("credentialInjection") {
-        let secret = json!({ "name": fields.local("credentialInjection.credential.valueRef", "Secret"), "key": "credential" });
+        let secret = json!({ "name": fields.local("credentialInjection.credential.valueRef", Kind::Secret), "key": "credential" });
         spec = json!({ "type": "Credential", "credential": { "secretRef": secret } });
         fields.copy("credentialInjection.", &mut spec, &[("header", "credential.header")]);
         if !fields.flag("credentialInjection.overwrite") {
@@ -39,7 +40,7 @@ pub fn filter(context: &mut Context<'_>, fields: &mut Fields<'_>) {
         return fields.note_hole("rules that use it", "they respond with 500 until you replace the filter");
     }
     let key = fields.source.key.clone();
-    let name = context.write(fields, object("HTTPFilter", &key, spec));
+    let name = context.write(fields, object(Kind::OwnFilter, &key, spec));
     context
         .references
         .insert(("HTTPRouteFilter", key), json!({ "group": OWN_GROUP, "kind": "HTTPFilter", "name": name }));
@@ -61,7 +62,7 @@ pub fn bodies(fields: &mut Fields<'_>, path: &str) -> Value {
             );
         }
     } else if fields.has(&format!("{path}.body.valueRef")) {
-        let name = fields.local(&format!("{path}.body.valueRef"), "ConfigMap");
+        let name = fields.local(&format!("{path}.body.valueRef"), Kind::ConfigMap);
         set(&mut body, "configMapRef", json!({ "name": name, "key": "response.body" }));
     }
     let content_type = fields.text(&format!("{path}.contentType")).unwrap_or("text/plain");
@@ -77,7 +78,7 @@ pub fn convert(context: &mut Context<'_>) {
     let objects = context.index.objects;
     let mut standbys = standbys::Standbys::default();
     for route in objects.routes() {
-        let target = Target::new(route.kind.as_str(), route.key);
+        let target = Target::new(route.kind.into(), route.key);
         let edited = context.edited.get(&target).map(|it| it.value["spec"].clone());
         let mut spec = edited.unwrap_or_else(|| json!(route.object)["spec"].take());
         let mut verdicts = Vec::new();

@@ -1,5 +1,6 @@
 //! Converts a SecurityPolicy into an AccessPolicy and CORS filters, and closes the targets of what cannot be converted.
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::ENVOY_GATEWAY;
 use postern_api::types::{GROUP, OWN_GROUP};
 use postern_config::access::header_list::Patterns;
@@ -43,7 +44,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
             fields.note_hole("targets in other namespaces", fix);
         }
     }
-    let policies = Context::policies(source, "AccessPolicy", &attachments, &spec);
+    let policies = Context::policies(source, Kind::AccessPolicy, &attachments, &spec);
     // The API server would reject it, and nothing would protect the targets.
     if let Some(fix) = policies.iter().find_map(invalid).filter(|_| !fields.has_hole("")) {
         fields.note_hole("the result", fix);
@@ -81,8 +82,8 @@ fn levels(context: &Context<'_>, fields: &mut Fields<'_>, is_empty: bool) -> boo
         fields.note_change("a shared target", effect);
     }
     let selectors = items(fields.peek("targetSelectors"));
-    let is_on_gateway = targets.iter().any(|it| !it.kind.ends_with("Route"))
-        || selectors.iter().any(|it| it["kind"] == "Gateway" || it["kind"] == "ListenerSet");
+    let is_on_gateway = targets.iter().any(|it| !it.kind.as_str().ends_with("Route"))
+        || selectors.iter().any(|it| it["kind"] == Kind::Gateway || it["kind"] == Kind::ListenerSet);
     let has_rules = !context
         .others(source, |other| other.section.is_some() && targets.contains(&other.whole()))
         .is_empty();
@@ -154,7 +155,7 @@ fn cors(context: &mut Context<'_>, fields: &mut Fields<'_>) {
         });
     }
     let mut routes = context.routes(fields.source);
-    routes.retain(|route| route.kind == "HTTPRoute");
+    routes.retain(|route| route.kind == Kind::HttpRoute);
     let targets = context.index.targets(fields.source);
     if routes.is_empty() {
         fields.unsupported(
@@ -209,9 +210,9 @@ pub fn grants(context: &mut Context<'_>) {
         let from = Vec::from_iter(
             from.map(|it| json!({ "group": OWN_GROUP, "kind": "AccessPolicy", "namespace": it.namespace })),
         );
-        let to = Vec::from_iter(grant.spec.to.iter().filter(|to| to.kind == "Service"));
+        let to = Vec::from_iter(grant.spec.to.iter().filter(|to| to.kind == Kind::Service));
         if !from.is_empty() && !to.is_empty() {
-            let mut value = manifest(&format!("{GROUP}/v1beta1"), "ReferenceGrant", key);
+            let mut value = manifest(&format!("{GROUP}/v1beta1"), Kind::ReferenceGrant, key);
             value["metadata"]["name"] = format!("{}-postern", key.name).into();
             value["spec"] = json!({ "from": from, "to": to });
             context.reserve(&mut value);

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::ENVOY_GATEWAY;
-use postern_config::{ObjectKey, RouteKind};
+use postern_config::ObjectKey;
 use serde_json::{Value, json};
 
 use super::backends;
@@ -29,7 +30,7 @@ pub struct Standbys(BTreeMap<String, Value>);
 impl Standbys {
     /// Moves the standbys in the `spec` of a route to BackendPolicies. Returns whether it has moved any.
     pub fn convert(&mut self, context: &mut Context<'_>, route: &Target, spec: &mut Value) -> bool {
-        if route.kind == RouteKind::Udp.as_str() {
+        if route.kind == Kind::UdpRoute {
             return false;
         }
         let (namespace, mut is_changed) = (route.key.namespace.as_str(), false);
@@ -45,8 +46,11 @@ impl Standbys {
                 Some(_) => {}
                 None => {
                     let key = ObjectKey::new(namespace, format!("{}-fallback", text(&target["name"])));
-                    let mut value =
-                        object("BackendPolicy", &key, json!({ "targetRefs": [target], "fallback": standby }));
+                    let mut value = object(
+                        Kind::BackendPolicy,
+                        &key,
+                        json!({ "targetRefs": [target], "fallback": standby }),
+                    );
                     context.reserve(&mut value);
                     context.written.push(Written { value, sources: vec![route.to_string()] });
                     self.0.insert(identity, standby);
@@ -90,12 +94,12 @@ fn pair(context: &Context<'_>, references: &[Value], namespace: &str) -> Option<
 fn is_credential(context: &Context<'_>, reference: &Value, namespace: &str) -> bool {
     let key = ObjectKey::new(namespace, text(&reference["name"]));
     let filter = match text(&reference["kind"]) {
-        "HTTPFilter" => json!(context.index.objects.get("HTTPFilter", &key)),
+        "HTTPFilter" => json!(context.index.objects.get(Kind::OwnFilter, &key)),
         "HTTPRouteFilter" => {
             let Some(converted) = context.references.get(&("HTTPRouteFilter", key)) else { return false };
             let key = ObjectKey::new(namespace, text(&converted["name"]));
             let mut written = context.written.iter().map(|written| &written.value);
-            json!(written.find(|value| value["kind"] == "HTTPFilter" && key_of(value) == key))
+            json!(written.find(|value| value["kind"] == Kind::OwnFilter && key_of(value) == key))
         }
         _ => return false,
     };

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use postern_api::kinds::Kind;
 use postern_api::types::RetryConditionSettings;
 use serde_json::{Value, json};
 
@@ -59,9 +60,9 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
         nonempty(overrides.iter().filter_map(|path| error_response(fields, path)).collect()),
     );
     inheritance::cancel(context, fields, &mut spec);
-    let mut policies = Context::policies(source, "TrafficPolicy", &of_http(&attachments), &spec);
+    let mut policies = Context::policies(source, Kind::TrafficPolicy, &of_http(&attachments), &spec);
     for limits in rate_limits::convert(fields, &attachments) {
-        policies.extend(Context::policies(source, "RateLimitPolicy", &attachments, &limits));
+        policies.extend(Context::policies(source, Kind::RateLimitPolicy, &attachments, &limits));
     }
     policies.extend(balancing::convert(context, fields));
     for policy in policies {

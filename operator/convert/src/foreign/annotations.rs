@@ -1,6 +1,7 @@
 //! The annotations of Gateways, routes and Services that other implementations act on.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use postern_api::kinds::Kind;
 
 use crate::ignored::are_ignored;
 use crate::ingress_nginx::is_foreign_guard;
@@ -33,9 +34,9 @@ pub struct Annotation<'a> {
 
 impl<'a> Annotation<'a> {
     /// Reads an annotation of an object of this kind. Returns `None` if no other implementation acts on it there.
-    pub fn new(kind: &str, name: &'a str, value: &str) -> Option<Self> {
+    pub fn new(kind: Kind, name: &'a str, value: &str) -> Option<Self> {
         let (_, vendor) = *VENDORS.iter().find(|(prefix, _)| name.starts_with(prefix))?;
-        if kind.starts_with("Service") && vendor != KONG {
+        if kind.is_service() && vendor != KONG {
             return None;
         }
         Some(Self { name, vendor, is_guard: is_foreign_guard(name, value) })
@@ -43,7 +44,7 @@ impl<'a> Annotation<'a> {
 }
 
 /// Returns those of an object, unless it says that Postern does not need them.
-pub fn of<'a>(kind: &'a str, object: &'a ObjectMeta) -> impl Iterator<Item = Annotation<'a>> {
+pub fn of<'a>(kind: Kind, object: &'a ObjectMeta) -> impl Iterator<Item = Annotation<'a>> {
     let all = object.annotations.iter().filter(|all| !are_ignored(all)).flatten();
     all.filter_map(move |(name, value)| Annotation::new(kind, name, value))
 }

@@ -1,7 +1,7 @@
 //! The kinds of other implementations that the operator watches. The chart's RBAC rules follow from this table.
 
 /// A kind whose objects may guard Gateways, routes or Services of their namespace.
-#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct WatchedKind {
     /// As in `kind:`
     pub kind: &'static str,

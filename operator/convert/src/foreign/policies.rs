@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::ObjectSet;
+use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::manifest::{Foreign, TARGET_FIELDS};
 use postern_config::ObjectKey;
 use serde_json::{Value, json};
@@ -178,7 +178,7 @@ pub fn named_targets(policy: &Foreign, index: &Index<'_>) -> Vec<Target> {
     let is_for_backends =
         policy.kind.ends_with("Policy") && !MESHES.iter().any(|mesh| policy.group.ends_with(mesh));
     let mut targets = index.targets(policy);
-    targets.retain(|target| is_for_backends || !target.kind.starts_with("Service"));
+    targets.retain(|target| is_for_backends || !target.kind.is_service());
     targets
 }
 
@@ -232,7 +232,7 @@ fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: 
             let names = [Some(name), class.map(|it| &it.spec.controller_name), adopted];
             names.into_iter().flatten().any(|name| name.contains(vendor))
         });
-        gateways.map(|(key, _)| Target::new("Gateway", key)).collect()
+        gateways.map(|(key, _)| Target::new(Kind::Gateway, key)).collect()
     };
     let guards_ingress = |rule: &Value| {
         let selector = &rule["endpointSelector"];
@@ -261,7 +261,7 @@ fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: 
             let names = ["gateway.networking.k8s.io/gateway-name", "istio.io/gateway-name"]
                 .map(|it| text(&labels[it]));
             let names = names.into_iter().filter(|name| !name.is_empty());
-            names.map(|name| Target::new("Gateway", &ObjectKey::new(&key.namespace, name))).collect()
+            names.map(|name| Target::new(Kind::Gateway, &ObjectKey::new(&key.namespace, name))).collect()
         }
         _ => Vec::new(),
     }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::core::v1::ServiceSpec;
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::Value;
 
@@ -24,7 +25,7 @@ pub trait Cluster {
 }
 
 /// Gets the kind and the `spec` of a converted object, and fails with the reason if translation would refuse it.
-pub type CheckSettings = fn(&str, &Value) -> Result<(), String>;
+pub type CheckSettings = fn(Kind, &Value) -> Result<(), String>;
 
 /// The Gateways that the routes attach to.
 #[derive(Clone, Debug, Eq, PartialEq)]

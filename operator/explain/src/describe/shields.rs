@@ -12,6 +12,7 @@ use postern_config::{
     Provenance, RouteName,
 };
 use postern_translate::Plan;
+use postern_translate::kinds::Kind;
 
 use super::policy::limits::covering;
 use super::strictness::relaxed;
@@ -187,16 +188,16 @@ pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
 }
 
 /// Returns a test of whether a policy, given by its kind and name, may protect requests in `old` that `new` serves without it.
-pub fn lifted_guards(old: &Config, new: &Config) -> impl Fn(&str, &ObjectKey) -> bool + use<> {
+pub fn lifted_guards(old: &Config, new: &Config) -> impl Fn(Kind, &ObjectKey) -> bool + use<> {
     let mut lifted = BTreeSet::new();
     let is_complete = each_loss(old, new, |shield, _| match shield {
-        Shield::Policy(name, _) => _ = lifted.insert(("AccessPolicy", name)),
-        Shield::Limit(name, _) => _ = lifted.insert(("RateLimitPolicy", name)),
+        Shield::Policy(name, _) => _ = lifted.insert((Kind::AccessPolicy, name)),
+        Shield::Limit(name, _) => _ = lifted.insert((Kind::RateLimitPolicy, name)),
         Shield::Filter(_) | Shield::Certificate(_) | Shield::Redirect => {}
     });
     if !is_complete {
-        lifted.extend(old.access_policies.keys().map(|name| ("AccessPolicy", name.clone())));
-        lifted.extend(old.rate_limit_policies.keys().map(|name| ("RateLimitPolicy", name.clone())));
+        lifted.extend(old.access_policies.keys().map(|name| (Kind::AccessPolicy, name.clone())));
+        lifted.extend(old.rate_limit_policies.keys().map(|name| (Kind::RateLimitPolicy, name.clone())));
     }
     move |kind, key| lifted.contains(&(kind, key.to_string()))
 }

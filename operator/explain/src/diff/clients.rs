@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{AccessPolicy, Config, KeySource, Method, ObjectKey};
+use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 use super::trust::TrustChange;
@@ -61,7 +62,7 @@ fn surplus<'e>(own: &'e Entries, other: &'e Entries) -> impl Iterator<Item = &'e
 fn credentials(input: &Input, name: &str, policy: &AccessPolicy) -> Option<BTreeMap<&'static str, Entries>> {
     let key: ObjectKey = name.parse().ok()?;
     let is_assumed =
-        |secret: &str| input.assumed.contains(&("Secret", ObjectKey::new(&*key.namespace, secret)));
+        |secret: &str| input.assumed.contains(&(Kind::Secret, ObjectKey::new(&*key.namespace, secret)));
     let written =
         input.snapshot.objects.access_policies.get(&key).and_then(|it| it.spec.authentication.as_ref());
     let has_assumed_key_set = written.iter().flat_map(|it| &it.any_of).any(|method| {

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 use postern_config::{Backend, BackendKey, Config, ObjectKey, RouteRule};
 use postern_translate::Plan;
+use postern_translate::kinds::Kind;
 
 use super::fields::{self, Fields};
 use super::trust::TrustChange;
@@ -95,7 +96,7 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey) -> Vec<TrustChange> {
 
 /// Written endpoints count only if both versions have any. Otherwise they may just be unknown, like an assumed Service.
 fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
-    if versions.iter().any(|version| version.input.assumed.contains(&("Service", key.object.clone()))) {
+    if versions.iter().any(|version| version.input.assumed.contains(&(Kind::Service, key.object.clone()))) {
         return Default::default();
     }
     let both =
@@ -218,7 +219,7 @@ impl Version<'_> {
 
     /// A renewal is no change. Returns `None` for a stand-in: the Secrets of a cluster are not read.
     fn hosts_of_certificate(self, key: &ObjectKey) -> Option<Fields> {
-        if self.input.is_live() || self.input.assumed.contains(&("Secret", key.clone())) {
+        if self.input.is_live() || self.input.assumed.contains(&(Kind::Secret, key.clone())) {
             return None;
         }
         let names = leaf(self.plan.config.certificates.get(key)?.chain.as_bytes()).ok()?.names();

@@ -4,6 +4,7 @@ use std::cell::LazyCell;
 
 use postern_config::{Hostname, ObjectKey, RouteKind, RouteName};
 use postern_translate::api::{Condition, ConditionStatus, GROUP, MAX_ANCESTORS};
+use postern_translate::kinds::Kind;
 use postern_translate::relations::Reference;
 use postern_translate::{Conditions, Part};
 
@@ -66,8 +67,8 @@ fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &C
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
     let key = parent.key(of.namespace);
     let is_elsewhere =
-        parent.kind == "Gateway" && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
-    if of.kind.ends_with("Policy") {
+        parent.kind == Kind::Gateway && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
+    if of.kind.as_str().ends_with("Policy") {
         // A full status can leave out the selected Gateway.
         return is_elsewhere && objects.gateways.len() + objects.listener_sets.len() <= MAX_ANCESTORS;
     }
@@ -92,19 +93,19 @@ fn guards_others(input: &Input, entry: &Entry, of: &Conditions<'_>, selected: Op
     let objects = &input.snapshot.objects;
     let is_other = |Reference { kind, key, .. }: &Reference| {
         let avoids = |selected: &Words| {
-            words::of_references(objects.relations(kind, key).used()).is_disjoint(selected)
+            words::of_references(objects.relations(*kind, key).used()).is_disjoint(selected)
         };
-        kind.ends_with("Route")
-            && (is_for_other_hosts(input, entry, kind, key.clone()) || selected.is_some_and(avoids))
+        kind.as_str().ends_with("Route")
+            && (is_for_other_hosts(input, entry, *kind, key.clone()) || selected.is_some_and(avoids))
     };
     let policy = objects.relations(of.kind, &ObjectKey::new(of.namespace, of.name));
-    of.kind == "AccessPolicy"
+    of.kind == Kind::AccessPolicy
         && !words::is_wide(of.kind, &policy)
         && !policy.targets.is_empty()
         && policy.targets.iter().all(is_other)
 }
 
-fn is_for_other_hosts(input: &Input, entry: &Entry, kind: &str, key: ObjectKey) -> bool {
+fn is_for_other_hosts(input: &Input, entry: &Entry, kind: Kind, key: ObjectKey) -> bool {
     let kind = [RouteKind::Http, RouteKind::Grpc].into_iter().find(|known| known.as_str() == kind);
     let name = kind.map(|kind| RouteName { key, kind });
     let route = name.and_then(|name| input.snapshot.objects.route(&name));
@@ -125,9 +126,9 @@ fn missing_parent(input: &Input, entry: &Entry) -> Option<String> {
     for route in objects.routes() {
         for reference in route.parent_refs.iter().filter(|reference| reference.group == GROUP) {
             let parent = key(reference.namespace.as_deref(), &reference.name, route.key);
-            let is_missing = match reference.kind.as_str() {
-                "Gateway" => lacks_gateway(&parent),
-                "ListenerSet" => objects.listener_sets.get(&parent).is_none_or(|set| {
+            let is_missing = match Kind::find(&reference.kind) {
+                Some(Kind::Gateway) => lacks_gateway(&parent),
+                Some(Kind::ListenerSet) => objects.listener_sets.get(&parent).is_none_or(|set| {
                     let gateway = &set.spec.parent_ref;
                     lacks_gateway(&key(gateway.namespace.as_deref(), &gateway.name, &parent))
                 }),

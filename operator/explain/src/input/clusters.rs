@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::Duplicate;
 
 /// The files with the versions of each Gateway that is defined more than once. Each version is that of one cluster.
@@ -12,7 +13,7 @@ pub struct Clusters(BTreeSet<String>);
 impl Clusters {
     /// Finds them among the objects that replace each other.
     pub fn new(duplicates: &[Duplicate]) -> Self {
-        let gateways = duplicates.iter().filter(|it| it.kind == "Gateway");
+        let gateways = duplicates.iter().filter(|it| it.kind == Kind::Gateway);
         Self(gateways.flat_map(|it| [it.kept.source.clone(), it.replaced.source.clone()]).collect())
     }
 

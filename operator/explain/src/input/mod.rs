@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use postern_config::{BackendKind, Config, ObjectKey, SharedMap};
 use postern_translate::Translation;
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{self, ManifestError, Origin};
 use postern_translate::shadows::{self, Shadows};
 use postern_translate::snapshot::Snapshot;
@@ -23,7 +23,7 @@ use crate::conditions::Finding;
 pub const UNREAD_VALUE: &str = "unread";
 
 /// Objects by kind and name.
-pub type Assumed = BTreeSet<(&'static str, ObjectKey)>;
+pub type Assumed = BTreeSet<ObjectRef>;
 
 /// A Service or a ServiceImport, by kind and name.
 pub type ServiceKey = (BackendKind, ObjectKey);
@@ -34,7 +34,7 @@ pub struct Input {
     /// The objects.
     pub snapshot: Snapshot,
     /// The places of the objects in files, by kind and name.
-    pub origins: SharedMap<(&'static str, ObjectKey), Origin>,
+    pub origins: SharedMap<ObjectRef, Origin>,
     /// The configuration of each Gateway, and the statuses.
     pub translation: Translation,
     /// Services and ServiceImports whose endpoints are unknown, since the input has no EndpointSlice of them.
@@ -101,7 +101,7 @@ impl Input {
     }
 
     /// Returns the file and the line of an object.
-    pub fn origin(&self, kind: &'static str, key: &ObjectKey) -> Option<String> {
+    pub fn origin(&self, kind: Kind, key: &ObjectKey) -> Option<String> {
         self.origins.get(&(kind, key.clone())).map(ToString::to_string)
     }
 
@@ -150,8 +150,7 @@ impl Input {
     fn unserved(&self, name: String, is_meant: impl Fn(&ObjectKey) -> bool) -> GatewayError {
         let objects = &self.snapshot.objects;
         let hint = self.choice(self.translation.plans.keys());
-        let invalid =
-            objects.invalid.iter().find(|((kind, key), _)| *kind == GatewaySpec::KIND && is_meant(key));
+        let invalid = objects.invalid.iter().find(|((kind, key), _)| *kind == Kind::Gateway && is_meant(key));
         let fact = match (objects.gateways.keys().find(|key| is_meant(key)), invalid) {
             (Some(key), _) => format!("Gateway `{key}` belongs to another controller"),
             (None, Some(((_, key), why))) => format!("Gateway `{key}` is invalid: {why}"),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{AccessPolicySpec, Kind, TrafficPolicySpec};
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
@@ -28,12 +28,12 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         let fact = "every route that inherits this setting shares responses that state no lifetime, also if its backend tells \
                     users apart by their address";
         let hint = "move `defaultTTL` to a policy for the routes whose responses are public";
-        linted.finding(FindingKind::SharedResponses, TrafficPolicySpec::KIND, key, "spec.cache.defaultTTL", fact, hint)
+        linted.finding(FindingKind::SharedResponses, Kind::TrafficPolicy, key, "spec.cache.defaultTTL", fact, hint)
     });
     let paths = without_path.iter().map(|key| {
         let fact = "a client that the service admits to one path can reach all paths of that host which the policy covers";
         let hint = "remove `Path` if the service has rules on paths, such as public pages";
-        linted.finding(FindingKind::ReusedAdmission, AccessPolicySpec::KIND, key, "spec.external.cache.ignore", fact, hint)
+        linted.finding(FindingKind::ReusedAdmission, Kind::AccessPolicy, key, "spec.external.cache.ignore", fact, hint)
     });
     lifetimes.chain(paths).collect()
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::{Config, Hostname, Listener, ListenerName, ObjectKey};
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 use crate::certificates::{SUPPLIED_CERTIFICATE, covers, is_unasked};
@@ -49,7 +49,7 @@ fn finding(
         let index = specs.and_then(|specs| specs.iter().position(|spec| spec.name == *name));
         // The other listeners are those of ListenerSets.
         let path = index.map_or("spec".into(), |index| format!("spec.listeners[{index}]"));
-        linted.finding(FindingKind::UncoveredHost, GatewaySpec::KIND, gateway, path, fact, hint)
+        linted.finding(FindingKind::UncoveredHost, Kind::Gateway, gateway, path, fact, hint)
     })
 }
 

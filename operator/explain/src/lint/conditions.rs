@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{AccessPolicySpec, Condition, Kind};
-use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::api::Condition;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::nearest::{closest, nearest};
 use postern_translate::relations::{GUARD_KINDS, Protection};
 use postern_translate::{Conditions, Part, Translation};
@@ -93,7 +93,7 @@ fn is_certain(input: &Input, of: &Conditions<'_>, condition: &Condition) -> bool
     let has_gateways = !input.translation.plans.is_empty();
     // A route may list more parents than its hostnames need.
     let is_spare_parent = condition.reason == "NoMatchingListenerHostname"
-        && of.kind.parse().is_ok_and(|kind| {
+        && of.kind.as_route().is_some_and(|kind| {
             let name = RouteName { kind, key: ObjectKey::new(of.namespace, of.name) };
             let mut configs = input.translation.plans.values().map(|plan| &plan.config);
             configs
@@ -147,12 +147,12 @@ fn missing_targets(linted: &Linted) -> Reported {
             _ => continue,
         };
         for (index, target) in guard.target_refs.iter().enumerate() {
-            let Some(kind) = KindInfo::find(&target.kind).map(|info| info.kind) else { continue };
+            let Some(kind) = Kind::find(&target.kind) else { continue };
             let key = ObjectKey::new(&guard.key.namespace, &target.name);
             if objects.get(kind, &key).is_some() || objects.invalid.contains_key(&(kind, key.clone())) {
                 continue;
             }
-            let of_kind = || names.iter().filter(|(info, _)| info.kind == kind).map(|(_, other)| other);
+            let of_kind = || names.iter().filter(|(other, _)| *other == kind).map(|(_, other)| other);
             let neighbors = of_kind().filter(|other| other.namespace == key.namespace);
             let meant = nearest(&key.name, neighbors.map(|other| other.name.as_str()));
             // Services often come from elsewhere, and translation has a note about each missing one.
@@ -166,7 +166,7 @@ fn missing_targets(linted: &Linted) -> Reported {
             let mut hint = String::from(
                 "correct the name, move the policy into the namespace of its target, or add the target to the input",
             );
-            if guard.kind == AccessPolicySpec::KIND {
+            if guard.kind == Kind::AccessPolicy {
                 hint += ". To make an HTTP rule fail closed without its policy, name the policy in an `ExtensionRef` filter of the rule";
             }
             let finding = linted.finding(

@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 );
                 let field = format!("spec.rules[{}].matches[{index}].path", rule.index);
                 let finding =
-                    linted.finding(FindingKind::NoEffect, name.kind.as_str(), &name.key, field, fact, hint);
+                    linted.finding(FindingKind::NoEffect, name.kind.into(), &name.key, field, fact, hint);
                 findings.insert((name, rule.index, index), finding);
             }
         }

@@ -1,7 +1,8 @@
 //! ExternalAuth filters without `allowedResponseHeaders`, whose meaning has changed with Gateway API v1.7.1.
 
 use postern_config::{ObjectKey, RouteKind};
-use postern_translate::api::{GatewaySpec, HttpFilter, HttpRouteSpec, Kind, ListenerSetSpec};
+use postern_translate::api::HttpFilter;
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
@@ -21,9 +22,9 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         }
     };
     let gateways = objects.gateways.iter().filter(|(key, _)| statuses.gateways.contains_key(*key));
-    let gateways = gateways.map(|(key, gateway)| (GatewaySpec::KIND, key, &gateway.spec.listeners));
+    let gateways = gateways.map(|(key, gateway)| (Kind::Gateway, key, &gateway.spec.listeners));
     let sets = objects.listener_sets.iter().filter(|(key, _)| statuses.listener_sets.contains_key(*key));
-    let sets = sets.map(|(key, set)| (ListenerSetSpec::KIND, key, &set.spec.listeners));
+    let sets = sets.map(|(key, set)| (Kind::ListenerSet, key, &set.spec.listeners));
     for (kind, key, listeners) in gateways.chain(sets) {
         for (index, listener) in listeners.iter().enumerate() {
             let Some(filters) = &listener.filters else { continue };
@@ -33,10 +34,10 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     for (key, _) in statuses.routes_of(RouteKind::Http).filter(|(_, status)| !status.parents.is_empty()) {
         let Some(route) = objects.http_routes.get(key) else { continue };
         for (index, rule) in route.spec.rules.iter().enumerate() {
-            check(HttpRouteSpec::KIND, key, format!("rules[{index}].filters"), &rule.filters);
+            check(Kind::HttpRoute, key, format!("rules[{index}].filters"), &rule.filters);
             for (place, backend) in rule.backend_refs.iter().enumerate() {
                 let list = format!("rules[{index}].backendRefs[{place}].filters");
-                check(HttpRouteSpec::KIND, key, list, &backend.filters);
+                check(Kind::HttpRoute, key, list, &backend.filters);
             }
         }
     }

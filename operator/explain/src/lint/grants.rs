@@ -2,8 +2,8 @@
 
 use postern_config::ObjectKey;
 use postern_translate::Translator;
-use postern_translate::api::{GROUP, GatewaySpec, Kind, ReferenceGrant, ReferenceGrantSpec};
-use postern_translate::kinds::KindInfo;
+use postern_translate::api::{GROUP, ReferenceGrant};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 
 use super::{Finding, FindingKind, Linted};
@@ -11,9 +11,8 @@ use super::{Finding, FindingKind, Linted};
 /// Translates without each grant in turn. Those that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     // What may not be read, or is invalid, may need them.
-    let mut invalid =
-        linted.input.snapshot.objects.invalid.keys().filter_map(|(kind, _)| KindInfo::find(kind));
-    if linted.input.is_partial || invalid.any(|info| info.has_status()) {
+    let mut invalid = linted.input.snapshot.objects.invalid.keys();
+    if linted.input.is_partial || invalid.any(|(kind, _)| kind.has_status()) {
         return Vec::new();
     }
     let mut snapshot = linted.input.snapshot.clone();
@@ -33,7 +32,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             let fact = "no object that Postern serves needs this ReferenceGrant";
             findings.push(linted.finding(
                 FindingKind::NoEffect,
-                ReferenceGrantSpec::KIND,
+                Kind::ReferenceGrant,
                 key,
                 "spec",
                 fact,
@@ -70,7 +69,7 @@ fn has_others(linted: &Linted, namespace: &str) -> bool {
             route
                 .parent_refs
                 .iter()
-                .filter(|parent| parent.kind == GatewaySpec::KIND)
+                .filter(|parent| parent.kind == Kind::Gateway)
                 .any(|parent| is_anothers(&parent.key(namespace)))
         })
 }

@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 let hint = "remove the hostname, or add a listener for it";
                 findings.push(linted.finding(
                     FindingKind::Unreached,
-                    route.kind.as_str(),
+                    route.kind.into(),
                     route.key,
                     path,
                     fact,

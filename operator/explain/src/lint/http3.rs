@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
@@ -21,7 +21,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             let more = if names.len() > 1 { format!(" and {} more", names.len() - 1) } else { String::new() };
             warnings.push(linted.finding(
                 FindingKind::NoEffect,
-                GatewaySpec::KIND,
+                Kind::Gateway,
                 gateway,
                 "spec.listeners",
                 format!("HTTP/3 is not offered on listener {}{more}, because {why}", names[0]),

@@ -6,6 +6,7 @@ use postern_config::acme::{CHALLENGES, is_challenge};
 use postern_config::routing::{Candidate, ListenerTable, Request, RouteTable};
 use postern_config::{Hostname, ObjectKey, PathMatch, Scheme};
 use postern_translate::ingress::unapplied_keys;
+use postern_translate::kinds::Kind;
 use postern_translate::listener_set_of;
 
 use super::{Finding, FindingKind, Linted};
@@ -23,7 +24,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
                 ["annotation", "ingress.kubernetes.io/"].iter().any(|it| warning.message.contains(it));
             let path = if is_of_annotations { "metadata.annotations" } else { "spec" };
             let hint = format!("see the reason {} in the troubleshooting guide", warning.reason);
-            linted.finding(FindingKind::Status, "Ingress", key, path, &warning.message, hint)
+            linted.finding(FindingKind::Status, Kind::Ingress, key, path, &warning.message, hint)
         })
     });
     findings.chain(of_config_maps(linted)).collect()
@@ -49,7 +50,7 @@ fn of_config_maps(linted: &Linted) -> Vec<Finding> {
             let fact = format!("the key is not applied: {what}");
             findings.push(linted.finding(
                 FindingKind::UnappliedKey,
-                "ConfigMap",
+                Kind::ConfigMap,
                 name,
                 format!("data.{key}"),
                 fact,
@@ -87,7 +88,7 @@ pub(super) fn lost_challenges(linted: &Linted) -> Vec<Finding> {
             "the ACME challenges for hosts below `{wildcard}` go to {}, so another namespace can get certificates for them",
             first_few(strangers)
         );
-        linted.finding(FindingKind::LostChallenges, "Ingress", &ingress, "spec.rules", fact, hint)
+        linted.finding(FindingKind::LostChallenges, Kind::Ingress, &ingress, "spec.rules", fact, hint)
     }))
 }
 

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::access::limits::identifying;
 use postern_config::{AccessPolicy, AttachedLimits, KeyPart, Method, PolicyName, RequestAttribute};
-use postern_translate::api::{Kind, LimitSettings, RateLimitPolicySpec};
+use postern_translate::api::LimitSettings;
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 use crate::describe::access::{Place, Protection};
@@ -26,7 +27,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (coverages, mut findings) = (coverages(linted), Vec::new());
     for (key, policy) in &linted.input.snapshot.objects.rate_limit_policies {
         let mut add = |about: FindingKind, path: String, fact: &str, hint: &str| {
-            findings.push(linted.finding(about, RateLimitPolicySpec::KIND, key, path, fact, hint));
+            findings.push(linted.finding(about, Kind::RateLimitPolicy, key, path, fact, hint));
         };
         let limits =
             policy.spec.limits.iter().enumerate().filter_map(|(index, it)| Some((index, it.read().ok()?)));

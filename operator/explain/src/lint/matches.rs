@@ -48,7 +48,7 @@ fn findings(linted: &Linted, (route, rule): &Rule<'_>, matches: &BTreeMap<usize,
         let hint = "remove it, or change it to match requests that no other rule takes";
         linted.finding(
             FindingKind::Unreached,
-            route.kind.as_str(),
+            route.kind.into(),
             &route.key,
             format!("spec.rules[{rule}]{part}"),
             fact,

@@ -25,6 +25,7 @@ use postern_compare::{Audit, Undecided, audit};
 use postern_config::routing::RouteTable;
 use postern_config::{Config, ObjectKey, RouteName};
 use postern_translate::api::Condition;
+use postern_translate::kinds::Kind;
 use serde::Serialize;
 
 pub use self::access::open::{Opening, list as openings};
@@ -169,12 +170,12 @@ impl Linted<'_> {
         fact: impl Into<String>,
         hint: &str,
     ) -> Finding {
-        self.finding(about, route.kind.as_str(), &route.key, format!("spec.rules[{rule}]"), fact, hint)
+        self.finding(about, route.kind.into(), &route.key, format!("spec.rules[{rule}]"), fact, hint)
     }
 
     /// Returns whether two routes are of different clusters of a repository.
     fn are_apart(&self, one: &RouteName, other: &RouteName) -> bool {
-        let origin = |it: &RouteName| self.input.origins.get(&(it.kind.as_str(), it.key.clone()));
+        let origin = |it: &RouteName| self.input.origins.get(&(Kind::from(it.kind), it.key.clone()));
         let origins = origin(one).zip(origin(other));
         origins.is_some_and(|(one, other)| self.input.clusters.are_apart(&one.source, &other.source))
     }
@@ -182,7 +183,7 @@ impl Linted<'_> {
     fn finding(
         &self,
         about: FindingKind,
-        kind: &'static str,
+        kind: Kind,
         key: &ObjectKey,
         path: impl Into<String>,
         fact: impl Into<String>,

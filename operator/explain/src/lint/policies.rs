@@ -3,15 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{BackendKey, ObjectKey};
-use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec, TrafficPolicySpec};
-use postern_translate::kinds::AnyDescendant;
+use postern_translate::kinds::{AnyDescendant, Kind};
 
 use super::{Finding, FindingKind, Linted};
 use crate::describe::first_few;
 use crate::describe::policy::{Policies, Setting};
 
 /// What became of the settings of each policy, by its kind and name and then by the name of the setting.
-type Fates = BTreeMap<(&'static str, String), BySetting>;
+type Fates = BTreeMap<(Kind, String), BySetting>;
 type BySetting = BTreeMap<&'static str, Fate>;
 
 /// What became of one setting of one policy.
@@ -29,7 +28,7 @@ struct Fate {
 /// Looks at what each Gateway makes of the policies and filters.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (objects, plans) = (&linted.input.snapshot.objects, &linted.input.translation.plans);
-    let kinds = [TrafficPolicySpec::KIND, BackendPolicySpec::KIND, OwnFilterSpec::KIND];
+    let kinds = [Kind::TrafficPolicy, Kind::BackendPolicy, Kind::OwnFilter];
     let ours = Vec::from_iter(objects.descendants().filter(|it| kinds.contains(&it.kind)));
     if ours.is_empty() {
         return Vec::new();
@@ -40,7 +39,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         for entry in policies.entries() {
             entry.applied.settings.iter().for_each(|setting| record(&mut fates, setting, &entry.label()));
             for filter in entry.applied.filters {
-                fates.entry((OwnFilterSpec::KIND, filter)).or_default();
+                fates.entry((Kind::OwnFilter, filter)).or_default();
             }
         }
         for backend in plan.config.backend_settings.keys() {
@@ -90,12 +89,12 @@ fn is_all_known(linted: &Linted, object: &AnyDescendant<'_>) -> bool {
 }
 
 fn unused(linted: &Linted, &AnyDescendant { kind, key, .. }: &AnyDescendant<'_>) -> Finding {
-    if kind == OwnFilterSpec::KIND {
+    if kind == Kind::OwnFilter {
         let fact = "no rule or listener that Postern serves refers to this HTTPFilter";
         let hint = "refer to it with a filter of type ExtensionRef in the same namespace, or remove it";
         return linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint);
     }
-    let reached = if kind == BackendPolicySpec::KIND { "backend" } else { "rule" };
+    let reached = if kind == Kind::BackendPolicy { "backend" } else { "rule" };
     let fact = format!("no setting of this policy reaches a {reached} that Postern serves");
     let hint = "check that its targets are in its namespace and in use, and that `postern status` accepts its settings";
     linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint)
@@ -127,7 +126,7 @@ fn overridden(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) ->
 /// Finds the enforced settings that rules override with their own fields.
 fn unenforced(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) -> Vec<Finding> {
     let policy = linted.input.snapshot.objects.traffic_policies.get(object.key);
-    let enforced = policy.filter(|_| object.kind == TrafficPolicySpec::KIND).into_iter();
+    let enforced = policy.filter(|_| object.kind == Kind::TrafficPolicy).into_iter();
     let enforced = enforced.flat_map(|policy| &policy.spec.enforce).enumerate();
     let findings = enforced.filter_map(|(index, setting)| {
         let (name, fate) = fates.get_key_value(serde_json::json!(setting).as_str()?)?;
@@ -175,7 +174,7 @@ fn behind_cluster_ip(
     let policy = setting.policy.as_ref()?.parse().ok()?;
     Some(linted.finding(
         FindingKind::NoEffect,
-        BackendPolicySpec::KIND,
+        Kind::BackendPolicy,
         &policy,
         format!("spec.{}", setting.name),
         fact,

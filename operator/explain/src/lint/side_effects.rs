@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{BackendKey, Config, DefaultRetry, ErrorAction, ObjectKey, TrafficPolicy};
-use postern_translate::api::{BackendPolicySpec, GatewaySpec, Kind, TrafficPolicySpec};
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted, is_converted};
 use crate::describe::access::Protection;
@@ -39,7 +39,7 @@ fn weak_etags(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Optio
     let fact = "JSON is compressed by default, which makes its ETag weak, so a later request with `If-Match` gets 412";
     let hint = "list the `types` to compress, without those of APIs that use `If-Match`";
     (written.types.is_none() && !policy.compression.as_ref()?.encodings.is_empty()).then(|| {
-        linted.finding(FindingKind::SideEffect, TrafficPolicySpec::KIND, key, "spec.compression", fact, hint)
+        linted.finding(FindingKind::SideEffect, Kind::TrafficPolicy, key, "spec.compression", fact, hint)
     })
 }
 
@@ -52,7 +52,7 @@ fn repeated_posts(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> O
     );
     let hint = "move `codes` to a policy for the routes whose requests are safe to repeat";
     (!retry.codes.is_empty()).then(|| {
-        linted.finding(FindingKind::SideEffect, TrafficPolicySpec::KIND, key, "spec.retry.codes", fact, hint)
+        linted.finding(FindingKind::SideEffect, Kind::TrafficPolicy, key, "spec.retry.codes", fact, hint)
     })
 }
 
@@ -74,7 +74,7 @@ fn large_bodies(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option
     );
     let hint =
         "serve the pages with `backendRef`, or limit the number of TrafficPolicies with a ResourceQuota";
-    Some(linted.finding(FindingKind::SideEffect, GatewaySpec::KIND, gateway, "spec", fact, hint))
+    Some(linted.finding(FindingKind::SideEffect, Kind::Gateway, gateway, "spec", fact, hint))
 }
 
 /// Finds standbys whose own rules all protect them better than a rule of their target does.
@@ -93,7 +93,7 @@ fn exposed_standbys(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Ve
         (weakest.get(target)? < weakest.get(standby)?).then(|| {
             linted.finding(
                 FindingKind::ExposedStandby,
-                BackendPolicySpec::KIND,
+                Kind::BackendPolicy,
                 &policy,
                 "spec.fallback",
                 fact,

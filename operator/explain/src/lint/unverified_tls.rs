@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{LeafCheck, ObjectKey};
-use postern_translate::api::{BackendPolicySpec, Kind, OwnFilterSpec};
+use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             Vec::from_iter(backends).join(", ")
         );
         let hint = "use `verify: Pinned` with the fingerprint of the certificate, or a BackendTLSPolicy";
-        linted.finding(FindingKind::UnverifiedBackend, BackendPolicySpec::KIND, &policy, "spec.tls.verify", fact, hint)
+        linted.finding(FindingKind::UnverifiedBackend, Kind::BackendPolicy, &policy, "spec.tls.verify", fact, hint)
     });
     findings.chain(of_filters(linted)).collect()
 }
@@ -50,7 +50,7 @@ fn of_filters(linted: &Linted) -> Vec<Finding> {
         .map(|filter| {
             linted.finding(
                 FindingKind::UnverifiedBackend,
-                OwnFilterSpec::KIND,
+                Kind::OwnFilter,
                 filter,
                 "spec.backend.tls.verify",
                 fact.to_owned(),

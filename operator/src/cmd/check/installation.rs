@@ -7,8 +7,7 @@ use k8s_openapi::api::core::v1::PodTemplateSpec;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
 use kube::api::Api;
-use postern_translate::api::{GatewaySpec, Kind};
-use postern_translate::kinds::key;
+use postern_translate::kinds::{Kind, key};
 use postern_translate::minor_version;
 use postern_translate::snapshot::{Absence, Channel, Snapshot};
 use postern_translate::workload::GATEWAY_LABEL;
@@ -66,7 +65,7 @@ pub async fn checks(client: &Client, input: &Input, workloads: &Workloads) -> Ve
 fn gateway_api(input: &Input) -> Check {
     const NAME: &str = "Gateway API";
     let Snapshot { absent_kinds, settings, .. } = &input.snapshot;
-    if absent_kinds.get(GatewaySpec::KIND) == Some(&Absence::NotInstalled) {
+    if absent_kinds.get(&Kind::Gateway) == Some(&Absence::NotInstalled) {
         let message = "the Gateway API CRDs are not installed: install them as guides/install.md in Postern's documentation describes";
         return Check::new(NAME, "none", vec![Problem::new("the cluster", message)]);
     }

@@ -3,7 +3,8 @@
 use postern_config::{BackendKind, ObjectKey};
 use postern_explain::describe::service_of;
 use postern_translate::Conditions;
-use postern_translate::api::{Condition, GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec};
+use postern_translate::api::Condition;
+use postern_translate::kinds::Kind;
 use postern_translate::workload::{GATEWAY_LABEL, pod_selector_name};
 
 use super::report::{Check, Problem};
@@ -12,8 +13,8 @@ use crate::status::conditions::{Finding, is_cause, is_unhealthy, subject};
 
 /// Makes the checks of objects in the namespaces that are shown.
 pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
-    let is_gateway = |kind: &str| [GatewaySpec::KIND, ListenerSetSpec::KIND].contains(&kind);
-    let is_other = |kind: &str| !is_gateway(kind) && kind != GatewayClassSpec::KIND;
+    let is_gateway = |kind: Kind| [Kind::Gateway, Kind::ListenerSet].contains(&kind);
+    let is_other = |kind: Kind| !is_gateway(kind) && kind != Kind::GatewayClass;
     let mut checks = vec![
         classes(input),
         conditions("Gateways", input, |it| is_gateway(it.kind) && shows(it.namespace)),
@@ -29,11 +30,11 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
 /// Lists who serves the GatewayClasses. Files may leave ours out.
 fn classes(input: &Input) -> Check {
     const NAME: &str = "GatewayClasses";
-    if input.snapshot.absent_kinds.contains_key(GatewayClassSpec::KIND) {
+    if input.snapshot.absent_kinds.contains_key(&Kind::GatewayClass) {
         return Check::skipped(NAME, "you lack permission to list them, or their CRD is not installed");
     }
     let (objects, ours) = (&input.snapshot.objects, &input.translation.statuses.gateway_classes);
-    let mut problems = problems(input, |it| it.kind == GatewayClassSpec::KIND);
+    let mut problems = problems(input, |it| it.kind == Kind::GatewayClass);
     let controller = &input.snapshot.settings.controller_name;
     if input.is_live() && ours.is_empty() {
         let message = format!(
@@ -47,7 +48,7 @@ fn classes(input: &Input) -> Check {
         problems.extend(stray.map(|(key, gateway)| {
             let class = &gateway.spec.gateway_class_name;
             let why = objects.why_missing(
-                GatewayClassSpec::KIND,
+                Kind::GatewayClass,
                 &ObjectKey::new("", class),
                 "does not exist: create it, or change `gatewayClassName`",
             );

@@ -7,8 +7,9 @@ use k8s_openapi::api::apps::v1::Deployment;
 use k8s_openapi::api::authorization::v1::{ResourceAttributes, SubjectAccessReview, SubjectAccessReviewSpec};
 use kube::api::{Api, PostParams};
 use kube::{Client, ResourceExt};
+use postern_controller::WatchTarget;
 use postern_controller::{Discovered, discover};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Scope, Settings};
 
 use super::report::{Check, Problem};
@@ -83,11 +84,11 @@ fn needed(found: &Discovered, input: &Input, settings: &Settings) -> BTreeSet<Ri
         verb: "create",
     };
     let mut rights = BTreeSet::from([reviews]);
-    let used: BTreeSet<&str> =
+    let used: BTreeSet<Kind> =
         input.snapshot.objects.descendants().filter(|it| !it.key.is_converted()).map(|it| it.kind).collect();
     for (target, resource) in &found.resources {
-        let info = KindInfo::find(target.kind).filter(|_| !target.managed);
-        let is_optional = target.is_optional() && !used.contains(target.kind);
+        let kind = target.input();
+        let is_optional = target.is_optional() && kind.is_none_or(|kind| !used.contains(&kind));
         if is_optional {
             continue;
         }
@@ -99,16 +100,16 @@ fn needed(found: &Discovered, input: &Input, settings: &Settings) -> BTreeSet<Ri
             verb,
         };
         let everywhere = || vec![Scope { namespace: String::new(), name: None }];
-        for Scope { namespace, name } in settings.scopes(target.kind).unwrap_or_else(everywhere) {
+        for Scope { namespace, name } in settings.scopes(target.name()).unwrap_or_else(everywhere) {
             let name = name.unwrap_or_default();
             rights.extend(
                 ["list", "watch"].map(|verb| Right { name: name.clone(), ..right("", &namespace, verb) }),
             );
-            if info.is_some_and(KindInfo::has_status) {
+            if kind.is_some_and(Kind::has_status) {
                 rights.insert(right("/status", &namespace, "patch"));
             }
         }
-        for namespace in namespaces.iter().filter(|_| target.managed) {
+        for namespace in namespaces.iter().filter(|_| matches!(target, WatchTarget::Managed(_))) {
             rights.extend(["create", "patch"].map(|verb| right("", namespace, verb)));
         }
     }

@@ -1,6 +1,6 @@
 //! Lists the warnings in statuses, such as a policy that cannot see the addresses of clients. They fail no check.
 
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use super::report::{Check, CheckResult, Problem, count};
 use crate::input::Input;
@@ -10,7 +10,7 @@ use crate::status::conditions;
 pub fn check(input: &Input, shows: impl Fn(&str) -> bool) -> Option<Check> {
     let mut warnings = conditions::warnings(&input.translation.statuses);
     warnings.retain(|warning| shows(&warning.namespace));
-    let are_of_gateways = warnings.iter().all(|warning| warning.kind == GatewaySpec::KIND);
+    let are_of_gateways = warnings.iter().all(|warning| warning.kind == Kind::Gateway);
     let place = if are_of_gateways { "on Gateways" } else { "in statuses" };
     let seen = format!("{} {place}", count(warnings.len(), "warning"));
     let problems =

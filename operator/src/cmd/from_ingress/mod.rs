@@ -15,6 +15,7 @@ use postern_convert::ingress_nginx::{
 };
 use postern_convert::json::key_of;
 use postern_translate::ingress::check_settings;
+use postern_translate::kinds::Kind;
 
 use self::read::Input;
 use crate::input::origin::{Origin, hide_serving_options};
@@ -187,7 +188,7 @@ fn keep_shown(objects: &mut Vec<Converted>, origin: &Origin) {
     let backends = BTreeSet::from_iter(shown.flat_map(|object| backends_of(&object.value)));
     objects.retain(|object| {
         let target = &object.value["spec"]["targetRefs"][0];
-        let service = target["name"].as_str().filter(|_| target["kind"] == "Service");
+        let service = target["name"].as_str().filter(|_| target["kind"] == Kind::Service);
         let namespace = key_of(&object.value).namespace.clone();
         origin.shows(&namespace)
             || service.is_some_and(|name| backends.contains(&ObjectKey::new(&namespace, name)))

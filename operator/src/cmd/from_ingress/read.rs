@@ -7,7 +7,7 @@ use k8s_openapi::api::networking::v1::Ingress;
 use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::Cluster;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::{self, ManifestError, Placed};
 use postern_translate::relations;
 
@@ -39,7 +39,7 @@ impl Input {
         ];
         let Sources { placed: mut sources, mut is_incomplete, .. } = origin.sources(&kinds)?;
         let (ingresses, errors) = ingresses(&sources);
-        let is_named = ingresses.iter().flat_map(relations::annotated).any(|it| it.kind == "ConfigMap");
+        let is_named = ingresses.iter().flat_map(relations::annotated).any(|it| it.kind == Kind::ConfigMap);
         if origin.files().is_empty() && (names_config_map || is_named) {
             let kind = (ApiResource::erase::<ConfigMap>(&()), "other ConfigMaps are not found");
             let more = origin.sources(&[kind])?;
@@ -47,7 +47,7 @@ impl Input {
             is_incomplete |= more.is_incomplete;
         }
         let mut loaded = manifest::load(&sources);
-        loaded.ignored.retain(|ignored| ignored.kind != "Ingress");
+        loaded.ignored.retain(|ignored| ignored.kind != Kind::Ingress);
         // Both readers report a malformed Ingress.
         let is_new = |error: &ManifestError| !loaded.errors.iter().any(|it| it.object == error.object);
         let errors = Vec::from_iter(errors.into_iter().filter(is_new));

@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_config::ObjectKey;
 use postern_convert::Verdict;
 use postern_convert::ingress_nginx::{Converted, Finding, Skipped};
+use postern_translate::kinds::Kind;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -118,7 +119,8 @@ pub fn yaml(objects: &[Converted], findings: &[Finding]) -> Result<String, Failu
     }
     let mut text = String::new();
     for Converted { ingress, comments, value, .. } in objects {
-        let own = ingress.as_ref().filter(|_| value["kind"] == "HTTPRoute").and_then(|it| holes.remove(it));
+        let own =
+            ingress.as_ref().filter(|_| value["kind"] == Kind::HttpRoute).and_then(|it| holes.remove(it));
         text += &conversion::document(own.iter().flatten().chain(comments), value)?;
     }
     text.extend(holes.values().flatten().map(|hole| conversion::comment(hole)));

@@ -6,6 +6,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 
 use postern_translate::ingress::fields::is_below;
+use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 use super::apps::{self, App, MAX_APPS, Parts, Protocol, Taken, Url};
@@ -61,7 +62,7 @@ pub fn add(apps: &[App], manifests: &Path, tests: &Path) -> Result<String, Messa
     })?;
     overwrite(manifests, &text, &extended).map_err(|error| refused(io_message(&error)))?;
     new.iter().for_each(|app| report += &format!("added {} to {name}\n", app.host));
-    if all.iter().any(|object| object["kind"] == "AccessPolicy") {
+    if all.iter().any(|object| object["kind"] == Kind::AccessPolicy) {
         report += "AccessPolicies for other listeners and routes do not protect a new host\n";
     }
     Ok(report
@@ -97,7 +98,7 @@ fn neighbors(manifests: &Path) -> impl Iterator<Item = Value> {
 
 fn taken(objects: &[Value], listeners: &[Value]) -> Taken {
     let names =
-        objects.iter().filter(|it| it["kind"] != "Gateway").map(|it| &it["metadata"]).chain(listeners);
+        objects.iter().filter(|it| it["kind"] != Kind::Gateway).map(|it| &it["metadata"]).chain(listeners);
     let mut taken = Taken {
         names: names.filter_map(|it| Some(it["name"].as_str()?.into())).collect(),
         ..Taken::default()

@@ -4,10 +4,7 @@ mod view;
 
 use postern_config::{ObjectKey, RouteName};
 use postern_explain::policy;
-use postern_translate::api::{
-    AccessPolicySpec, BackendPolicySpec, Kind, OwnFilterSpec, RateLimitPolicySpec, TrafficPolicySpec,
-};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 
 use crate::input::Input;
 use crate::input::examined::{Needs, conclude, unexamined};
@@ -17,13 +14,8 @@ use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
 /// The kinds that `--affected-by` takes.
-const KINDS: [&str; 5] = [
-    AccessPolicySpec::KIND,
-    RateLimitPolicySpec::KIND,
-    TrafficPolicySpec::KIND,
-    BackendPolicySpec::KIND,
-    OwnFilterSpec::KIND,
-];
+const KINDS: [Kind; 5] =
+    [Kind::AccessPolicy, Kind::RateLimitPolicy, Kind::TrafficPolicy, Kind::BackendPolicy, Kind::OwnFilter];
 
 const HELP: &str = "\
 For each rule, the output has the settings of its TrafficPolicies, those of the BackendPolicies of its backends, its \
@@ -59,7 +51,7 @@ pub struct Args {
 
 /// The object that `--affected-by` names.
 struct Asked {
-    kind: &'static str,
+    kind: Kind,
     /// `namespace/name`
     name: String,
 }
@@ -71,9 +63,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let asked = args.affected_by.as_ref().map(|selector| Asked::find(&input, selector)).transpose()?;
     let mut entries = policy::entries(&input, gateway.as_ref())?;
     if let Some(selector) = &args.route {
-        let is_wanted = |RouteName { kind, key }: &RouteName| {
-            KindInfo::find(kind.as_str()).is_some_and(|info| selector.matches(info, key))
-        };
+        let is_wanted = |RouteName { kind, key }: &RouteName| selector.matches((*kind).into(), key);
         entries.retain(|entry| entry.route.as_ref().is_some_and(is_wanted));
         if entries.is_empty() {
             let fact = format!("no route `{selector}` is attached to the Gateways that are shown");
@@ -94,13 +84,11 @@ fn see_status() -> String {
 impl Asked {
     /// Finds the one policy or filter that a selector matches. Fails if there is none, or more than one.
     fn find(input: &Input, selector: &Selector) -> Result<Self, Failure> {
-        let matches = |(kind, key): &(&'static str, &ObjectKey)| {
-            KINDS.contains(kind) && KindInfo::find(kind).is_some_and(|info| selector.matches(info, key))
-        };
+        let matches = |(kind, key): &(Kind, &ObjectKey)| KINDS.contains(kind) && selector.matches(*kind, key);
         let objects = &input.snapshot.objects;
         let all = objects.descendants().map(|it| (it.kind, it.key));
         let message = match &Vec::from_iter(all.filter(matches))[..] {
-            [(kind, key)] => return Ok(Self { kind, name: key.to_string() }),
+            [(kind, key)] => return Ok(Self { kind: *kind, name: key.to_string() }),
             [] => {
                 let access = if objects.access_policies.is_empty() { "" } else { ", AccessPolicy" };
                 let limits = if objects.rate_limit_policies.is_empty() { "" } else { ", RateLimitPolicy" };

@@ -5,6 +5,7 @@ mod view;
 mod watch;
 
 use postern_explain::lint::UnusedServices;
+use postern_translate::kinds::Kind;
 
 use crate::foreign;
 use crate::input::Input;
@@ -83,7 +84,7 @@ impl Args {
     /// Returns whether a finding is about an object that is left in the narrowed input.
     fn shows(&self, input: &Input, finding: &foreign::Finding) -> bool {
         let is_selected = |it: &foreign::Target| {
-            it.kind != "Service" && input.snapshot.objects.get(it.kind, &it.key).is_some()
+            it.kind != Kind::Service && input.snapshot.objects.get(it.kind, &it.key).is_some()
         };
         finding.is_in(|namespace| self.origin.shows(namespace))
             && (self.objects.is_empty() || finding.served.iter().any(is_selected))

@@ -1,7 +1,7 @@
 //! Narrows the input of `status` to the objects that its arguments name.
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{KINDS, KindInfo};
+use postern_translate::kinds::Kind;
 
 use crate::input::name::Selector;
 use crate::input::origin::Origin;
@@ -9,11 +9,11 @@ use crate::input::{Input, ingresses, name};
 use crate::output::failure::Message;
 
 fn is_bare_kind(selector: &Selector) -> bool {
-    KINDS.iter().any(|info| is_shown(info) && selector.is_kind(info))
+    Kind::all().any(|kind| is_shown(kind) && selector.is_kind(kind))
 }
 
-fn is_shown(info: &KindInfo) -> bool {
-    info.has_status()
+fn is_shown(kind: Kind) -> bool {
+    kind.has_status()
 }
 
 /// Reads `httproute menu orders` as kubectl does: as names of one kind.
@@ -37,25 +37,24 @@ pub fn narrow(input: &mut Input, selectors: &[Selector], origin: &Origin) -> Res
     }
     let selectors = with_leading_kind(selectors);
     let objects = &input.snapshot.objects;
-    let invalid = objects.invalid.keys().filter_map(|(kind, key)| Some((KindInfo::find(kind)?, key.clone())));
-    let all = Vec::from_iter(objects.names().into_iter().chain(invalid).filter(|(info, _)| is_shown(info)));
-    let is_wanted = |kind: &str, key: &ObjectKey| {
-        KindInfo::find(kind).is_some_and(|info| selectors.iter().any(|selector| selector.matches(info, key)))
-    };
-    for (info, key) in all.iter().filter(|(info, key)| !is_wanted(info.kind, key)) {
-        input.snapshot.objects.remove(info.kind, key);
+    let invalid = objects.invalid.keys().cloned();
+    let all = Vec::from_iter(objects.names().into_iter().chain(invalid).filter(|(kind, _)| is_shown(*kind)));
+    let is_wanted =
+        |kind: Kind, key: &ObjectKey| selectors.iter().any(|selector| selector.matches(kind, key));
+    for (kind, key) in all.iter().filter(|(kind, key)| !is_wanted(*kind, key)) {
+        input.snapshot.objects.remove(*kind, key);
     }
     let statuses = &mut input.translation.statuses;
-    statuses.gateway_classes.retain(|name, _| is_wanted("GatewayClass", &ObjectKey::new("", name)));
-    statuses.gateways.retain(|key, _| is_wanted("Gateway", key));
-    statuses.listener_sets.retain(|key, _| is_wanted("ListenerSet", key));
-    statuses.routes.retain(|name, _| is_wanted(name.kind.as_str(), &name.key));
-    statuses.ingresses.retain(|key, _| is_wanted("Ingress", key));
-    statuses.descendants.retain(|(kind, key), _| is_wanted(kind, key));
+    statuses.gateway_classes.retain(|name, _| is_wanted(Kind::GatewayClass, &ObjectKey::new("", name)));
+    statuses.gateways.retain(|key, _| is_wanted(Kind::Gateway, key));
+    statuses.listener_sets.retain(|key, _| is_wanted(Kind::ListenerSet, key));
+    statuses.routes.retain(|name, _| is_wanted(name.kind.into(), &name.key));
+    statuses.ingresses.retain(|key, _| is_wanted(Kind::Ingress, key));
+    statuses.descendants.retain(|(kind, key), _| is_wanted(*kind, key));
     input.differences.retain(|it| is_wanted(it.kind, &ObjectKey::new(&it.namespace, &it.name)));
 
     let has_object = |selector: &Selector| {
-        all.iter().any(|(info, key)| origin.shows(&key.namespace) && selector.matches(info, key))
+        all.iter().any(|(kind, key)| origin.shows(&key.namespace) && selector.matches(*kind, key))
     };
     let Some(unmatched) = selectors.iter().find(|it| !is_bare_kind(it) && !has_object(it)) else {
         return Ok(());

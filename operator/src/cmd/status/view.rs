@@ -8,7 +8,7 @@ use postern_translate::api::{
     ParentReference, ParentStatus,
 };
 use postern_translate::ingress::fields;
-use postern_translate::kinds::{AnyDescendant, AnyRoute, KINDS, KindInfo, ObjectSet, Role};
+use postern_translate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectSet, Role};
 use postern_translate::{Statuses, Translation};
 
 use crate::foreign;
@@ -41,9 +41,9 @@ pub fn text(
         route_table(*kind, routes, statuses)
     }));
     tables.push(ingress_table(objects, statuses, &wanted));
-    tables.extend(KINDS.iter().filter(|info| info.role == Role::Descendant).map(|info| {
-        let of_kind = objects.descendants().filter(|it| it.kind == info.kind && wanted(&it.key.namespace));
-        descendant_table(info.kind, of_kind, statuses)
+    tables.extend(Kind::all().filter(|kind| kind.role() == Role::Descendant).map(|kind| {
+        let of_kind = objects.descendants().filter(|it| it.kind == kind && wanted(&it.key.namespace));
+        descendant_table(kind, of_kind, statuses)
     }));
     tables.push(difference_table(differences.iter().filter(|it| wanted(&it.namespace))));
     tables.retain(|table| !table.is_empty());
@@ -157,14 +157,14 @@ fn ingress_table(objects: &ObjectSet, statuses: &Statuses, wanted: impl Fn(&str)
 }
 
 fn descendant_table<'a>(
-    kind: &str,
+    kind: Kind,
     descendants: impl Iterator<Item = AnyDescendant<'a>>,
     statuses: &Statuses,
 ) -> String {
     // Only Postern's own kinds have the condition `Programmed`.
-    let is_own = KindInfo::find(kind).is_some_and(|info| info.group == OWN_GROUP);
+    let is_own = kind.group() == OWN_GROUP;
     let types: &[&str] = if is_own { &[ACCEPTED, RESOLVED, PROGRAMMED] } else { &[ACCEPTED, RESOLVED] };
-    let mut table = Table::new([kind, "GATEWAY", "TARGETS"], types);
+    let mut table = Table::new([kind.as_str(), "GATEWAY", "TARGETS"], types);
     for descendant in descendants {
         let name = descendant.key.to_string();
         let targets = descendant.target_refs.iter().map(|target| match target.section() {

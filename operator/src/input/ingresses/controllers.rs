@@ -7,7 +7,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use postern_config::ObjectKey;
 use postern_convert::json::items;
 use postern_translate::ingress::fields::NGINX_CLASS;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::{Foreign, Loaded};
 use postern_translate::snapshot::{Annotations, ClassSettings};
 use serde::Deserialize;
@@ -43,7 +43,7 @@ impl Controllers {
         let objects = &loaded.objects;
         let read = |workload: &Foreign| Some((workload.key.clone(), Controller::read(workload, objects)?));
         self.all.extend(loaded.nginx_workloads.iter().filter_map(read));
-        let invalid = objects.invalid.keys().filter(|(kind, _)| *kind == "ConfigMap").map(|(_, key)| key);
+        let invalid = objects.invalid.keys().filter(|(kind, _)| *kind == Kind::ConfigMap).map(|(_, key)| key);
         let mut usual =
             objects.config_maps.keys().chain(invalid).filter(|key| key.name.ends_with(USUAL_NAME));
         self.usual = self.usual.take().or_else(|| usual.next().cloned());

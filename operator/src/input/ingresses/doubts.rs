@@ -8,7 +8,7 @@ use postern_config::ObjectKey;
 use postern_translate::ingress::fields::{
     self, CLASS_ANNOTATION, CONTROLLER, IS_DEFAULT, UNKNOWN_GATEWAY, controller, gateway_of,
 };
-use postern_translate::kinds::{ObjectSet, Objects};
+use postern_translate::kinds::{Kind, ObjectSet, Objects};
 use postern_translate::nearest::{is_typo_of, is_within};
 use postern_translate::snapshot::Settings;
 
@@ -28,7 +28,7 @@ impl Doubts {
     /// Finds the missing Gateways that only IngressClasses name, if the files have another one that they may have meant.
     pub(super) fn new(options: &IngressOptions, settings: &Settings, objects: &ObjectSet) -> Self {
         let mut doubts = Self { is_active: !settings.is_in_cluster(), ..Self::default() };
-        let has_other = objects.invalid.keys().any(|(kind, _)| *kind == "Gateway")
+        let has_other = objects.invalid.keys().any(|(kind, _)| *kind == Kind::Gateway)
             || objects.gateways.keys().any(|key| !options.assumed_gateways.contains(key));
         if !doubts.is_active || !has_other {
             return doubts;

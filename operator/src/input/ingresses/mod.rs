@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use postern_config::ObjectKey;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{ObjectRef, ObjectSet};
 use postern_translate::manifest::Loaded;
 use postern_translate::snapshot::{self, ClassSettings, Settings, Snapshot};
 use postern_translate::{Translation, Translator};
@@ -61,7 +61,7 @@ pub struct IngressOptions {
 #[derive(Default)]
 pub struct Supplied {
     /// The added objects that have a status, by kind and name.
-    pub objects: Vec<(&'static str, ObjectKey)>,
+    pub objects: Vec<ObjectRef>,
     /// What was not added because the files likely have a mistake. Always empty for a cluster.
     pub warnings: Vec<Notice>,
 }
@@ -175,7 +175,7 @@ pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> T
 
 /// Removes those objects again.
 pub fn remove_converted(objects: &mut ObjectSet) {
-    for (info, key) in objects.names().into_iter().filter(|(_, key)| key.is_converted()) {
-        objects.remove(info.kind, &key);
+    for (kind, key) in objects.names().into_iter().filter(|(_, key)| key.is_converted()) {
+        objects.remove(kind, &key);
     }
 }

@@ -9,7 +9,7 @@ use postern_config::ObjectKey;
 use postern_explain::certificates::SUPPLIED_CERTIFICATE as CERTIFICATE;
 use postern_translate::api::GROUP;
 use postern_translate::ingress::fields::{self, CONTROLLER, IS_DEFAULT};
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::Settings;
 use serde_json::{Value, json};
 
@@ -33,7 +33,7 @@ pub(super) fn class(name: &str, gateway: &ObjectKey, is_default: bool, objects: 
             "namespace": gateway.namespace, "name": gateway.name });
     let metadata = json!({ "annotations": { IS_DEFAULT: is_default.to_string() } });
     let spec = json!({ "controller": CONTROLLER, "parameters": parameters });
-    insert(objects, "IngressClass", &key, json!({ "metadata": metadata, "spec": spec }));
+    insert(objects, Kind::IngressClass, &key, json!({ "metadata": metadata, "spec": spec }));
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.
@@ -43,7 +43,7 @@ pub(super) fn gateways(
     needed: &BTreeSet<ObjectKey>,
     settings: &Settings,
     objects: &mut ObjectSet,
-) -> Vec<(&'static str, ObjectKey)> {
+) -> Vec<ObjectRef> {
     let mut added = Vec::new();
     for key in needed {
         if !objects.lacks_gateway(key) {
@@ -65,7 +65,7 @@ pub(super) fn gateways(
         // Files can do without a class.
         if ours.is_none() && settings.is_in_cluster() {
             let spec = json!({ "controllerName": settings.controller_name });
-            added.push(insert(objects, "GatewayClass", &ObjectKey::new("", &class), first(spec)));
+            added.push(insert(objects, Kind::GatewayClass, &ObjectKey::new("", &class), first(spec)));
         }
         let mut classes = settings.annotations.iter().flat_map(|annotations| &annotations.classes);
         let own = classes.find(|(_, class)| class.gateway.as_ref() == Some(key));
@@ -80,7 +80,7 @@ pub(super) fn gateways(
             { "name": "https", "port": 443, "protocol": "HTTPS", "allowedRoutes": allowed, "tls": tls },
         ]);
         let spec = json!({ "gatewayClassName": class, "listeners": listeners });
-        added.push(insert(objects, "Gateway", key, first(spec)));
+        added.push(insert(objects, Kind::Gateway, key, first(spec)));
     }
     added
 }
@@ -92,7 +92,7 @@ fn certificate(named: Option<&ObjectKey>, gateway: &ObjectKey, objects: &mut Obj
         let data = json!({ "tls.crt": chain, "tls.key": key });
         let name = ObjectKey::new(&gateway.namespace, CERTIFICATE);
         if !objects.secrets.contains_key(&name) {
-            insert(objects, "Secret", &name, json!({ "type": "kubernetes.io/tls", "data": data }));
+            insert(objects, Kind::Secret, &name, json!({ "type": "kubernetes.io/tls", "data": data }));
         }
         return name;
     };
@@ -100,18 +100,17 @@ fn certificate(named: Option<&ObjectKey>, gateway: &ObjectKey, objects: &mut Obj
         let name = ObjectKey::new(&secret.namespace, format!("{CERTIFICATE}-{}", gateway.namespace));
         let from = json!([{ "group": GROUP, "kind": "Gateway", "namespace": gateway.namespace }]);
         let to = json!([{ "group": "", "kind": "Secret", "name": secret.name }]);
-        insert(objects, "ReferenceGrant", &name, json!({ "spec": { "from": from, "to": to } }));
+        insert(objects, Kind::ReferenceGrant, &name, json!({ "spec": { "from": from, "to": to } }));
     }
     secret.clone()
 }
 
 /// Adds an object under a name, and returns its kind and that name.
-fn insert<'k>(to: &mut ObjectSet, kind: &'k str, key: &ObjectKey, mut object: Value) -> (&'k str, ObjectKey) {
+fn insert(to: &mut ObjectSet, kind: Kind, key: &ObjectKey, mut object: Value) -> ObjectRef {
     object["metadata"]["name"] = json!(key.name);
     if !key.namespace.is_empty() {
         object["metadata"]["namespace"] = json!(key.namespace);
     }
-    let parsed = KindInfo::find(kind).and_then(|info| AnyObject::parse(info.group, kind, &object));
-    to.insert(parsed.and_then(Result::ok).expect("a supplied object has the shape of its kind"));
+    to.insert(AnyObject::parse(kind, &object).expect("a supplied object has the shape of its kind"));
     (kind, key.clone())
 }

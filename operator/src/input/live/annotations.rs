@@ -7,7 +7,7 @@ use kube::Client;
 use kube::api::{Api, DynamicObject};
 use postern_config::ObjectKey;
 use postern_translate::Referred;
-use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Settings, Snapshot};
 use serde_json::json;
@@ -18,7 +18,7 @@ use crate::input::ingresses;
 use crate::output::failure::Failure;
 
 /// Returns the objects of a kind that Ingresses or their settings name, and that are not at hand.
-fn missing(kind: &str, objects: &ObjectSet, settings: &Settings) -> BTreeSet<ObjectKey> {
+fn missing(kind: Kind, objects: &ObjectSet, settings: &Settings) -> BTreeSet<ObjectKey> {
     let (ingresses, reference_grants) = (objects.ingresses.clone(), objects.reference_grants.clone());
     let referrers = ObjectSet {
         ingresses,
@@ -36,11 +36,10 @@ impl Reading {
         let Some(resource) = self.config_maps.clone().filter(|_| self.settings.annotations.is_some()) else {
             return Ok(());
         };
-        let (info, mut asked) =
-            (KindInfo::find("ConfigMap").expect("the kind is in the table"), BTreeSet::new());
+        let (kind, mut asked) = (Kind::ConfigMap, BTreeSet::new());
         // The ConfigMap with the settings can name others.
         for _ in 0..2 {
-            let mut keys = missing(info.kind, &self.objects, &self.settings);
+            let mut keys = missing(kind, &self.objects, &self.settings);
             keys.retain(|key| asked.insert(key.clone()));
             let gets = keys.into_iter().map(|key| {
                 let api = Api::<DynamicObject>::namespaced_with(client.clone(), &key.namespace, &resource);
@@ -48,15 +47,15 @@ impl Reading {
             });
             for (found, key) in stream::iter(gets).buffered(MAX_CONCURRENT).collect::<Vec<_>>().await {
                 match found {
-                    Ok(object) => object.into_iter().for_each(|object| self.insert(info, object)),
+                    Ok(object) => object.into_iter().for_each(|object| self.insert(kind, object)),
                     Err(error) if is_forbidden(&error) => {
                         let empty = json!({ "metadata": { "namespace": key.namespace, "name": key.name } });
-                        stand_ins::insert(&mut self.objects, info.kind, &empty);
+                        stand_ins::insert(&mut self.objects, kind, &empty);
                         self.operator_warnings.push(format!(
                             "you lack permission to read ConfigMap {key}: Ingresses are shown without its settings"
                         ));
                     }
-                    Err(error) => return Err(unanswered(info.kind, &error)),
+                    Err(error) => return Err(unanswered(kind.as_str(), &error)),
                 }
             }
         }
@@ -69,7 +68,7 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
     if snapshot.settings.annotations.is_none() {
         return BTreeSet::new();
     }
-    let mut keys = missing("Secret", &snapshot.objects, &snapshot.settings);
+    let mut keys = missing(Kind::Secret, &snapshot.objects, &snapshot.settings);
     keys.retain(exists);
     if keys.is_empty() {
         return keys;
@@ -88,7 +87,7 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
 }
 
 fn add_missing_secrets(objects: &mut ObjectSet, keys: &BTreeSet<ObjectKey>) {
-    let rest = keys.iter().filter(|key| objects.get("Secret", key).is_none()).cloned();
-    let rest = Vec::from_iter(rest.map(|key| Reference { kind: "Secret", key, need: Need::Whole }));
+    let rest = keys.iter().filter(|key| objects.get(Kind::Secret, key).is_none()).cloned();
+    let rest = Vec::from_iter(rest.map(|key| Reference { kind: Kind::Secret, key, need: Need::Whole }));
     stand_ins::add(objects, rest.iter());
 }

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
 use postern_translate::api::{Condition, ConditionStatus, PolicyStatus};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use serde_json::json;
 
@@ -68,7 +68,7 @@ impl Needed {
             for (entry, value) in entries {
                 secret["data"][entry] = STANDARD.encode(value).into();
             }
-            stand_ins::insert(objects, "Secret", &secret);
+            stand_ins::insert(objects, Kind::Secret, &secret);
         }
     }
 }

@@ -23,10 +23,7 @@ use kube::{Client, ResourceExt};
 use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
 use postern_convert::foreign::kinds::is_watched;
-use postern_translate::api::{
-    AccessPolicySpec, GatewayClassSpec, GatewaySpec, Kind, OwnFilterSpec, ReferenceGrantSpec,
-};
-use postern_translate::kinds::{Foreign, Invalid, KINDS, KindInfo, ObjectSet};
+use postern_translate::kinds::{Foreign, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
 use postern_translate::unread::{self, NotUnderstood};
@@ -44,9 +41,6 @@ use crate::status::reported;
 
 /// Requests for single objects at a time.
 const MAX_CONCURRENT: usize = 16;
-/// Kinds that may hold anything, and of which only a few objects matter. Of Secrets, nothing is read at all: a cluster says in its
-/// statuses which certificates are invalid, and nobody wants private keys on a laptop.
-const READ_BY_NAME: [&str; 2] = ["ConfigMap", "Secret"];
 /// The shortest pause between two readings of a cluster.
 const INTERVAL: Duration = Duration::from_secs(2);
 /// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
@@ -56,13 +50,13 @@ const PAUSE_FACTOR: u32 = 5;
 #[derive(Clone, Default)]
 struct Reading {
     objects: ObjectSet,
-    absent_kinds: BTreeMap<&'static str, Absence>,
+    absent_kinds: BTreeMap<Kind, Absence>,
     /// The settings of the operator, with the channel and the releases of the CRDs that may be read.
     settings: Settings,
     /// What the user should know about the choice of that operator.
     operator_warnings: Vec<String>,
     /// The kinds of which not everything may be read.
-    limits: BTreeMap<&'static str, Limit>,
+    limits: BTreeMap<Kind, Limit>,
     /// Which guards of other implementations cannot be read.
     unread_guards: Vec<String>,
     /// Secrets that the cluster calls invalid.
@@ -82,7 +76,7 @@ struct Reading {
     /// What the command line says about Ingresses.
     ingresses: IngressOptions,
     /// The objects that were supplied for them, and so have no status in the cluster.
-    supplied: Vec<(&'static str, ObjectKey)>,
+    supplied: Vec<ObjectRef>,
 }
 
 /// Reads and translates the objects of a cluster, and reports on standard error what may not be read. Where that is not everything,
@@ -146,41 +140,43 @@ async fn list_all(
         .map_err(|error| unanswered("the list of APIs", &error))?;
     let mut reading = Reading { ingresses: ingresses.clone(), ..Reading::default() };
     let mut lists = Vec::new();
-    for info in KINDS {
-        match found.resources.get(&WatchTarget { kind: info.kind, managed: false }) {
-            Some(_) if READ_BY_NAME.contains(&info.kind) => {}
+    for kind in Kind::all() {
+        match found.resources.get(&WatchTarget::Input(kind)) {
+            // Few ConfigMaps matter, and are read by name. Of Secrets, nothing is read at all: a cluster says in its statuses which
+            // certificates are invalid, and nobody wants private keys on a laptop.
+            Some(_) if kind.is_content() => {}
             Some(resource) => {
-                lists.push(async move { (info, list(client, info.scope, resource, namespace).await) })
+                lists.push(async move { (kind, list(client, kind.scope(), resource, namespace).await) })
             }
-            None => _ = reading.absent_kinds.insert(info.kind, Absence::NotInstalled),
+            None => _ = reading.absent_kinds.insert(kind, Absence::NotInstalled),
         }
     }
     let mut listed_objects = Vec::new();
-    for (info, listed) in join_all(lists).await {
-        let (objects, limit) = listed.map_err(|error| unanswered(info.kind, &error))?;
+    for (kind, listed) in join_all(lists).await {
+        let (objects, limit) = listed.map_err(|error| unanswered(kind.as_str(), &error))?;
         let absence = match limit {
             Some(Limit::Nothing) => Some(Absence::Forbidden),
             Some(Limit::Failing(_)) => Some(Absence::Failing),
             Some(Limit::Namespace(_)) | None => None,
         };
-        reading.absent_kinds.extend(absence.map(|absence| (info.kind, absence)));
-        reading.limits.extend(limit.map(|limit| (info.kind, limit)));
-        listed_objects.extend(objects.into_iter().map(|object| (info, object)));
+        reading.absent_kinds.extend(absence.map(|absence| (kind, absence)));
+        reading.limits.extend(limit.map(|limit| (kind, limit)));
+        listed_objects.extend(objects.into_iter().map(|object| (kind, object)));
     }
     // After all limits are known, because `insert` asks for them. The classes lead to the settings, and these name the namespaces.
     let (classes, others): (Vec<_>, Vec<_>) =
-        listed_objects.into_iter().partition(|(info, _)| info.kind == GatewayClassSpec::KIND);
-    classes.into_iter().for_each(|(info, object)| reading.insert(info, object));
+        listed_objects.into_iter().partition(|(kind, _)| *kind == Kind::GatewayClass);
+    classes.into_iter().for_each(|(kind, object)| reading.insert(kind, object));
     let (settings, warnings) = operators.settings(controller_name.as_deref(), &reading.objects);
     let crds = Some(found.crds).filter(|crds| !crds.is_empty());
     (reading.settings, reading.operator_warnings) =
         (Settings { channel: found.channel, crds, ..settings }, warnings);
-    others.into_iter().for_each(|(info, object)| reading.insert(info, object));
+    others.into_iter().for_each(|(kind, object)| reading.insert(kind, object));
     let guards = foreign::read_with(client, namespace, is_watched, foreign::MAY_BE_OPEN).await;
     guards.objects.into_iter().for_each(|policy| reading.insert_foreign(policy));
     reading.unread_guards = guards.unread;
     reading.invalid_certificates = stand_ins::invalid_certificates(&reading.objects);
-    reading.config_maps = found.resources.get(&WatchTarget { kind: "ConfigMap", managed: false }).cloned();
+    reading.config_maps = found.resources.get(&WatchTarget::Input(Kind::ConfigMap)).cloned();
     Ok(reading)
 }
 
@@ -198,7 +194,7 @@ pub fn unread(what: &str, error: &kube::Error) -> String {
 }
 
 impl Reading {
-    fn insert(&mut self, info: &'static KindInfo, mut object: DynamicObject) {
+    fn insert(&mut self, kind: Kind, mut object: DynamicObject) {
         (object.types, object.metadata.managed_fields) = (None, None);
         let (namespace, name) = (object.namespace().unwrap_or_default(), object.name_any());
         if !self.settings.watches(&namespace) {
@@ -206,18 +202,18 @@ impl Reading {
         }
         let mut value = serde_json::to_value(&object).expect("what was JSON can be JSON again");
         // Nothing can stand in for a filter, and a missing one would make its rule fail.
-        for kind in [OwnFilterSpec::KIND, AccessPolicySpec::KIND] {
+        for kind in [Kind::OwnFilter, Kind::AccessPolicy] {
             if !self.may_read(kind, &namespace) {
                 stand_ins::remove_own_filters(&mut value, kind);
             }
         }
         let status = value["status"].to_string();
-        let object = match unread::read_stored(info, value) {
+        let object = match unread::read_stored(kind, value) {
             Ok(object) => object,
             Err(NotUnderstood { error, stand_in }) => {
                 let key = ObjectKey::new(&namespace, name);
-                self.leave_out(info, &key, &error.to_string());
-                self.objects.invalid.insert((info.kind, key), Invalid::InCluster);
+                self.leave_out(kind, &key, &error.to_string());
+                self.objects.invalid.insert((kind, key), Invalid::InCluster);
                 let Some(stand_in) = stand_in else { return };
                 stand_in
             }
@@ -228,10 +224,11 @@ impl Reading {
             let is_elsewhere = ![namespace.as_str(), ""].contains(&key.namespace.as_str());
             is_elsewhere && !status.contains(&format!("`{key}` is in another namespace"))
         };
-        let crossing = |to: &Reference| Crossing { from: info, namespace: namespace.clone(), to: to.clone() };
+        let crossing = |to: &Reference| Crossing { from: kind, namespace: namespace.clone(), to: to.clone() };
         self.crossings.extend(found.iter().filter(crosses).map(crossing));
-        let is_followed =
-            |to: &&Reference| to.kind == "Service" && !status.contains(&format!("`{}` is an alias", to.key));
+        let is_followed = |to: &&Reference| {
+            to.kind == Kind::Service && !status.contains(&format!("`{}` is an alias", to.key))
+        };
         self.service_references.extend(found.iter().filter(is_followed).map(crossing));
         self.references.append(&mut found);
     }
@@ -243,10 +240,10 @@ impl Reading {
         }
     }
 
-    fn leave_out(&mut self, info: &KindInfo, key: &ObjectKey, why: &str) {
+    fn leave_out(&mut self, kind: Kind, key: &ObjectKey, why: &str) {
         // Objects without a namespace have a name alone.
         let key = key.to_string();
-        self.left_out.push(format!("{} {}: {why}", info.kind, key.trim_start_matches('/')));
+        self.left_out.push(format!("{} {}: {why}", kind, key.trim_start_matches('/')));
     }
 
     /// Puts manifests into the place of the objects of their names. Those of kinds that the cluster does not have are refused, as
@@ -254,14 +251,14 @@ impl Reading {
     fn apply(&mut self, manifests: &ObjectSet) {
         self.objects.invalid.extend(manifests.invalid.iter().map(|(name, it)| (name.clone(), it.clone())));
         manifests.foreign.values().for_each(|policy| self.insert_foreign(Foreign::clone(policy)));
-        for (info, key) in manifests.names() {
-            let Some(manifest) = manifests.get(info.kind, &key) else { continue };
-            if self.absent_kinds.get(info.kind) == Some(&Absence::NotInstalled) {
-                self.leave_out(info, &key, "the cluster does not serve this kind: install or enable it");
+        for (kind, key) in manifests.names() {
+            let Some(manifest) = manifests.get(kind, &key) else { continue };
+            if self.absent_kinds.get(&kind) == Some(&Absence::NotInstalled) {
+                self.leave_out(kind, &key, "the cluster does not serve this kind: install or enable it");
                 continue;
             }
-            let present = self.objects.get(info.kind, &key);
-            self.insert(info, apply::applied(&manifest, present.as_ref()));
+            let present = self.objects.get(kind, &key);
+            self.insert(kind, apply::applied(&manifest, present.as_ref()));
         }
     }
 
@@ -274,13 +271,13 @@ impl Reading {
         references.retain(|reference| self.settings.watches(&reference.key.namespace));
         references.retain(|reference| self.objects.get(reference.kind, &reference.key).is_none());
         let (config_map_references, others): (Vec<_>, Vec<_>) =
-            references.into_iter().partition(|reference| reference.kind == "ConfigMap");
+            references.into_iter().partition(|reference| reference.kind == Kind::ConfigMap);
         let invalid_credentials = stand_ins::invalid_credentials(&self.objects);
         self.unreadable = others
             .into_iter()
             .filter(|reference| !invalid_credentials.contains(reference))
             .filter(|Reference { kind, key, .. }| match *kind {
-                "Secret" => !self.invalid_certificates.contains(key),
+                Kind::Secret => !self.invalid_certificates.contains(key),
                 kind => !self.may_read(kind, &key.namespace),
             })
             .collect();
@@ -292,13 +289,13 @@ impl Reading {
             (reference, found)
         });
         let gets: Vec<_> = stream::iter(gets).buffer_unordered(MAX_CONCURRENT).collect().await;
-        let info = KindInfo::find("ConfigMap").expect("the kind is in the table");
+        let kind = Kind::ConfigMap;
         for (reference, found) in gets {
             match found {
-                Ok(Some(object)) => self.insert(info, object),
+                Ok(Some(object)) => self.insert(kind, object),
                 Ok(None) => {}
                 Err(error) if is_forbidden(&error) => _ = self.unreadable.insert(reference),
-                Err(error) => return Err(unanswered(info.kind, &error)),
+                Err(error) => return Err(unanswered(kind.as_str(), &error)),
             }
         }
         Ok(())
@@ -307,7 +304,7 @@ impl Reading {
     /// Adds a reference to each Service that a referenced ExternalName Service names.
     fn follow_aliases(&mut self) {
         for mut crossing in std::mem::take(&mut self.service_references) {
-            if let Some(named) = self.objects.relations("Service", &crossing.to.key).references.pop() {
+            if let Some(named) = self.objects.relations(Kind::Service, &crossing.to.key).references.pop() {
                 crossing.to.key = named.key;
                 self.references.insert(crossing.to.clone());
                 self.crossings.push(crossing);
@@ -315,8 +312,8 @@ impl Reading {
         }
     }
 
-    fn may_read(&self, kind: &str, namespace: &str) -> bool {
-        match self.limits.get(kind) {
+    fn may_read(&self, kind: Kind, namespace: &str) -> bool {
+        match self.limits.get(&kind) {
             None => true,
             Some(Limit::Namespace(only)) => only == namespace,
             Some(Limit::Nothing | Limit::Failing(_)) => false,
@@ -324,7 +321,7 @@ impl Reading {
     }
 
     fn has_no_gateway_api(&self) -> bool {
-        self.absent_kinds.get(GatewaySpec::KIND) == Some(&Absence::NotInstalled)
+        self.absent_kinds.get(&Kind::Gateway) == Some(&Absence::NotInstalled)
     }
 
     /// Formats what is missing, and what follows from that, as lines for standard error.
@@ -343,23 +340,28 @@ impl Reading {
         }
         lines.extend(self.limits.iter().map(|(kind, limit)| {
             let consequence = match *kind {
-                "ClusterTrustBundle" | "PosternParameters" | "ReferenceGrant" | "Service"
-                | "ServiceImport" => "references to objects that you cannot read are assumed to be valid",
-                "AccessPolicy" => {
+                Kind::ClusterTrustBundle
+                | Kind::Parameters
+                | Kind::ReferenceGrant
+                | Kind::Service
+                | Kind::ServiceImport => "references to objects that you cannot read are assumed to be valid",
+                Kind::AccessPolicy => {
                     "rules are shown without the policies that you cannot read, and may seem open"
                 }
-                "EndpointSlice" => "the endpoints of some Services are unknown",
-                "GatewayClass" => "every Gateway is assumed to belong to Postern",
-                "HTTPFilter" => "rules are shown without the filters that you cannot read",
-                "Namespace" => {
+                Kind::EndpointSlice => "the endpoints of some Services are unknown",
+                Kind::GatewayClass => "every Gateway is assumed to belong to Postern",
+                Kind::OwnFilter => "rules are shown without the filters that you cannot read",
+                Kind::Namespace => {
                     "namespace selectors can match only the name of a namespace, not its other labels"
                 }
                 _ => "objects that you cannot read are left out",
             };
-            Notice::warning(limit.message(kind, consequence))
+            Notice::warning(limit.message(kind.as_str(), consequence))
         }));
-        let pages =
-            self.unreadable.iter().filter(|it| it.kind == "ConfigMap" && matches!(it.need, Need::Text(_)));
+        let pages = self
+            .unreadable
+            .iter()
+            .filter(|it| it.kind == Kind::ConfigMap && matches!(it.need, Need::Text(_)));
         lines.extend(BTreeSet::from_iter(pages.map(|it| &it.key)).into_iter().map(|key| {
             Notice::warning(format!(
                 "you lack permission to read ConfigMap {key}: its bodies are shown as empty"
@@ -381,12 +383,12 @@ impl Reading {
         stand_ins::add(&mut self.objects, self.unreadable.iter());
         credentials.add(&mut self.objects);
         let mut crossings = std::mem::take(&mut self.crossings);
-        crossings.retain(|it| !self.may_read(ReferenceGrantSpec::KIND, &it.to.key.namespace));
+        crossings.retain(|it| !self.may_read(Kind::ReferenceGrant, &it.to.key.namespace));
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
         let unknown_endpoints = self.unknown_endpoints();
-        let has_classes = self.may_read(GatewayClassSpec::KIND, "");
+        let has_classes = self.may_read(Kind::GatewayClass, "");
         let settings = Settings {
             claim: if has_classes { Claim::OurClasses } else { Claim::OurAndMissingClasses },
             ..self.settings
@@ -428,11 +430,11 @@ impl Reading {
     /// Returns the Services whose endpoints may not be read. Any other without EndpointSlices has none.
     fn unknown_endpoints(&self) -> BTreeSet<slices::ServiceKey> {
         let made_up = [BackendKind::Service, BackendKind::ServiceImport].into_iter().flat_map(|kind| {
-            let references = self.unreadable.iter().filter(move |reference| reference.kind == kind.as_str());
+            let references = self.unreadable.iter().filter(move |reference| reference.kind == kind.into());
             references.map(move |reference| (kind, reference.key.clone()))
         });
         let unread = slices::services_without_slices(&self.objects).into_iter();
-        let unread = unread.filter(|(_, service)| !self.may_read("EndpointSlice", &service.namespace));
+        let unread = unread.filter(|(_, service)| !self.may_read(Kind::EndpointSlice, &service.namespace));
         let mut unknown = BTreeSet::from_iter(made_up.chain(unread));
         // Commands look up the Service of an XBackend by the name that it has under the default controller name.
         for key in self.objects.x_backends.keys() {

@@ -8,11 +8,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use postern_config::ObjectKey;
 use postern_explain::UNREAD_VALUE;
-use postern_translate::api::{
-    Condition, ConditionStatus, Kind, Listener, ListenerStatus, ReferenceGrantSpec,
-};
+use postern_translate::api::{Condition, ConditionStatus, Listener, ListenerStatus};
 use postern_translate::ingress::UNREAD_HOST;
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectSet};
 use postern_translate::relations::{Need, Reference, Relations};
 use postern_translate::{HEADERS_ENTRY, REVOCATION_ENTRY};
 use serde_json::{Value, json};
@@ -21,7 +19,7 @@ use serde_json::{Value, json};
 #[derive(Clone, Debug)]
 pub struct Crossing {
     /// The kind of the object that refers.
-    pub from: &'static KindInfo,
+    pub from: Kind,
     /// The namespace of that object.
     pub namespace: String,
     /// What it refers to.
@@ -42,7 +40,7 @@ pub fn references(object: &AnyObject) -> BTreeSet<Reference> {
 /// Adds an object for each reference, as far as its kind can be made up. The Secrets of authentication methods are left to
 /// [`super::credentials`].
 pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Reference>) {
-    let mut all: BTreeMap<(&'static str, &ObjectKey), BTreeSet<&Need>> = BTreeMap::new();
+    let mut all: BTreeMap<(Kind, &ObjectKey), BTreeSet<&Need>> = BTreeMap::new();
     for Reference { kind, key, need } in unreadable.filter(|it| !it.is_to_credential()) {
         all.entry((*kind, key)).or_default().insert(need);
     }
@@ -52,23 +50,23 @@ pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Ref
     });
     for ((kind, key), needs) in all {
         let mut object = match kind {
-            "ClusterTrustBundle" => json!({ "spec": { "trustBundle": pair.0 } }),
-            "ConfigMap" => json!({ "data": { "ca.crt": pair.0, REVOCATION_ENTRY: revocation_list() } }),
-            "PosternParameters" => json!({ "spec": {} }),
-            "Secret" => {
+            Kind::ClusterTrustBundle => json!({ "spec": { "trustBundle": pair.0 } }),
+            Kind::ConfigMap => json!({ "data": { "ca.crt": pair.0, REVOCATION_ENTRY: revocation_list() } }),
+            Kind::Parameters => json!({ "spec": {} }),
+            Kind::Secret => {
                 let data = json!({ "tls.crt": STANDARD.encode(&pair.0), "tls.key": STANDARD.encode(&pair.1),
                     HEADERS_ENTRY: "", "ca.crt": STANDARD.encode(&pair.0) });
                 json!({ "type": "kubernetes.io/tls", "data": data })
             }
-            "Service" => json!({ "spec": { "ports": ports(&needs) } }),
-            "ServiceImport" => json!({ "spec": { "type": "Headless", "ports": ports(&needs) } }),
+            Kind::Service => json!({ "spec": { "ports": ports(&needs) } }),
+            Kind::ServiceImport => json!({ "spec": { "type": "Headless", "ports": ports(&needs) } }),
             _ => continue,
         };
         for need in needs {
             match need {
                 Need::Authorities(entry) => object["data"][entry] = pair.0.as_str().into(),
                 // A credential cannot be empty, or be in a Secret for TLS.
-                Need::Text(entry) if kind == "Secret" => {
+                Need::Text(entry) if kind == Kind::Secret => {
                     object["type"] = "Opaque".into();
                     object["data"][entry] = STANDARD.encode(UNREAD_VALUE).into();
                 }
@@ -99,22 +97,20 @@ fn revocation_list() -> String {
 pub fn permit(objects: &mut ObjectSet, crossings: &[Crossing]) {
     for (index, Crossing { from, namespace, to: Reference { kind, key, .. } }) in crossings.iter().enumerate()
     {
-        let group = KindInfo::find(kind).map_or("", |info| info.group);
         let grant = json!({
             "metadata": { "namespace": key.namespace, "name": format!("unread-{index}") },
             "spec": {
-                "from": [{ "group": from.group, "kind": from.kind, "namespace": namespace }],
-                "to": [{ "group": group, "kind": kind, "name": key.name }],
+                "from": [{ "group": from.group(), "kind": from, "namespace": namespace }],
+                "to": [{ "group": kind.group(), "kind": kind, "name": key.name }],
             },
         });
-        insert(objects, ReferenceGrantSpec::KIND, &grant);
+        insert(objects, Kind::ReferenceGrant, &grant);
     }
 }
 
 /// Adds an object, if it is valid.
-pub fn insert(objects: &mut ObjectSet, kind: &str, object: &Value) {
-    let group = KindInfo::find(kind).map_or("", |info| info.group);
-    if let Some(Ok(object)) = AnyObject::parse(group, kind, object) {
+pub fn insert(objects: &mut ObjectSet, kind: Kind, object: &Value) {
+    if let Ok(object) = AnyObject::parse(kind, object) {
         objects.insert(object);
     }
 }
@@ -145,7 +141,7 @@ fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
 }
 
 /// Removes the filters that refer to objects of this kind from anywhere in a value. Nothing can stand in for those objects.
-pub fn remove_own_filters(value: &mut Value, kind: &str) {
+pub fn remove_own_filters(value: &mut Value, kind: Kind) {
     match value {
         Value::Array(items) => {
             items.retain(|item| item["extensionRef"]["kind"] != kind);
@@ -191,8 +187,9 @@ pub fn invalid_credentials(objects: &ObjectSet) -> BTreeSet<Reference> {
                 && it.observed_generation == filter.metadata.generation
         };
         if conditions.any(is_unresolved) {
-            let references = objects.relations("HTTPFilter", key).references.into_iter();
-            invalid.extend(references.filter(|it| it.kind == "Secret" && matches!(it.need, Need::Text(_))));
+            let references = objects.relations(Kind::OwnFilter, key).references.into_iter();
+            invalid
+                .extend(references.filter(|it| it.kind == Kind::Secret && matches!(it.need, Need::Text(_))));
         }
     }
     invalid

@@ -8,6 +8,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use postern_config::{Hostname, ObjectKey, Scheme};
 use postern_explain::logs::Parser;
 use postern_explain::replay::{Given, Replay, Report, Shown};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 
 pub use self::merge::Logs;
@@ -74,7 +75,7 @@ pub fn load_against(paths: &[PathBuf], options: &Options) -> Result<Option<Input
         return Ok(None);
     }
     let mut files = Files::of(paths, false, options);
-    files.options.assume.extend(["Secret", "Service"].map(|kind| (kind, ObjectKey::new("*", "*"))));
+    files.options.assume.extend([Kind::Secret, Kind::Service].map(|kind| (kind, ObjectKey::new("*", "*"))));
     files.options.ingresses = options.ingresses.or_drop_in();
     let (loaded, unread) = super::read(&files, DEFAULT_NAMESPACE)?;
     if loaded.objects.ingresses.is_empty() {

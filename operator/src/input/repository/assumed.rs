@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_explain::Assumed;
-use postern_translate::kinds::{ObjectSet, Role};
+use postern_translate::kinds::{Kind, ObjectSet, Role};
 use postern_translate::manifest::Generated;
 
 use crate::input::live::{credentials, stand_ins};
@@ -16,16 +16,16 @@ pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
         return Assumed::new();
     }
     let mut found = BTreeSet::new();
-    for (info, key) in objects.names().into_iter().filter(|(info, _)| info.role != Role::Support) {
-        found.extend(objects.get(info.kind, &key).iter().flat_map(stand_ins::references));
+    for (kind, key) in objects.names().into_iter().filter(|(kind, _)| kind.role() != Role::Support) {
+        found.extend(objects.get(kind, &key).iter().flat_map(stand_ins::references));
     }
     for key in objects.backend_tls_policies.keys() {
-        let targets = objects.relations("BackendTLSPolicy", key).targets;
-        found.extend(targets.into_iter().filter(|it| it.kind == "Service"));
+        let targets = objects.relations(Kind::BackendTlsPolicy, key).targets;
+        found.extend(targets.into_iter().filter(|it| it.kind == Kind::Service));
     }
     found.retain(|it| objects.get(it.kind, &it.key).is_none() && generated.has(it.kind, &it.key));
     let mut credentials = credentials::Needed::find(objects);
-    credentials.retain_secrets(|key| generated.has("Secret", key));
+    credentials.retain_secrets(|key| generated.has(Kind::Secret, key));
     stand_ins::add(objects, found.iter());
     credentials.add(objects);
     found.retain(|it| objects.get(it.kind, &it.key).is_some());
@@ -38,8 +38,9 @@ pub fn warnings(assumed: &Assumed, lists_all: bool) -> Vec<String> {
         return assumed.iter().map(|(kind, key)| format!("assumed that {kind} {key} exists")).collect();
     }
     let kinds = BTreeSet::from_iter(assumed.iter().map(|(kind, _)| *kind));
-    let number = |kind: &str| assumed.iter().filter(|(other, _)| *other == kind).count();
-    let counts = Vec::from_iter(kinds.iter().map(|kind| count(number(kind), kind, &format!("{kind}s"))));
+    let number = |kind: Kind| assumed.iter().filter(|(other, _)| *other == kind).count();
+    let counts =
+        Vec::from_iter(kinds.iter().map(|kind| count(number(*kind), kind.as_str(), &format!("{kind}s"))));
     let warning = format!(
         "assumed that Helm, SOPS or a controller provides {}: --show-ignored lists them",
         counts.join(" and ")

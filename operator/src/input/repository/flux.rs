@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Placement, Source, Variables};
 use serde_json::Value;
 
@@ -21,7 +22,9 @@ impl ConfigMaps {
         let is_needed = tree.files().any(|(_, text)| text.contains("substituteFrom"));
         for (file, _) in tree.files().filter(|(_, text)| is_needed && text.contains("kind: ConfigMap")) {
             for map in tree.documents(file, &Placement::default()) {
-                if let Some(name) = map["metadata"]["name"].as_str().filter(|_| map["kind"] == "ConfigMap") {
+                if let Some(name) =
+                    map["metadata"]["name"].as_str().filter(|_| map["kind"] == Kind::ConfigMap)
+                {
                     maps.entry(name.into()).or_default().push((file.to_owned(), values(&map["data"])));
                 }
             }
@@ -35,7 +38,7 @@ impl ConfigMaps {
         post_build.as_object()?;
         let closeness = |file: &Path| file.iter().zip(entry).take_while(|(a, b)| a == b).count();
         let mut variables = Variables::new();
-        for source in items(&post_build["substituteFrom"]).iter().filter(|it| it["kind"] == "ConfigMap") {
+        for source in items(&post_build["substituteFrom"]).iter().filter(|it| it["kind"] == Kind::ConfigMap) {
             let maps = source["name"].as_str().and_then(|name| self.0.get(name));
             let closest = maps.into_iter().flatten().max_by_key(|(file, _)| closeness(file));
             variables.extend(closest.into_iter().flat_map(|(_, data)| data.clone()));

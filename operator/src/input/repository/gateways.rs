@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
 use postern_translate::api::GROUP;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::{self, Generated, Source};
 use serde_json::{Value, json};
 
@@ -39,7 +39,7 @@ pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> BTreeSet<Ob
         let loaded = manifest::load(&[Source { name: String::new(), text: gateway.to_string() }]);
         if let Some(gateway) = loaded.objects.gateways.get(&key) {
             added.insert(key.clone());
-            generated.add("Secret", ObjectKey::new(&*key.namespace, ASSUMED));
+            generated.add(Kind::Secret, ObjectKey::new(&*key.namespace, ASSUMED));
             objects.gateways.insert(key, gateway.clone());
         }
     }

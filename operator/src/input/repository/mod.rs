@@ -19,6 +19,7 @@ use std::sync::Arc;
 
 use postern_config::ObjectKey;
 use postern_explain::gaps::Gap;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{
     self, Cache, Generated, Loaded, Placed, Placement, Skip, Source, Treatment,
 };
@@ -30,7 +31,7 @@ pub use self::tree::location;
 use super::messages::count;
 use super::options::Options;
 use super::revision;
-use super::source::{Argument, Kind, Total};
+use super::source::{Argument, ArgumentKind, Total};
 use super::text::ENCRYPTED;
 use crate::output::failure::{Failure, Message};
 use crate::output::progress;
@@ -50,7 +51,7 @@ pub enum Purpose {
 /// The texts of a command line.
 pub struct Texts {
     /// Each text with the kind of the argument that stands for it.
-    texts: Vec<(Arc<Source>, Kind)>,
+    texts: Vec<(Arc<Source>, ArgumentKind)>,
     /// The folders of the command line.
     folders: Vec<PathBuf>,
     /// The files that git-crypt has encrypted.
@@ -99,10 +100,11 @@ impl Texts {
             arguments.iter().flat_map(|it| it.files.iter().map(|file| (file.path.as_path(), it.kind)));
         let kinds = BTreeMap::from_iter(files);
         let with_kind = |source: Source| {
-            let kind = kinds.get(Path::new(&source.name)).copied().unwrap_or(Kind::File);
+            let kind = kinds.get(Path::new(&source.name)).copied().unwrap_or(ArgumentKind::File);
             (Arc::new(source), kind)
         };
-        let folders = arguments.iter().filter(|it| it.kind == Kind::Folder).map(|it| location(&it.path));
+        let folders =
+            arguments.iter().filter(|it| it.kind == ArgumentKind::Folder).map(|it| location(&it.path));
         let files = arguments.iter().flat_map(|argument| &argument.files);
         let encrypted = files.filter(|file| file.text.as_ref().is_err_and(|reason| reason == ENCRYPTED));
         Self {
@@ -120,8 +122,9 @@ impl Texts {
 
     fn as_written(&self, purpose: Purpose, options: &Options) -> Vec<Placed> {
         let (accepts_encrypted, variables) = (purpose == Purpose::Analysis, options.variables());
-        let place = |(source, kind): &(Arc<Source>, Kind)| {
-            let (announces, variables) = (accepts_encrypted && *kind != Kind::File, variables.clone());
+        let place = |(source, kind): &(Arc<Source>, ArgumentKind)| {
+            let (announces, variables) =
+                (accepts_encrypted && *kind != ArgumentKind::File, variables.clone());
             let is_unlimited = options.no_size_limit;
             let placement =
                 Placement { accepts_encrypted, announces, is_unlimited, variables, ..Placement::default() };
@@ -132,7 +135,7 @@ impl Texts {
 
     /// Fails if a root is not among the folders, or if they deploy too much.
     fn as_deployed(&self, options: &Options) -> Result<(Vec<Placed>, Rendering), Failure> {
-        let found = self.texts.iter().filter(|(_, kind)| *kind == Kind::Folder);
+        let found = self.texts.iter().filter(|(_, kind)| *kind == ArgumentKind::Folder);
         let tree = Tree::new(found.map(|(source, _)| source));
         let roots =
             options.root.iter().map(|root| self.find_root(&tree, root)).collect::<Result<Vec<_>, _>>()?;
@@ -156,8 +159,8 @@ impl Texts {
         let mut placed = Vec::new();
         for (written, (_, kind)) in self.as_written(Purpose::Analysis, options).into_iter().zip(&self.texts) {
             match kind {
-                Kind::Folder => placed.extend(layout.place(written)),
-                Kind::File | Kind::Built => placed.push(written),
+                ArgumentKind::Folder => placed.extend(layout.place(written)),
+                ArgumentKind::File | ArgumentKind::Built => placed.push(written),
             }
         }
         placed.extend(layout.outputs(options));
@@ -198,7 +201,7 @@ impl Reading {
         };
         options.assume.iter().cloned().for_each(|(kind, key)| reading.loaded.generated.add(kind, key));
         if options.assume_secrets || !texts.encrypted.is_empty() {
-            reading.loaded.generated.add("Secret", ObjectKey::new(Generated::ANY, Generated::ANY));
+            reading.loaded.generated.add(Kind::Secret, ObjectKey::new(Generated::ANY, Generated::ANY));
         }
         if !texts.encrypted.is_empty() {
             reading.has_encrypted_files = true;

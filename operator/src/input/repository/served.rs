@@ -9,18 +9,19 @@ use postern_translate::manifest::{self, Placed, Treatment, object_name};
 use super::tree::Tree;
 use super::{Purpose, Reading, Texts, apply_options, location};
 use crate::input::options::Options;
-use crate::input::source::Kind;
+use crate::input::source::ArgumentKind;
 
 impl Texts {
     /// Returns the texts as they are written. Below folders, those that are no manifests and the templates of charts are skipped.
     pub fn as_served(&self, options: &Options) -> Vec<Placed> {
-        let tree =
-            Tree::new(self.texts.iter().filter(|(_, kind)| *kind == Kind::Folder).map(|(source, _)| source));
+        let tree = Tree::new(
+            self.texts.iter().filter(|(_, kind)| *kind == ArgumentKind::Folder).map(|(source, _)| source),
+        );
         let (mut placed, mut charts) =
             (self.as_written(Purpose::Serving, options), BTreeMap::<PathBuf, Vec<&mut Placed>>::new());
         for (text, (_, kind)) in placed.iter_mut().zip(&self.texts) {
             text.placement.reads_ingresses = options.ingresses.ingress;
-            if *kind == Kind::Folder {
+            if *kind == ArgumentKind::Folder {
                 text.placement.treatment = Treatment::Found;
                 if let Some(chart) = tree.chart_of(&location(Path::new(&text.source.name))) {
                     charts.entry(chart.into()).or_default().push(text);
@@ -56,8 +57,8 @@ impl Reading {
         let mut served = manifest::load(&texts.as_served(options));
         apply_options(&mut served, options);
         let mut all = self.loaded.origins.iter().chain(&served.origins);
-        let differing =
-            all.find(|((kind, key), _)| self.loaded.objects.get(kind, key) != served.objects.get(kind, key));
+        let differing = all
+            .find(|((kind, key), _)| self.loaded.objects.get(*kind, key) != served.objects.get(*kind, key));
         if let Some(((kind, key), origin)) = differing {
             let fact = format!(
                 "`serve -f` applies no kustomizations, and would read {kind} {} at {origin} differently",

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Source};
 use serde_json::Value;
 
@@ -109,7 +110,8 @@ fn every_protecting_field_has_a_sample() {
     let mut missing = Vec::new();
     for (kind, top) in PROTECTING {
         let specs = objects.iter().filter(|object| object["kind"] == *kind).map(|object| &object["spec"]);
-        let (schema, mut is_known) = (manifest::openapi(kind).expect("a schema"), false);
+        let (schema, mut is_known) =
+            (manifest::openapi(Kind::find(kind).expect("a known kind")).expect("a schema"), false);
         let mut open = vec![("spec".to_owned(), &schema, Vec::from_iter(specs))];
         while let Some((path, schema, values)) = open.pop() {
             is_known |= path == *top;

@@ -15,6 +15,7 @@ use postern_common::lock;
 use postern_config::ObjectKey;
 use postern_dataplane::{Applied, Challenges};
 use postern_translate::Translation;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Observed, Snapshot};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -88,7 +89,7 @@ impl Acme {
         (self.demands, self.expected) = (Vec::new(), None);
         let mut missing = missing_secrets(snapshot, usize::MAX);
         // The user has a certificate of their own in mind, and an order would publish the hosts.
-        missing.retain(|secret, _| !snapshot.objects.invalid.contains_key(&("Secret", secret.clone())));
+        missing.retain(|secret, _| !snapshot.objects.invalid.contains_key(&(Kind::Secret, secret.clone())));
         if missing.is_empty() {
             return Vec::new();
         }

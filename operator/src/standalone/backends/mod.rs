@@ -8,7 +8,7 @@ use k8s_openapi::api::core::v1::Service;
 use postern_config::{BackendKind, ObjectKey, destination};
 pub use postern_explain::describe::destination::SERVE_AT;
 use postern_explain::describe::destination::{serve_at, served_port};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 
 use self::names::Names;
 use super::endpoints::{BackendOverride, ServiceEndpoints};
@@ -81,7 +81,7 @@ fn remove_forbidden(host: &str, addresses: &mut Vec<SocketAddr>) -> Option<Notic
 
 fn unused(ServiceEndpoints { kind, service, port, .. }: &ServiceEndpoints, objects: &ObjectSet) -> Notice {
     let port = port.map(|port| format!(":{port}")).unwrap_or_default();
-    let why = match objects.invalid.get(&(kind.as_str(), service.clone())) {
+    let why = match objects.invalid.get(&(Kind::from(*kind), service.clone())) {
         Some(invalid) => format!("the {kind} is invalid: {invalid}"),
         None => format!("no such {kind} or port in the files"),
     };

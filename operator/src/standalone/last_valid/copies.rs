@@ -42,9 +42,9 @@ pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
         if is_guard(copy) {
             let why = format!("it has different definitions at {replaced} and {kept}: rename or delete one");
             for (object, origin, index) in
-                [(loaded.objects.get(kind, key), kept, None), (lost.clone(), replaced, Some(index))]
+                [(loaded.objects.get(*kind, key), kept, None), (lost.clone(), replaced, Some(index))]
             {
-                let Some(object) = object.and_then(|it| unread::ambiguous(kind, &it, &why, index)) else {
+                let Some(object) = object.and_then(|it| unread::ambiguous(&it, &why, index)) else {
                     continue;
                 };
                 set(&mut loaded, &(*kind, object.key()), Some(Version { origin: origin.clone(), object }));

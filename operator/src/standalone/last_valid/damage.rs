@@ -29,7 +29,7 @@ pub(super) fn find(last: &LastValid, candidate: &Candidate) -> Errors {
     }
     for Rejection { place, name, effect, .. } in &loaded.rejections {
         let subject = name.as_ref().map_or_else(|| "a document".into(), label);
-        let name = name.clone().unwrap_or_else(|| file(&place.source));
+        let name = name.clone().map_or_else(|| file(&place.source), Into::into);
         if *effect == Effect::UnknownScope {
             let hint =
                 "fix the error, or move the file away. With --state, a restart serves the last good input";

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use postern_config::ObjectKey;
+use postern_translate::kinds::ObjectRef;
 use postern_translate::manifest::object_name;
 use serde::{Deserialize, Serialize};
 
-use super::Name;
 use crate::output::failure::Message;
 
 /// A file or an object with an error for which a reload waits.
@@ -29,6 +29,30 @@ impl Held {
     }
 }
 
+/// What has errors.
+#[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
+pub(super) enum Subject {
+    /// A file by its path, where errors hide the name of an object.
+    File(String),
+    Object(ObjectRef),
+}
+
+impl Subject {
+    /// Returns the kind and the name by which it is shown and saved.
+    pub(super) fn parts(&self) -> (&'static str, ObjectKey) {
+        match self {
+            Self::File(path) => (Held::FILE, ObjectKey::new("", path)),
+            Self::Object((kind, key)) => (kind.as_str(), key.clone()),
+        }
+    }
+}
+
+impl From<ObjectRef> for Subject {
+    fn from(name: ObjectRef) -> Self {
+        Self::Object(name)
+    }
+}
+
 /// What is wrong. Each cause is counted by itself, so that an error which is fixed makes no room for a worse one.
 #[derive(Clone, Copy, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub(super) enum Cause {
@@ -43,24 +67,24 @@ pub(super) enum Cause {
 }
 
 /// The number of errors that each object or file has.
-pub(super) type Known = BTreeMap<(Name, Cause), usize>;
+pub(super) type Known = BTreeMap<(Subject, Cause), usize>;
 
 /// The errors of an input.
 #[derive(Default)]
 pub(super) struct Errors {
     /// The number of errors, and a sentence about the first.
-    all: BTreeMap<(Name, Cause), (usize, String)>,
+    all: BTreeMap<(Subject, Cause), (usize, String)>,
     /// The sentence and the hint of the first error that also prevents a start.
     fatal: Option<(String, &'static str)>,
 }
 
 impl Errors {
-    pub(super) fn add(&mut self, name: Name, cause: Cause, count: usize, sentence: String) {
-        self.all.entry((name, cause)).or_insert((0, sentence)).0 += count;
+    pub(super) fn add(&mut self, name: impl Into<Subject>, cause: Cause, count: usize, sentence: String) {
+        self.all.entry((name.into(), cause)).or_insert((0, sentence)).0 += count;
     }
 
     /// Adds an error with which the input is not served at all.
-    pub(super) fn add_fatal(&mut self, name: Name, sentence: String, hint: &'static str) {
+    pub(super) fn add_fatal(&mut self, name: impl Into<Subject>, sentence: String, hint: &'static str) {
         self.fatal.get_or_insert_with(|| (sentence.clone(), hint));
         self.add(name, Cause::Unsafe, 1, sentence);
     }
@@ -99,25 +123,24 @@ impl Errors {
         let worse =
             self.all.iter().filter(|(place, (count, _))| known.get(place).is_none_or(|it| count > it));
         worse
-            .map(|(((kind, key), _), (_, message))| Held {
-                kind,
-                name: object_name(key),
-                message: message.clone(),
+            .map(|((subject, _), (_, message))| {
+                let (kind, key) = subject.parts();
+                Held { kind, name: object_name(&key), message: message.clone() }
             })
             .collect()
     }
 }
 
 /// Returns the name under which the errors of a file are counted.
-pub(super) fn file(path: &str) -> Name {
-    (Held::FILE, ObjectKey::new("", path))
+pub(super) fn file(path: &str) -> Subject {
+    Subject::File(path.into())
 }
 
 /// Returns a name as messages have it.
-pub(super) fn label((kind, key): &Name) -> String {
+pub(super) fn label((kind, key): &ObjectRef) -> String {
     format!("{kind} {}", object_name(key))
 }
 
-pub(super) fn is_unreadable(known: &Known, name: &Name) -> bool {
-    known.contains_key(&(name.clone(), Cause::Unreadable))
+pub(super) fn is_unreadable(known: &Known, name: &ObjectRef) -> bool {
+    known.contains_key(&(name.clone().into(), Cause::Unreadable))
 }

@@ -11,8 +11,7 @@ mod urgent;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, ForeignObjects};
+use postern_translate::kinds::{AnyObject, ForeignObjects, ObjectRef};
 use postern_translate::manifest::{self, Duplicate, Loaded, Origin, Placed};
 use postern_translate::unread::Effect;
 
@@ -23,8 +22,6 @@ use super::texts::Outdated;
 use crate::input::options::Options;
 use crate::output::failure::{Failure, Message};
 use crate::output::notice::Notice;
-
-type Name = (&'static str, ObjectKey);
 
 /// The files as they are now.
 pub struct Candidate {
@@ -59,7 +56,7 @@ pub struct LastValid {
     texts: Vec<Placed>,
     copies: Vec<Duplicate>,
     /// The objects that are served in another version than the texts have, or not at all. After a restart, that is all of them.
-    overrides: BTreeMap<Name, Option<Version>>,
+    overrides: BTreeMap<ObjectRef, Option<Version>>,
     /// The policies of other implementations.
     foreign: ForeignObjects,
     /// The files that objects come from.
@@ -67,10 +64,10 @@ pub struct LastValid {
     /// The errors of this input, which block no reload.
     known: Known,
     /// Its guards with their missing targets.
-    missing_targets: BTreeSet<(Name, Name)>,
+    missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
     /// Those that went missing while this process ran, with the plans from before. A rename can take several saves, of which only
     /// the last serves the requests again.
-    losses: Vec<(BTreeSet<(Name, Name)>, targets::Plans)>,
+    losses: Vec<(BTreeSet<(ObjectRef, ObjectRef)>, targets::Plans)>,
     /// Whether it has objects that refuse requests because of an error. Those cannot be saved.
     has_stand_ins: bool,
     /// The files for which the last reload has waited.
@@ -193,11 +190,11 @@ fn files_with_objects(loaded: &Loaded) -> BTreeSet<&String> {
     loaded.origins.values().map(|origin| &origin.source).collect()
 }
 
-fn get(loaded: &Loaded, name: &Name) -> Option<Version> {
+fn get(loaded: &Loaded, name: &ObjectRef) -> Option<Version> {
     Some(Version { origin: loaded.origins.get(name)?.clone(), object: loaded.objects.get(name.0, &name.1)? })
 }
 
-fn set(loaded: &mut Loaded, name: &Name, version: Option<Version>) {
+fn set(loaded: &mut Loaded, name: &ObjectRef, version: Option<Version>) {
     loaded.origins.set(name, version.as_ref().map(|it| it.origin.clone()));
     match version {
         Some(version) => _ = loaded.objects.insert(version.object),

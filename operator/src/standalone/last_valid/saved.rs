@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, Foreign, KindInfo};
+use postern_translate::kinds::{AnyObject, Foreign, Kind};
 use postern_translate::manifest::{Loaded, Origin};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::errors::{Cause, Known, file};
+use super::errors::{Cause, Known, Subject, file};
 use super::{Held, LastValid, Version, targets};
 use crate::standalone::state::{StateError, StateFolder};
 
@@ -70,20 +70,19 @@ impl TryFrom<UnparsedObject> for SavedObject {
     type Error = &'static str;
 
     fn try_from(UnparsedObject { file, line, kind, object }: UnparsedObject) -> Result<Self, Self::Error> {
-        let parsed =
-            KindInfo::find(&kind).and_then(|info| AnyObject::parse(info.group, info.kind, &object)?.ok());
+        let parsed = Kind::find(&kind).and_then(|kind| AnyObject::parse(kind, &object).ok());
         Ok(Self { file, line, kind, object: parsed.ok_or("not an object of its kind")? })
     }
 }
 
 impl Faulty {
-    fn into_entry(self) -> Option<((super::Name, Cause), usize)> {
-        let kind = if self.kind == Held::FILE { Held::FILE } else { KindInfo::find(&self.kind)?.kind };
+    fn into_entry(self) -> Option<((Subject, Cause), usize)> {
+        let subject = match &*self.kind {
+            Held::FILE => Subject::File(self.name),
+            kind => Subject::Object((Kind::find(kind)?, ObjectKey::new(self.namespace, self.name))),
+        };
         let implied = if self.errors == usize::from(u16::MAX) { Cause::Unreadable } else { Cause::Value };
-        Some((
-            ((kind, ObjectKey::new(self.namespace, self.name)), self.cause.unwrap_or(implied)),
-            self.errors,
-        ))
+        Some(((subject, self.cause.unwrap_or(implied)), self.errors))
     }
 }
 
@@ -110,11 +109,8 @@ impl LastValid {
 
     fn restore(Saved { objects, foreign, faulty, garbled, held_files }: Saved) -> Self {
         let sources = objects.iter().map(|it| it.file.clone()).collect();
-        let overrides = objects.into_iter().filter_map(|SavedObject { file, line, kind, object }| {
-            Some((
-                (KindInfo::find(&kind)?.kind, object.key()),
-                Some(Version { origin: Origin { source: file, line }, object }),
-            ))
+        let overrides = objects.into_iter().map(|SavedObject { file, line, object, .. }| {
+            ((object.kind(), object.key()), Some(Version { origin: Origin { source: file, line }, object }))
         });
         let mut known =
             Known::from_iter(garbled.iter().map(|it| ((file(it), Cause::Unreadable), usize::MAX)));
@@ -153,17 +149,15 @@ impl LastValid {
 
     fn record(&self, loaded: &Loaded) -> Saved {
         let objects = loaded.origins.iter().filter_map(|((kind, key), origin)| {
-            let object = loaded.objects.get(kind, key)?;
+            let object = loaded.objects.get(*kind, key)?;
             Some(SavedObject { file: origin.source.clone(), line: origin.line, kind: (*kind).into(), object })
         });
-        let faulty = self.known.iter().map(|(((kind, key), cause), errors)| Faulty {
-            kind: (*kind).into(),
-            namespace: key.namespace.clone(),
-            name: key.name.clone(),
-            errors: *errors,
-            cause: Some(*cause),
+        let faulty = self.known.iter().map(|((subject, cause), errors)| {
+            let (kind, key) = subject.parts();
+            let (namespace, name) = (key.namespace.clone(), key.name.clone());
+            Faulty { kind: kind.into(), namespace, name, errors: *errors, cause: Some(*cause) }
         });
-        let garbled = self.known.keys().filter(|((kind, _), _)| *kind == Held::FILE);
+        let garbled = faulty.clone().filter(|it| it.kind == Held::FILE).map(|it| it.name).collect();
         let foreign = loaded.objects.foreign.values().map(|policy| SavedForeign {
             group: policy.group.clone(),
             kind: policy.kind.clone(),
@@ -175,7 +169,7 @@ impl LastValid {
             objects: objects.collect(),
             foreign: foreign.collect(),
             faulty: faulty.collect(),
-            garbled: garbled.map(|((_, key), _)| key.name.clone()).collect(),
+            garbled,
             held_files: self.held_files.clone(),
         }
     }
@@ -184,7 +178,7 @@ impl LastValid {
 #[cfg(test)]
 mod tests {
     use postern_support::folder::Folder;
-    use postern_translate::kinds::KINDS;
+    use postern_translate::kinds::Kind;
     use postern_translate::manifest::{self, Placed, Placement, Source};
 
     use super::*;
@@ -193,7 +187,7 @@ mod tests {
     fn objects_of_all_kinds_are_read_as_they_were_saved() {
         let folder = Folder::with("saved-input", &[]);
         let state = StateFolder::open(&folder.0.join("state")).expect("a new folder");
-        let mut unseen = BTreeSet::from_iter(KINDS.iter().map(|info| info.kind));
+        let mut unseen = BTreeSet::from_iter(Kind::all());
         for file in std::fs::read_dir("translate/tests/golden").expect("a folder").flatten() {
             let name = file.path().display().to_string();
             if !name.ends_with(".in.yaml") {
@@ -206,7 +200,7 @@ mod tests {
             let read = LastValid::read(&state).expect("readable").load(&Loaded::default());
             let is_valid = |origin: &Origin| loaded.rejections.iter().all(|it| it.place != *origin);
             for ((kind, key), origin) in loaded.origins.iter().filter(|(_, origin)| is_valid(origin)) {
-                assert_eq!(read.objects.get(kind, key), loaded.objects.get(kind, key), "{origin}");
+                assert_eq!(read.objects.get(*kind, key), loaded.objects.get(*kind, key), "{origin}");
                 unseen.remove(kind);
             }
         }

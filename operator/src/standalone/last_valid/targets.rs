@@ -6,16 +6,15 @@ use postern_config::{ObjectKey, SharedMap};
 use postern_explain::describe::shields;
 use postern_translate::Plan;
 use postern_translate::api::TargetSelector;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Protection, Reference};
 
-use super::Name;
 use super::errors::{Cause, Errors, label};
 
 pub(super) type Plans = SharedMap<ObjectKey, Plan>;
 
 /// Returns each guard that is enforced, with each target that it names.
-fn references(objects: &ObjectSet) -> impl Iterator<Item = (Name, Reference)> {
+fn references(objects: &ObjectSet) -> impl Iterator<Item = (ObjectRef, Reference)> {
     let all = objects.descendants().map(|it| (it, objects.relations(it.kind, it.key)));
     let enforced = all.filter(|(_, relations)| relations.protection == Some(Protection::Guard));
     enforced.flat_map(|(guard, relations)| {
@@ -35,7 +34,7 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
                 .is_some_and(|it| it.fault.is_some() && !it.audits)
         };
         if policy.spec.target_selectors.iter().any(selects_all) && plans.values().any(refuses) {
-            let guard = ("AccessPolicy", key.clone());
+            let guard = (Kind::AccessPolicy, key.clone());
             let sentence = format!(
                 "{} has no check and a selector without labels, so it would close its namespace",
                 label(&guard)
@@ -44,7 +43,8 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
         }
     }
     for (guard, Reference { kind, key, need }) in references(objects) {
-        let gateway = objects.gateways.get(&key).filter(|_| kind == "Gateway" && plans.contains_key(&key));
+        let gateway =
+            objects.gateways.get(&key).filter(|_| kind == Kind::Gateway && plans.contains_key(&key));
         let (Some(gateway), Need::Section(section)) = (gateway, need) else { continue };
         if gateway.spec.listeners.iter().all(|listener| listener.name != section) {
             let sentence = format!(
@@ -57,13 +57,13 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
 }
 
 /// Returns each guard with each of its targets that does not exist.
-pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(Name, Name)> {
+pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(ObjectRef, ObjectRef)> {
     let all = references(objects).map(|(guard, target)| (guard, (target.kind, target.key)));
-    all.filter(|(_, (kind, key))| objects.get(kind, key).is_none()).collect()
+    all.filter(|(_, (kind, key))| objects.get(*kind, key).is_none()).collect()
 }
 
 /// Returns an error for each guard with a `missing` target, if requests that it protects `before` are `now` served without it.
-pub(super) fn lost(missing: &BTreeSet<(Name, Name)>, before: &Plans, now: &Plans) -> Errors {
+pub(super) fn lost(missing: &BTreeSet<(ObjectRef, ObjectRef)>, before: &Plans, now: &Plans) -> Errors {
     let mut errors = Errors::default();
     for (gateway, old) in before {
         // A Gateway that is gone may have been renamed.
@@ -71,7 +71,7 @@ pub(super) fn lost(missing: &BTreeSet<(Name, Name)>, before: &Plans, now: &Plans
             |other: &ObjectKey| other == gateway || !now.contains_key(gateway) && !before.contains_key(other);
         for (_, new) in now.iter().filter(|(other, _)| is_successor(other)) {
             let is_lifted = shields::lifted_guards(&old.config, &new.config);
-            for (guard, target) in missing.iter().filter(|((kind, key), _)| is_lifted(kind, key)) {
+            for (guard, target) in missing.iter().filter(|((kind, key), _)| is_lifted(*kind, key)) {
                 let sentence = format!(
                     "{} has lost its target {}, and its requests would be served without it: correct the target, or remove it",
                     label(guard),

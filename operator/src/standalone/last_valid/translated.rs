@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{ObjectKey, RouteName, RuleAction, SharedMap};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::{Plan, Translation};
 
 use super::errors::{Cause, Errors, label};
-use super::{Name, targets};
+use super::targets;
 use crate::input::ingresses::exposure;
 use crate::standalone::backends;
 use crate::status::conditions::is_unhealthy;
@@ -34,7 +34,7 @@ const CONFLICTS: [&str; 2] = ["HostnameConflict", "ProtocolConflict"];
 pub struct Findings {
     pub(super) errors: Errors,
     /// Each guard with each of its targets that does not exist.
-    pub(super) missing_targets: BTreeSet<(Name, Name)>,
+    pub(super) missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
     pub(super) plans: SharedMap<ObjectKey, Plan>,
 }
 
@@ -50,7 +50,7 @@ impl Findings {
         }
         if let Some((ingress, sentence)) = exposure::find(objects, &plans) {
             let hint = "correct the `controller` and `parameters` of that class";
-            errors.add_fatal(("Ingress", ingress), sentence, hint);
+            errors.add_fatal((Kind::Ingress, ingress), sentence, hint);
         }
         targets::add_widened(objects, &plans, &mut errors);
         Self { errors, missing_targets: targets::missing(objects), plans }
@@ -63,8 +63,11 @@ impl Findings {
 }
 
 /// Returns a message for each listener, parent and annotation with an error.
-fn refusals(objects: &ObjectSet, Translation { statuses, .. }: &Translation) -> BTreeMap<Name, Vec<String>> {
-    let mut all = BTreeMap::<Name, Vec<String>>::new();
+fn refusals(
+    objects: &ObjectSet,
+    Translation { statuses, .. }: &Translation,
+) -> BTreeMap<ObjectRef, Vec<String>> {
+    let mut all = BTreeMap::<ObjectRef, Vec<String>>::new();
     for of in statuses.conditions() {
         // `Programmed` is `Invalid` as a result of any other problem.
         if let Some(error) = of.conditions.iter().find(|it| {
@@ -76,25 +79,25 @@ fn refusals(objects: &ObjectSet, Translation { statuses, .. }: &Translation) -> 
         }
     }
     for (key, outcome) in &statuses.ingresses {
-        for error in outcome.warnings.iter().filter(|it| is_error("Ingress", &it.reason, &it.message)) {
-            all.entry(("Ingress", key.clone())).or_default().push(error.message.clone());
+        for error in outcome.warnings.iter().filter(|it| is_error(Kind::Ingress, &it.reason, &it.message)) {
+            all.entry((Kind::Ingress, key.clone())).or_default().push(error.message.clone());
         }
     }
     for (key, service) in &objects.services {
         if let Some(Err(why)) = backends::served_at(service) {
-            all.entry(("Service", key.clone())).or_default().push(why);
+            all.entry((Kind::Service, key.clone())).or_default().push(why);
         }
     }
     all
 }
 
-fn is_error(kind: &str, reason: &str, message: &str) -> bool {
+fn is_error(kind: Kind, reason: &str, message: &str) -> bool {
     let is_valid = reason != "InvalidParameters" && VALID.iter().any(|part| message.contains(part));
-    REASONS.contains(&reason) && !is_valid || kind == "Gateway" && CONFLICTS.contains(&reason)
+    REASONS.contains(&reason) && !is_valid || kind == Kind::Gateway && CONFLICTS.contains(&reason)
 }
 
-fn failing_rules(plans: &SharedMap<ObjectKey, Plan>, (kind, key): &Name) -> usize {
-    let Ok(kind) = kind.parse() else { return 0 };
+fn failing_rules(plans: &SharedMap<ObjectKey, Plan>, (kind, key): &ObjectRef) -> usize {
+    let Some(kind) = kind.as_route() else { return 0 };
     let route = plans.values().find_map(|plan| plan.config.routes.get(&RouteName { key: key.clone(), kind }));
     route.iter().flat_map(|it| &it.rules).filter(|rule| matches!(rule.action, RuleAction::Fail(_))).count()
 }

@@ -7,15 +7,15 @@ use std::sync::Arc;
 use k8s_openapi::api::core::v1::{ConfigMap, Service};
 use postern_config::{BackendKind, ObjectKey};
 use postern_translate::REVOCATION_ENTRY;
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::manifest::{Duplicate, Loaded};
 use postern_translate::relations::services_of;
 
-use super::{Held, Name, Version, get};
+use super::{Held, Version, get};
 use crate::input::kustomize;
 use crate::standalone::backends::{SERVE_AT, served_at};
 
-const KINDS: [&str; 4] = ["ConfigMap", "EndpointSlice", "Secret", "Service"];
+const KINDS: [Kind; 4] = [Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Kind::Service];
 
 /// Returns the new versions of the `served` Secrets, revocation lists and endpoints. `None` removes an object.
 ///
@@ -26,7 +26,7 @@ pub(super) fn changes(
     copies: &[Duplicate],
     unread_files: &[Held],
     broken_files: &BTreeSet<String>,
-) -> Vec<(Name, Option<Version>)> {
+) -> Vec<(ObjectRef, Option<Version>)> {
     if now.is_too_large {
         return Vec::new();
     }
@@ -38,7 +38,7 @@ pub(super) fn changes(
     let may_be_hidden = |version: &Version| {
         cut_files.contains(&version.origin.source) || broken_files.iter().any(|path| is_from(version, path))
     };
-    let change = |name: &Name| {
+    let change = |name: &ObjectRef| {
         let (old, new) = (get(served, name), get(now, name));
         if old == new
             || doubtful.contains(name)
@@ -50,8 +50,8 @@ pub(super) fn changes(
         let is_settled =
             |version: &Version| has_same_backends(&version.object, &served.objects, &now.objects);
         let version = match (old.as_ref().map(|it| &it.object), new.as_ref().map(|it| &it.object)) {
-            _ if name.0 == "Secret" => new,
-            _ if name.0 == "EndpointSlice" && old.iter().chain(&new).all(is_settled) => new,
+            _ if name.0 == Kind::Secret => new,
+            _ if name.0 == Kind::EndpointSlice && old.iter().chain(&new).all(is_settled) => new,
             (_, Some(AnyObject::ConfigMap(map))) if has_revocation_list(map) => new,
             (Some(AnyObject::Service(before)), Some(AnyObject::Service(after))) => {
                 let object = AnyObject::Service(Arc::new(with_addresses_of(after, before)?));
@@ -85,7 +85,7 @@ fn has_same_backends(slice: &AnyObject, served: &ObjectSet, now: &ObjectSet) -> 
         let key = ObjectKey::new(namespace, name);
         match (kind, [served, now].map(|it| it.services.get(&key))) {
             (BackendKind::Service, [Some(before), Some(after)]) => has_same_ports(before, after),
-            _ => served.get(kind.as_str(), &key) == now.get(kind.as_str(), &key),
+            _ => served.get(kind.into(), &key) == now.get(kind.into(), &key),
         }
     })
 }

@@ -24,7 +24,7 @@ use super::texts::{Chosen, LastTexts, fallback_message};
 use super::watch::{Demand, FileWatcher, QUIET_TIME, SETTLING_TIME, Trigger};
 use crate::input::options::Options;
 use crate::input::repository::{Purpose, Reading, Texts};
-use crate::input::source::{self, Argument, Files, InputFile, Kind};
+use crate::input::source::{self, Argument, ArgumentKind, Files, InputFile};
 use crate::input::text::ENCRYPTED;
 use crate::input::{self, kustomize, test_files};
 use crate::output;
@@ -325,8 +325,11 @@ impl Sources {
         let has_changed =
             self.builds.iter_mut().fold(false, |any, (folder, it)| it.look(folder, is_forced) | any);
         let read = |path: &Path| source::read(path, options).and_then(|files| test_files::skip(path, files));
-        let followed =
-            self.arguments.iter_mut().enumerate().filter(|(_, it)| !it.is_stream && it.kind != Kind::Built);
+        let followed = self
+            .arguments
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, it)| !it.is_stream && it.kind != ArgumentKind::Built);
         followed.fold(has_changed, |any, (index, argument)| {
             let files = read(&argument.path).map_err(|why| fallback_message(&why, true));
             update(argument, self.missing.entry(index).or_default(), files.map(Some)) | any
@@ -334,7 +337,7 @@ impl Sources {
     }
 
     fn build(&mut self, is_open: impl Fn(&Path) -> bool) -> bool {
-        let built = self.arguments.iter_mut().enumerate().filter(|(_, it)| it.kind == Kind::Built);
+        let built = self.arguments.iter_mut().enumerate().filter(|(_, it)| it.kind == ArgumentKind::Built);
         built.fold(false, |any, (index, argument)| {
             let output =
                 self.builds.get_mut(&argument.path).map_or(Ok(None), |it| it.renew(&argument.path, &is_open));

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use postern_dataplane_support::grammar::Generator;
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest;
 use serde_json::Value;
 
@@ -22,11 +22,14 @@ fn every_field_of_our_kinds_is_generated_or_has_a_reason() {
     let reasons = GRAMMAR["notGenerated"].as_object().expect("a map");
     let excused = Vec::from_iter(reasons.values().flat_map(items).filter_map(Value::as_str));
     let mut missing = Vec::new();
-    for kind in KINDS.iter().filter(|info| info.group == "postern.dev").map(|info| info.kind) {
+    for kind in Kind::all().filter(|kind| kind.group() == "postern.dev") {
         let schema = manifest::openapi(kind).expect("a schema");
         let objects = sets.iter().flat_map(items).filter(|object| object["kind"] == kind);
-        let mut open =
-            vec![(kind.to_owned(), &schema, Vec::from_iter(objects.filter_map(|object| object.get("spec"))))];
+        let mut open = vec![(
+            kind.to_string(),
+            &schema,
+            Vec::from_iter(objects.filter_map(|object| object.get("spec"))),
+        )];
         while let Some((path, schema, values)) = open.pop() {
             if values.is_empty() {
                 missing.extend(excused.iter().all(|end| !path.ends_with(end)).then_some(path));

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest;
 use serde_json::Value;
 
@@ -17,8 +17,8 @@ const CONVERTER: &str = "convert/src/ingress_nginx";
 /// The fields without further fields below them, each with the values that its schema lists.
 pub static FIELDS: LazyLock<BTreeMap<String, Vec<Value>>> = LazyLock::new(|| {
     let mut all = BTreeMap::new();
-    for kind in KINDS.iter().map(|info| info.kind) {
-        let (schema, further) = (manifest::openapi(kind), RULES.further_fields.get(kind));
+    for kind in Kind::all() {
+        let (schema, further) = (manifest::openapi(kind), RULES.further_fields.get(kind.as_str()));
         assert!(schema.is_some() || further.is_some(), "list the fields of {kind} in rules.yaml");
         all.extend(further.into_iter().flatten().map(|path| (format!("{kind}.{path}"), Vec::new())));
         if let Some(schema) = schema {

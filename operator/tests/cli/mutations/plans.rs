@@ -48,11 +48,11 @@ impl Original {
         let new =
             Some(load(new.map(slice::from_ref).unwrap_or_default())).filter(|it| it.errors.is_empty())?;
         let mut snapshot = self.snapshot.clone();
-        for (info, key) in load(slice::from_ref(old)).objects.names() {
-            snapshot.objects.remove(info.kind, &key);
+        for (kind, key) in load(slice::from_ref(old)).objects.names() {
+            snapshot.objects.remove(kind, &key);
         }
-        for (info, key) in new.objects.names() {
-            snapshot.objects.copy_from(&new.objects, info.kind, &key);
+        for (kind, key) in new.objects.names() {
+            snapshot.objects.copy_from(&new.objects, kind, &key);
         }
         Some(translate(&mut self.translator, snapshot))
     }

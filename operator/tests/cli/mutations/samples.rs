@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::sync::LazyLock;
 
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest;
 use postern_translate_support::pairs;
 use serde::Deserialize;
@@ -191,8 +191,8 @@ fn services(ingress: &Value) -> Vec<Value> {
 /// Completes an object that has only a `name` instead of its version and its metadata.
 fn expand(short: &Value) -> Value {
     let mut object = short.clone();
-    let info = object["kind"].as_str().and_then(KindInfo::find).expect("a kind that is read");
-    object["apiVersion"] = format!("{}/{}", info.group, info.versions[0]).trim_start_matches('/').into();
+    let kind = object["kind"].as_str().and_then(Kind::find).expect("a kind that is read");
+    object["apiVersion"] = format!("{}/{}", kind.group(), kind.versions()[0]).trim_start_matches('/').into();
     if let Some(Value::String(name)) = object.as_object_mut().and_then(|fields| fields.remove("name")) {
         let (namespace, name) = name.split_once('/').unwrap_or(("shop", &name));
         object["metadata"]["namespace"] = namespace.into();
@@ -210,7 +210,7 @@ fn documents(path: &str) -> Vec<Value> {
         .replace("@certificate\"", "@certificate shop.test\"")
         .replace("@key\"", "@key shop.test\"");
     let mut objects: Vec<Value> = serde_saphyr::from_multiple(&text).expect(path);
-    objects.retain(|object| object["kind"].as_str().and_then(KindInfo::find).is_some());
+    objects.retain(|object| object["kind"].as_str().and_then(Kind::find).is_some());
     objects.iter_mut().for_each(pairs::fill);
     objects.retain(|object| manifest::validate(object).is_empty());
     objects

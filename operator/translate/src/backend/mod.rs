@@ -10,7 +10,7 @@ pub(crate) mod zones;
 
 use k8s_openapi::api::core::v1::ServicePort;
 use postern_api::types::{
-    BackendPolicy, BackendTlsPolicy, Kind, ObjectReference, XBackend, XBackendProtocol, XBackendSpec,
+    BackendPolicy, BackendTlsPolicy, ObjectReference, XBackend, XBackendProtocol, XBackendSpec,
 };
 use postern_config::{AppProtocol, BackendKey, BackendKind, ObjectKey, ProxyProtocol, Transport};
 
@@ -19,6 +19,7 @@ use crate::filters::own::backend::FilterTls;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::{Target, TargetEntry};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::releases;
 
@@ -97,7 +98,7 @@ pub(crate) fn resolve_layer4(
 }
 
 fn is_x_backend(reference: &ObjectReference) -> bool {
-    (reference.group.as_str(), reference.kind.as_str()) == (XBackendSpec::GROUP, XBackendSpec::KIND)
+    Kind::XBackend.is_named(&reference.group, &reference.kind)
 }
 
 /// Follows a reference to an XBackend. Whether the XBackend can be honored is in its own status.

@@ -4,12 +4,13 @@ use std::borrow::Cow;
 use std::net::{IpAddr, SocketAddr};
 
 use k8s_openapi::api::core::v1::ServicePort;
-use postern_api::types::{Kind, ObjectReference, Service, ServiceImport, ServiceImportSpec};
+use postern_api::types::{ObjectReference, Service, ServiceImport};
 use postern_config::{BackendKey, BackendKind, IpFamily, ObjectKey, Port, Transport};
 
 use super::aliases;
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SERVICE, SERVICE_IMPORT};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
@@ -98,8 +99,8 @@ pub(super) fn resolve<'a>(
     transport: Transport,
 ) -> Result<(BackendKey, Cow<'a, ServicePort>), Refusal> {
     let ObjectReference { group, kind, name, .. } = reference;
-    let kinds = [(BackendKind::Service, SERVICE), (BackendKind::ServiceImport, SERVICE_IMPORT)];
-    let Some((kind, target)) = kinds.into_iter().find(|(_, it)| it.group == group && it.kind == kind) else {
+    let kinds = [BackendKind::Service, BackendKind::ServiceImport].map(|it| (it, Kind::from(it)));
+    let Some((kind, target)) = kinds.into_iter().find(|(_, it)| it.is_named(group, kind)) else {
         return Err(Reason::InvalidKind.because(format!(
             "the backend `{name}` has the kind `{kind}` and the group `{group}`: only core Services, ServiceImports and XBackends are supported"
         )));
@@ -150,7 +151,7 @@ fn find_port<'a>(
 }
 
 fn missing(inputs: &Inputs<'_>, kind: BackendKind, key: &ObjectKey) -> Refusal {
-    let why = match (kind, inputs.absent_kinds.get(ServiceImportSpec::KIND)) {
+    let why = match (kind, inputs.absent_kinds.get(&Kind::ServiceImport)) {
         (BackendKind::ServiceImport, Some(Absence::NotInstalled)) => {
             return Reason::InvalidKind.because(format!(
                 "the backend `{key}` is a ServiceImport, but the ServiceImport CRD is not installed: install an \

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use postern_api::kinds;
 use postern_api::types::{
-    Kind, Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
+    Service, XBackend, XBackendProtocol, XBackendSpec, XBackendTls, XBackendTlsMode, XBackendType,
 };
 use postern_config::destination::{address_of_name, is_allowed, pod_of_name};
 use postern_config::{
@@ -16,6 +16,7 @@ use super::endpoints::{self, NamedPod, Reach};
 use super::session_persistence;
 use crate::inputs::grants::Referrer;
 use crate::inputs::{Inputs, Memo};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, unsupported};
 use crate::stage::{Context, OfObject};
 use crate::tls::authorities::{Authorities, Found};
@@ -77,14 +78,14 @@ impl OfObject for Destination {
     /// Resolves what an XBackend asks for.
     fn translate(Context { inputs, .. }: &Context<'_>, key: &ObjectKey, object: &Arc<XBackend>) -> Self {
         let spec = &object.spec;
-        let from = Referrer { kind: XBackendSpec::KIND, namespace: &key.namespace };
+        let from = Referrer { kind: Kind::XBackend, namespace: &key.namespace };
         let mut destination = Self::default();
         let pod = spec.external_hostname.as_ref().and_then(|host| pod_of_name(&host.hostname));
         let backend = check(spec).and_then(|()| {
             let mut backend = Backend::default();
             if spec.kind == XBackendType::EndpointSelector {
                 destination.pod_selector = Some(pod_selector(inputs, object)?);
-                let name = format!("{}/{key}", XBackendSpec::KIND);
+                let name = format!("{}/{key}", Kind::XBackend);
                 let wanted = spec.session_persistence.as_ref();
                 backend.session_persistence =
                     wanted.map(|wanted| session_persistence::translate(wanted, &name)).transpose()?;

@@ -13,8 +13,8 @@ pub(crate) use header_modifier::is_framing;
 pub(crate) use header_modifier::translate as translate_header_modifier;
 pub(crate) use listener::{PreRoutingFilters, of_listener};
 use postern_api::types::{
-    CorsFilter, FilterType, Fraction, HttpFilter, HttpPathModifier, Kind, ObjectReference, PathModifierType,
-    RequestMirrorFilter, RequestRedirectFilter, UnknownFields, UrlRewriteFilter,
+    CorsFilter, FilterType, Fraction, HttpFilter, HttpPathModifier, ObjectReference, ObjectSpec,
+    PathModifierType, RequestMirrorFilter, RequestRedirectFilter, UnknownFields, UrlRewriteFilter,
 };
 use postern_config::access::header_list::Patterns;
 use postern_config::{
@@ -191,9 +191,9 @@ fn one(filter: &HttpFilter, context: &Context<'_>) -> Result<Filter, Problem> {
 }
 
 /// Returns the name in an `ExtensionRef` to the kind `S`; `None` for any other filter.
-fn extension<S: Kind>(filter: &HttpFilter) -> Option<&str> {
+fn extension<S: ObjectSpec>(filter: &HttpFilter) -> Option<&str> {
     let reference = filter.extension_ref.as_ref().filter(|_| filter.kind == FilterType::ExtensionRef)?;
-    let is_of_kind = reference["group"] == S::GROUP && reference["kind"] == S::KIND;
+    let is_of_kind = reference["group"] == S::KIND.group() && reference["kind"] == S::KIND;
     is_of_kind.then(|| reference["name"].as_str().unwrap_or_default())
 }
 

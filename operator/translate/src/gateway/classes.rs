@@ -3,10 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, Kind, ParametersReference};
+use postern_api::types::{Gateway, GatewayClass, GatewayClassSpec, GatewaySpec, ParametersReference};
 use postern_config::ObjectKey;
 
 use crate::inputs::Inputs;
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::parameters::Found;
 use crate::refusal::{Reason, Refusal};
@@ -88,10 +89,10 @@ const EXPERIMENTAL_FEATURES: &[&str] = &[
 ];
 
 /// Returns the features that users of a cluster can have. One that begins with the name of a kind needs that kind.
-fn supported_features(channel: Channel, absent_kinds: &BTreeMap<&str, Absence>) -> Vec<&'static str> {
+fn supported_features(channel: Channel, absent_kinds: &BTreeMap<Kind, Absence>) -> Vec<&'static str> {
     let is_possible = |name: &&str| {
         let has_fields = channel == Channel::Experimental || !EXPERIMENTAL_FEATURES.contains(name);
-        has_fields && !absent_kinds.keys().any(|kind| name.starts_with(kind))
+        has_fields && !absent_kinds.keys().any(|kind| name.starts_with(kind.as_str()))
     };
     SUPPORTED_FEATURES.iter().copied().filter(is_possible).collect()
 }
@@ -124,7 +125,7 @@ pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
             classes.ours.insert(&key.name, (class, refusal));
         } else if inputs.settings.claim == Claim::OurAndMissingClasses && has_gateways(inputs, &key.name) {
             classes.notes.push(Note {
-                kind: GatewayClassSpec::KIND,
+                kind: Kind::GatewayClass,
                 object: key.clone(),
                 message: format!(
                     "it belongs to the controller `{}`, so Postern ignores its Gateways: to treat them as its own, add \
@@ -215,7 +216,7 @@ fn missing_classes(inputs: &Inputs<'_>) -> Vec<Note> {
         let class = ObjectKey::new("", &*gateway.spec.gateway_class_name);
         let (name, (why, hint)) = (&class.name, inputs.missing::<GatewayClass>(&class));
         let message = format!("GatewayClass `{name}` {why}, so no controller serves this Gateway{hint}");
-        Note { kind: GatewaySpec::KIND, object: key.clone(), message }
+        Note { kind: Kind::Gateway, object: key.clone(), message }
     };
     inputs.all::<Gateway>().iter().filter(is_left_alone).map(note).collect()
 }
@@ -231,15 +232,15 @@ mod tests {
 
     #[test]
     fn features_need_their_channel_and_their_kind() {
-        let has = |channel, absent: &[&'static str], feature| {
+        let has = |channel, absent: &[Kind], feature| {
             let absent = absent.iter().map(|kind| (*kind, Absence::NotInstalled)).collect();
             supported_features(channel, &absent).contains(&feature)
         };
         assert!(has(Channel::Experimental, &[], "ClusterTrustBundle"));
         assert!(!has(Channel::Standard, &[], "ClusterTrustBundle"));
-        assert!(!has(Channel::Experimental, &["ClusterTrustBundle"], "ClusterTrustBundle"));
-        assert!(has(Channel::Standard, &["ClusterTrustBundle", "UDPRoute"], "TCPRoute"));
-        assert!(!has(Channel::Standard, &["TLSRoute"], "TLSRouteModeTerminate"));
-        assert!(!has(Channel::Standard, &["BackendTLSPolicy"], "BackendTLSPolicySANValidation"));
+        assert!(!has(Channel::Experimental, &[Kind::ClusterTrustBundle], "ClusterTrustBundle"));
+        assert!(has(Channel::Standard, &[Kind::ClusterTrustBundle, Kind::UdpRoute], "TCPRoute"));
+        assert!(!has(Channel::Standard, &[Kind::TlsRoute], "TLSRouteModeTerminate"));
+        assert!(!has(Channel::Standard, &[Kind::BackendTlsPolicy], "BackendTLSPolicySANValidation"));
     }
 }

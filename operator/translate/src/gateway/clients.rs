@@ -3,15 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::relations::{CLIENT_CA_SECRET, client_ca_secret};
-use postern_api::types::{
-    ClientValidationMode, FrontendTlsValidation, GatewaySpec, Kind, Listener, ProtocolType,
-};
+use postern_api::types::{ClientValidationMode, FrontendTlsValidation, GatewaySpec, Listener, ProtocolType};
 use postern_config::{ClientValidation, ObjectKey};
 
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::referred::{CLIENT_CERTIFICATE, CLIENT_CRL, option};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::tls::authorities;
 use crate::tls::authorities::{Authorities, Found};
@@ -67,7 +66,7 @@ pub(crate) fn resolve(
 }
 
 fn of_port(inputs: &Inputs<'_>, gateway: &ObjectKey, wanted: &FrontendTlsValidation) -> Clients {
-    let from = Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace };
+    let from = Referrer { kind: Kind::Gateway, namespace: &gateway.namespace };
     let references = &wanted.ca_certificate_refs;
     let authorities = authorities::resolve(inputs, from, references, Reason::InvalidCACertificateKind);
     let insecure_fallback = match &wanted.mode {

@@ -5,12 +5,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_api::types::{GatewaySpec, Kind, ProtocolType};
+use postern_api::types::ProtocolType;
 use postern_config::Hostname;
 
 use super::listeners::OurListener;
 use super::shared_names;
 use crate::inputs::parents::{Exposure, ParentKey};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, quoted};
 
 /// Maximum number of ports of one Gateway. Each takes sockets in all of its data planes, and all are in one Service.
@@ -87,7 +88,7 @@ impl<'a> Claims<'a> {
         for (listener, settled) in listeners.iter().zip(&settled) {
             // A mistake of the Gateway's owner must not hand a port or a host to a ListenerSet. One in a ListenerSet takes nothing
             // from others.
-            let is_of_gateway = listener.offer.key.parent.kind == GatewaySpec::KIND;
+            let is_of_gateway = listener.offer.key.parent.kind == Kind::Gateway;
             if let Some((port, layer)) = place(listener)
                 && (is_of_gateway || settled.offer.exposure != Exposure::None)
             {
@@ -120,7 +121,7 @@ impl<'a> Claims<'a> {
 
 /// Says whose a listener is to the author of another object, who may not know what is in other namespaces.
 fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
-    if parent.kind == GatewaySpec::KIND || parent.key.namespace == reader.key.namespace {
+    if parent.kind == Kind::Gateway || parent.key.namespace == reader.key.namespace {
         format!("a listener of {parent}")
     } else {
         "a listener of an older ListenerSet in another namespace".into()

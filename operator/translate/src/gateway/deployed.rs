@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{Gateway, GatewayClass, GatewaySpec, Kind, PosternParametersSpec};
+use postern_api::types::{Gateway, GatewayClass, PosternParametersSpec};
 use postern_config::{Config, ObjectKey};
 use serde_json::Value;
 
 use crate::inputs::Inputs;
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Infrastructure;
@@ -68,7 +69,7 @@ impl Deployed {
             workload::sidecar_conflict(&workload.deployment, parameters),
             workload::missing_request(parameters),
         ];
-        let note = |message| Note { kind: GatewaySpec::KIND, object: key.clone(), message };
+        let note = |message| Note { kind: Kind::Gateway, object: key.clone(), message };
         Ok(Self {
             hidden_clients: HiddenClients::of(&workload, service, parameters, false),
             mismatches: mismatches.unwrap_or_default(),

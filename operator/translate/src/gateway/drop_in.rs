@@ -4,18 +4,17 @@ use std::borrow::Cow;
 use std::sync::Arc;
 
 use postern_api::types::{
-    Gateway, GatewaySpec, Kind, Listener, PosternParametersSpec, ProtocolType, Secret, SecretObjectReference,
-    Service,
+    Gateway, Listener, PosternParametersSpec, ProtocolType, Secret, SecretObjectReference, Service,
 };
 use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{GatewaySettings, Options, unapplied_keys};
 use serde_json::Value;
 
-use crate::inputs::grants::SECRET;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Inputs, Memo};
 use crate::installation;
 use crate::installation::streams::Streams;
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::ClassSettings;
@@ -81,7 +80,7 @@ impl Replaced {
 
     /// Returns notes about a missing default backend, the keys that are not applied, and what the `merged` parameters override.
     pub(super) fn notes(&self, gateway: &ObjectKey, merged: &PosternParametersSpec) -> Vec<Note> {
-        let note = |message| Note { kind: "Gateway", object: gateway.clone(), message };
+        let note = |message| Note { kind: Kind::Gateway, object: gateway.clone(), message };
         let missing = self.missing_backend.iter().map(|service| {
             note(format!("requests that no Ingress matches get 404, because the default backend `{service}` does not exist"))
         });
@@ -115,8 +114,8 @@ pub(super) fn listeners<'l>(
         settings.tls.add_to(&mut tls.options);
         if let Some(secret) = class.default_certificate.as_ref().filter(|_| tls.certificate_refs.is_empty()) {
             tls.certificate_refs.push(SecretObjectReference {
-                group: SECRET.group.into(),
-                kind: SECRET.kind.into(),
+                group: Kind::Secret.group().into(),
+                kind: Kind::Secret.into(),
                 name: secret.name.clone(),
                 namespace: Some(secret.namespace.clone()),
             });
@@ -134,7 +133,7 @@ pub(super) fn replace_default_certificate(
     resolved: &mut Certificates,
 ) -> Option<String> {
     let is_lacking = resolved.found.is_empty() && listener.protocol == ProtocolType::Https;
-    let why = resolved.refusal.as_ref().filter(|_| is_lacking && parent.kind == GatewaySpec::KIND)?;
+    let why = resolved.refusal.as_ref().filter(|_| is_lacking && parent.kind == Kind::Gateway)?;
     let default = Replaced::by(context, &parent.key)?.class.default_certificate.as_ref()?;
     listener.tls.as_ref()?.certificate_refs.iter().find(|secret| {
         secret.name == default.name

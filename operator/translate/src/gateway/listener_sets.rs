@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use postern_api::types::{
-    Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace, PosternParametersSpec,
+    Gateway, GatewaySpec, ListenerSet, ListenerSetSpec, Namespace, PosternParametersSpec,
 };
 use postern_config::ObjectKey;
 
@@ -12,6 +12,7 @@ use super::{classes, conflicts, listeners, ports, tls_options};
 use crate::inputs::namespaces::AllowedNamespaces;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::{Inputs, Memo};
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::parameters::limits;
 use crate::refusal::{Reason, Refusal, not_understood};
@@ -60,7 +61,7 @@ impl OfObject for ListenerSetResult {
         let (gateway, gateway_spec) = match found {
             Ok(gateway) => gateway,
             Err(message) => {
-                result.notes.push(Note { kind: ListenerSetSpec::KIND, object: key.clone(), message });
+                result.notes.push(Note { kind: Kind::ListenerSet, object: key.clone(), message });
                 return result;
             }
         };

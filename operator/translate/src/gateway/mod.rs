@@ -17,7 +17,7 @@ mod unsupported;
 
 use std::sync::Arc;
 
-use postern_api::types::{BackendParameters, Gateway, GatewaySpec, GatewayStatusAddress, Kind, ProtocolType};
+use postern_api::types::{BackendParameters, Gateway, GatewaySpec, GatewayStatusAddress, ProtocolType};
 use postern_config::{CertificateKey, Config, ObjectKey};
 use postern_convert::ingress_nginx::GatewaySettings;
 
@@ -30,6 +30,7 @@ use crate::inputs::parents::{Exposure, ParentKey, Parents};
 use crate::inputs::{Changes, Inputs, Memo, Refreshed};
 use crate::installation::publishing::Publishings;
 use crate::installation::streams::{self, Streams};
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::parameters::{Found, GatewayParameters};
 use crate::refusal::{Reason, Refusal};
@@ -233,7 +234,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     config.hidden_clients.extend(hidden_ports.map(|ports| ("ports".to_owned(), Arc::new(ports))));
     Some(OurGateway {
         risk: risk.map(|risk| {
-            Arc::new(ObjectRisk { kind: GatewaySpec::KIND, object: key.clone(), gateway: key.clone(), risk })
+            Arc::new(ObjectRisk { kind: Kind::Gateway, object: key.clone(), gateway: key.clone(), risk })
         }),
         object: object.clone(),
         refusal,

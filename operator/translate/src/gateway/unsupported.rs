@@ -1,9 +1,7 @@
 //! Unsupported fields of Gateways and listeners: some refuse the object, and others are ignored with a note.
 
-use postern_api::kinds::{routes_over, served_protocols};
-use postern_api::types::{
-    CertificateMode, GatewaySpec, GatewayTls, Kind, Listener, ListenerTls, ProtocolType,
-};
+use postern_api::kinds::{Kind, routes_over, served_protocols};
+use postern_api::types::{CertificateMode, GatewaySpec, GatewayTls, Listener, ListenerTls, ProtocolType};
 use postern_config::ObjectKey;
 
 use crate::notes::Note;
@@ -118,7 +116,7 @@ fn unknown_of_gateway(tls: &GatewayTls) -> Option<String> {
 /// Notes the fields that ask for more than is served here, and without which everything is served as it should be.
 pub(crate) fn ignored_fields(key: &ObjectKey, spec: &GatewaySpec) -> Vec<Note> {
     let scope = spec.default_scope.as_ref().map(|_| Note {
-        kind: GatewaySpec::KIND,
+        kind: Kind::Gateway,
         object: key.clone(),
         message: "`defaultScope` has no effect: routes attach only through their parentRefs".into(),
     });

@@ -1,16 +1,17 @@
 //! Which references into other namespaces the annotations of ingress-nginx may make.
 
-use postern_api::types::{ConfigMap, Gateway, Ingress};
+use postern_api::types::{ConfigMap, Gateway};
 use postern_config::ObjectKey;
 
-use super::grants::{Referrer, SECRET, SERVICE, TargetKind};
+use super::grants::Referrer;
 use super::{Input, Inputs};
+use crate::kinds::Kind;
 
 /// Returns the converted kinds that can refer to a kind in another namespace. A ReferenceGrant may name them instead of Ingress.
-pub(crate) fn referrers(target: TargetKind) -> &'static [&'static str] {
+pub(crate) fn referrers(target: Kind) -> &'static [Kind] {
     match target {
-        SECRET => &["AccessPolicy", "HTTPFilter"],
-        SERVICE => &["AccessPolicy", "HTTPRoute", "TrafficPolicy"],
+        Kind::Secret => &[Kind::AccessPolicy, Kind::OwnFilter],
+        Kind::Service => &[Kind::AccessPolicy, Kind::HttpRoute, Kind::TrafficPolicy],
         _ => &[],
     }
 }
@@ -22,7 +23,7 @@ impl Inputs<'_> {
     }
 
     /// Returns whether a reference into another namespace is permitted because ingress-nginx would follow it.
-    pub(super) fn needs_no_grant(&self, from: Referrer<'_>, kind: TargetKind, target: &ObjectKey) -> bool {
+    pub(super) fn needs_no_grant(&self, from: Referrer<'_>, kind: Kind, target: &ObjectKey) -> bool {
         if !self.settings.mode().shares_namespaces || !self.settings.watches(&target.namespace) {
             return false;
         }
@@ -30,7 +31,7 @@ impl Inputs<'_> {
             let named =
                 self.settings.classes().filter(|class| class.default_certificate.as_ref() == Some(target));
             let mut gateways = named.filter_map(|class| class.gateway.as_ref());
-            return kind == SECRET && gateways.any(|gateway| gateway.namespace == from.namespace);
+            return kind == Kind::Secret && gateways.any(|gateway| gateway.namespace == from.namespace);
         }
         let data = |name: &ObjectKey| self.get::<ConfigMap>(name)?.as_ref();
         let is_open = || {
@@ -38,7 +39,7 @@ impl Inputs<'_> {
                 .classes()
                 .any(|class| class.opens_namespaces(class.config_map.as_ref().and_then(data)))
         };
-        let is_of_ingress = self.is_for_ingress.get() || from.kind == <Ingress as Input>::KIND;
-        is_of_ingress && (kind == SERVICE || kind == SECRET && is_open())
+        let is_of_ingress = self.is_for_ingress.get() || from.kind == Kind::Ingress;
+        is_of_ingress && (kind == Kind::Service || kind == Kind::Secret && is_open())
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds::{KindInfo, ObjectSet, Role};
-use postern_api::types::{ConfigMap, GatewaySpec, Ingress, Kind, ListenerSetSpec};
+use postern_api::kinds::{Kind, ObjectRef, ObjectSet, Role};
+use postern_api::types::{ConfigMap, ObjectSpec};
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
@@ -20,7 +20,7 @@ use crate::snapshot::{Absence, LastContents, Observed, ObservedGateway, Settings
 /// The previous snapshot with its indexes, and the changes that are still to be translated.
 #[derive(Debug, Default)]
 pub(crate) struct Previous {
-    settings: Option<(Settings, BTreeMap<&'static str, Absence>)>,
+    settings: Option<(Settings, BTreeMap<Kind, Absence>)>,
     objects: ObjectSet,
     observed: SharedMap<ObjectKey, ObservedGateway>,
     last_good: LastContents,
@@ -39,7 +39,7 @@ impl Previous {
     /// not translate them, has to [keep](Self::keep) them.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Changes {
         let mut changes = std::mem::take(&mut self.changes);
-        let is_same = |(settings, absent): &(Settings, BTreeMap<&'static str, Absence>)| {
+        let is_same = |(settings, absent): &(Settings, BTreeMap<Kind, Absence>)| {
             *settings == snapshot.settings && *absent == snapshot.absent_kinds
         };
         if !self.settings.as_ref().is_some_and(is_same) {
@@ -106,9 +106,9 @@ pub(crate) struct Changes {
     /// The settings changed, on which everything depends.
     pub(super) all: bool,
     /// Objects that came, went or changed, by kind.
-    objects: BTreeMap<&'static str, BTreeSet<ObjectKey>>,
+    objects: BTreeMap<Kind, BTreeSet<ObjectKey>>,
     /// The targets that have other policies than before, or changed ones, by the kind of those policies.
-    targets: BTreeSet<(&'static str, Target)>,
+    targets: BTreeSet<(Kind, Target)>,
     /// Everything that changed, these objects included. With `all`, nothing is added.
     pub(super) topics: BTreeSet<Topic>,
 }
@@ -120,8 +120,8 @@ impl Changes {
         let services = states[0].services.changes(&states[1].services);
         let readdressed = services.filter(|change| change.differs_in(|service| &service.status));
         self.note(readdressed.map(|change| Subject::ServiceStatus(change.key)));
-        states[0].invalid.changed_keys(&states[1].invalid).for_each(|(kind, key)| self.add(kind, key));
-        let sets = self.objects.get(ListenerSetSpec::KIND).into_iter().flatten();
+        states[0].invalid.changed_keys(&states[1].invalid).for_each(|(kind, key)| self.add(*kind, key));
+        let sets = self.objects.get(&Kind::ListenerSet).into_iter().flatten();
         let gateways = sets.flat_map(|key| {
             let states = states.map(|objects| objects.listener_sets.get(key));
             states.into_iter().flatten().filter_map(|set| set.spec.parent_ref.gateway(&key.namespace))
@@ -138,12 +138,11 @@ impl Changes {
             self.note([Subject::Selected(kind, &policy)]);
             targets.push((kind, target));
         }
-        let is_policy = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Descendant);
-        for (kind, keys) in self.objects.iter().filter(|(kind, _)| is_policy(kind)) {
+        for (kind, keys) in self.objects.iter().filter(|(kind, _)| kind.role() == Role::Descendant) {
             let of_kind = keys.iter().flat_map(|key| index.refresh(&(*kind, key.clone()), states[1]));
             targets.extend(of_kind.map(|target| (*kind, target)));
         }
-        self.note(targets.iter().map(|(kind, target)| Subject::Policies(kind, target)));
+        self.note(targets.iter().map(|(kind, target)| Subject::Policies(*kind, target)));
         self.targets.append(&mut BTreeSet::from_iter(targets));
     }
 
@@ -170,11 +169,11 @@ impl Changes {
 
     /// Adds the Ingresses that were converted again, or are gone.
     pub(crate) fn add_conversions(&mut self, ingresses: &BTreeSet<ObjectKey>) {
-        ingresses.iter().for_each(|key| self.add(<Ingress as Input>::KIND, key));
+        ingresses.iter().for_each(|key| self.add(Kind::Ingress, key));
     }
 
     /// Adds an object that changed, or of which something else follows than before.
-    pub(super) fn add(&mut self, kind: &'static str, key: &ObjectKey) {
+    pub(super) fn add(&mut self, kind: Kind, key: &ObjectKey) {
         self.objects.entry(kind).or_default().insert(key.clone());
         self.note([
             Subject::Object(kind, key),
@@ -205,34 +204,31 @@ impl Changes {
 
     /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.
     pub(crate) fn matter_by_themselves(&self) -> bool {
-        let is_support = |kind: &str| KindInfo::find(kind).is_some_and(|info| info.role == Role::Support);
-        self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| !is_support(kind))
+        self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| kind.has_status())
     }
 
     /// Returns the objects of a kind that came, went or changed.
     pub(crate) fn objects<K: Input>(&self) -> impl Iterator<Item = ObjectKey> {
-        self.objects.get(K::KIND).into_iter().flatten().cloned()
+        self.objects.get(&K::KIND).into_iter().flatten().cloned()
     }
 
     /// Returns the objects of all kinds that came, went or changed.
-    pub(super) fn by_kind(&self) -> impl Iterator<Item = (&'static str, &BTreeSet<ObjectKey>)> {
+    pub(super) fn by_kind(&self) -> impl Iterator<Item = (Kind, &BTreeSet<ObjectKey>)> {
         self.objects.iter().map(|(kind, keys)| (*kind, keys))
     }
 
     /// Returns the routes, Ingresses, Gateways and ListenerSets that came, went or changed, by kind and name.
-    pub(super) fn routes_and_parents(&self) -> Vec<(&'static str, ObjectKey)> {
-        let kinds = RouteKind::ALL.iter().map(|kind| kind.as_str());
-        let others = [<Ingress as Input>::KIND, GatewaySpec::KIND, ListenerSetSpec::KIND];
-        let changed = kinds.chain(others).flat_map(|kind| {
-            self.objects.get(kind).into_iter().flatten().map(move |key| (kind, key.clone()))
-        });
-        changed.collect()
+    pub(super) fn routes_and_parents(&self) -> Vec<ObjectRef> {
+        let changed = self
+            .by_kind()
+            .filter(|(kind, _)| kind.is_route() || matches!(kind, Kind::Gateway | Kind::ListenerSet));
+        changed.flat_map(|(kind, keys)| keys.iter().map(move |key| (kind, key.clone()))).collect()
     }
 
     /// Returns the routes that came, went or changed.
     pub(crate) fn routes(&self) -> impl Iterator<Item = RouteName> {
         let of_kind = |kind: &'static RouteKind| {
-            let changed = self.objects.get(kind.as_str()).into_iter().flatten();
+            let changed = self.objects.get(&(*kind).into()).into_iter().flatten();
             changed.map(move |key| RouteName { key: key.clone(), kind: *kind })
         };
         RouteKind::ALL.iter().flat_map(of_kind)

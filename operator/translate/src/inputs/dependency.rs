@@ -2,30 +2,30 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use postern_api::types::{Kind, ReferenceGrantSpec};
 use postern_config::ObjectKey;
 
 use super::grants::Reference;
 use super::parents::ParentKey;
 use super::targets::Target;
+use crate::kinds::Kind;
 
 /// Something that stages read, and that can change.
 #[derive(Clone, Copy, Hash)]
 pub(super) enum Subject<'a> {
     /// An object, by kind and name.
-    Object(&'static str, &'a ObjectKey),
+    Object(Kind, &'a ObjectKey),
     /// The objects of a kind in a namespace.
-    Namespace(&'static str, &'a str),
+    Namespace(Kind, &'a str),
     /// All objects of a kind.
-    Kind(&'static str),
+    Kind(Kind),
     /// The ListenerSets that name a Gateway.
     ListenerSets(&'a ObjectKey),
     /// The EndpointSlices of the Service and of the ServiceImport with this name.
     EndpointSlices(&'a ObjectKey),
     /// The policies of a kind that name a target.
-    Policies(&'static str, &'a Target),
+    Policies(Kind, &'a Target),
     /// The objects that the selectors of a policy select, by its kind and name.
-    Selected(&'static str, &'a ObjectKey),
+    Selected(Kind, &'a ObjectKey),
     /// Which Gateways serve a target, and how.
     Served(&'a Target),
     /// The listeners of a parent.
@@ -68,7 +68,7 @@ impl Dependency {
     pub(super) fn topic(&self) -> Topic {
         match self {
             Self::About(topic) => *topic,
-            Self::Grant(..) => Subject::Kind(ReferenceGrantSpec::KIND).topic(),
+            Self::Grant(..) => Subject::Kind(Kind::ReferenceGrant).topic(),
             Self::Workload(..) => Subject::Workloads.topic(),
         }
     }

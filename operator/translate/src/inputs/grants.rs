@@ -2,10 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds::{KindInfo, Objects};
-use postern_api::types::{
-    GROUP, Kind, ReferenceGrant, ReferenceGrantFrom, ReferenceGrantSpec, ServiceImportSpec,
-};
+use postern_api::kinds::{Kind, Objects};
+use postern_api::types::{GROUP, ReferenceGrant, ReferenceGrantFrom};
 use postern_config::ObjectKey;
 
 use crate::notes::Note;
@@ -14,61 +12,38 @@ use crate::refusal::{Reason, Refusal};
 /// Kind and namespace of an object of Gateway API that refers to another object.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Referrer<'a> {
-    pub(crate) kind: &'static str,
+    pub(crate) kind: Kind,
     pub(crate) namespace: &'a str,
 }
-
-/// Group and kind of what is referred to.
-#[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub(crate) struct TargetKind {
-    pub(crate) group: &'static str,
-    pub(crate) kind: &'static str,
-}
-
-impl TargetKind {
-    /// Returns a kind of the core group.
-    pub(crate) fn core(kind: &'static str) -> Self {
-        Self { group: "", kind }
-    }
-}
-
-/// A core Service.
-pub(crate) const SERVICE: TargetKind = TargetKind { group: "", kind: "Service" };
-/// A ServiceImport of the Multi-Cluster Services API.
-pub(crate) const SERVICE_IMPORT: TargetKind =
-    TargetKind { group: ServiceImportSpec::GROUP, kind: ServiceImportSpec::KIND };
-/// A core ConfigMap.
-pub(crate) const CONFIG_MAP: TargetKind = TargetKind { group: "", kind: "ConfigMap" };
-/// A core Secret.
-pub(crate) const SECRET: TargetKind = TargetKind { group: "", kind: "Secret" };
 
 /// A reference into another namespace.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct Reference {
     /// Kind and namespace of the referrer.
-    from: (&'static str, String),
-    kind: TargetKind,
+    from: (Kind, String),
+    kind: Kind,
     target: ObjectKey,
 }
 
 impl Reference {
     /// Returns the reference to a target of a kind.
-    pub(crate) fn new(from: Referrer<'_>, kind: TargetKind, target: &ObjectKey) -> Self {
+    pub(crate) fn new(from: Referrer<'_>, kind: Kind, target: &ObjectKey) -> Self {
         Self { from: (from.kind, from.namespace.into()), kind, target: target.clone() }
     }
 
     /// Returns the refusal where no grant permits the reference.
     pub(crate) fn refusal(&self) -> Refusal {
         let Self { from: (from, from_namespace), kind, target } = self;
+        let from = from.as_str();
         let (from, plural) = match from.strip_suffix("cy") {
             Some(stem) => (stem, "cies"),
-            None if from.ends_with("ss") => (*from, "es"),
-            None => (*from, if from.ends_with('s') { "" } else { "s" }),
+            None if from.ends_with("ss") => (from, "es"),
+            None => (from, if from.ends_with('s') { "" } else { "s" }),
         };
         Reason::RefNotPermitted.because(format!(
             "{} `{target}` is in another namespace: create a ReferenceGrant in namespace `{}` that allows {from}{plural} in \
              namespace `{from_namespace}` to reference it",
-            kind.kind, target.namespace
+            kind, target.namespace
         ))
     }
 }
@@ -95,7 +70,7 @@ impl<'a> Grants<'a> {
                 continue;
             }
             let is_known = |from: &&ReferenceGrantFrom| {
-                let group = KindInfo::find(&from.kind).map_or(GROUP, |info| info.group);
+                let group = Kind::find(&from.kind).map_or(GROUP, Kind::group);
                 from.group == group && from.unknown.is_empty()
             };
             let from = grant.spec.from.iter().filter(is_known);
@@ -120,7 +95,7 @@ impl<'a> Grants<'a> {
         &self,
         Reference { from: (from, from_namespace), kind, target }: &Reference,
     ) -> bool {
-        let subject = (&*target.namespace, (*from, &**from_namespace), (kind.group, kind.kind));
+        let subject = (&*target.namespace, (from.as_str(), &**from_namespace), (kind.group(), kind.as_str()));
         self.0.get(&subject).is_some_and(|names| names.all || names.some.contains(&*target.name))
     }
 }
@@ -133,7 +108,7 @@ pub(crate) fn notes(objects: &Objects<ReferenceGrant>) -> impl Iterator<Item = N
         let mut parts = std::iter::once(("", &grant.spec.unknown)).chain(from).chain(to);
         let (path, field) = parts.find_map(|(path, fields)| Some((path, fields.keys().next()?)))?;
         Some(Note {
-            kind: ReferenceGrantSpec::KIND,
+            kind: Kind::ReferenceGrant,
             object: key.clone(),
             message: format!(
                 "the field `{path}{field}` is not known, so the part of the ReferenceGrant that contains it grants nothing: \

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds::{ObjectSet, Objects};
+use postern_api::kinds::{Kind, ObjectSet, Objects};
 use postern_api::relations::{Need, Reference};
 use postern_api::types::ConfigMap;
 use postern_config::ObjectKey;
@@ -42,7 +42,7 @@ impl LastGood {
         };
         let before = std::mem::replace(&mut self.objects, now);
         let mut outdated = BTreeSet::new();
-        for kind in ["TrafficPolicy", "HTTPFilter"] {
+        for kind in [Kind::TrafficPolicy, Kind::OwnFilter] {
             for key in before.changed_keys(objects, kind) {
                 for entry in bodies(objects, kind, &key) {
                     *self.references.entry(entry.clone()).or_default() += 1;
@@ -88,9 +88,9 @@ impl LastGood {
 }
 
 /// Returns the ConfigMap keys that an object takes bodies from.
-fn bodies(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> impl Iterator<Item = Entry> {
+fn bodies(objects: &ObjectSet, kind: Kind, key: &ObjectKey) -> impl Iterator<Item = Entry> {
     objects.relations(kind, key).references.into_iter().filter_map(|reference| match reference {
-        Reference { kind: "ConfigMap", key, need: Need::Text(entry) } => Some((key, entry)),
+        Reference { kind: Kind::ConfigMap, key, need: Need::Text(entry) } => Some((key, entry)),
         _ => None,
     })
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use postern_api::kinds::{self, AnyObject, ObjectSet, Objects};
+use postern_api::kinds::{self, AnyObject, Kind, ObjectSet, Objects};
 use postern_api::types::{Ingress, IngressClass, Service};
 
 use crate::snapshot::Snapshot;
@@ -17,9 +17,9 @@ pub(crate) struct Merged {
 }
 
 macro_rules! converted_kinds {
-    ($($field:ident $kind:literal,)+) => {
+    ($($field:ident $kind:expr,)+) => {
         /// The kinds that Ingresses are converted into.
-        pub(crate) const KINDS: &[&str] = &[$($kind),+];
+        pub(crate) const KINDS: &[Kind] = &[$($kind),+];
 
         impl Merged {
             /// Returns a set of objects with the converted ones in place of its Ingresses.
@@ -37,17 +37,17 @@ macro_rules! converted_kinds {
 }
 
 converted_kinds! {
-    access_policies "AccessPolicy",
-    backend_policies "BackendPolicy",
-    backend_tls_policies "BackendTLSPolicy",
-    http_routes "HTTPRoute",
-    own_filters "HTTPFilter",
-    rate_limit_policies "RateLimitPolicy",
-    tcp_routes "TCPRoute",
-    tls_routes "TLSRoute",
-    traffic_policies "TrafficPolicy",
-    udp_routes "UDPRoute",
-    x_backends "XBackend",
+    access_policies Kind::AccessPolicy,
+    backend_policies Kind::BackendPolicy,
+    backend_tls_policies Kind::BackendTlsPolicy,
+    http_routes Kind::HttpRoute,
+    own_filters Kind::OwnFilter,
+    rate_limit_policies Kind::RateLimitPolicy,
+    tcp_routes Kind::TcpRoute,
+    tls_routes Kind::TlsRoute,
+    traffic_policies Kind::TrafficPolicy,
+    udp_routes Kind::UdpRoute,
+    x_backends Kind::XBackend,
 }
 
 impl Merged {
@@ -57,15 +57,15 @@ impl Merged {
     }
 
     /// Adds a converted object to a snapshot, if it is there.
-    pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, kind: &str, object: &AnyObject) {
-        if self.has(kind, object) {
+    pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, object: &AnyObject) {
+        if self.has(object) {
             snapshot.objects.insert(object.clone());
         }
     }
 
     /// Returns whether a converted object is there.
-    fn has(&self, kind: &str, object: &AnyObject) -> bool {
-        self.all.get(kind, &object.key()).is_some()
+    fn has(&self, object: &AnyObject) -> bool {
+        self.all.get(object.kind(), &object.key()).is_some()
     }
 
     /// Adds a converted object.
@@ -74,10 +74,10 @@ impl Merged {
     }
 
     /// Adds a converted object, or removes it. Returns whether that is a change.
-    pub(crate) fn set(&mut self, kind: &str, object: &AnyObject, is_wanted: bool) -> bool {
-        match (self.has(kind, object), is_wanted) {
+    pub(crate) fn set(&mut self, object: &AnyObject, is_wanted: bool) -> bool {
+        match (self.has(object), is_wanted) {
             (false, true) => _ = self.all.insert(object.clone()),
-            (true, false) => self.all.remove(kind, &object.key()),
+            (true, false) => self.all.remove(object.kind(), &object.key()),
             _ => return false,
         }
         true

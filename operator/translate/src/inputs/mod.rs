@@ -32,9 +32,9 @@ use k8s_openapi::api::networking::v1::{IngressClassSpec, IngressSpec};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 pub(crate) use memo::{Memo, Refreshed};
 use parsed::Parsed;
-use postern_api::kinds::{AnyDescendant, AnyRoute, ObjectSet, Objects};
+use postern_api::kinds::{AnyDescendant, AnyRoute, Kind, ObjectSet, Objects};
 use postern_api::nearest::nearest;
-use postern_api::types::{ConfigMap, EndpointSlice, Kind, ListenerSet, Object};
+use postern_api::types::{ConfigMap, EndpointSlice, ListenerSet, Object, ObjectSpec};
 use postern_api::{kinds, types};
 use postern_config::{BackendKind, ObjectKey, RouteName};
 use quotas::Usage;
@@ -43,7 +43,7 @@ use slices::Slices;
 use targets::{Target, TargetEntry, Targets};
 
 use self::foreign::ForeignGuards;
-use self::grants::{Grants, Reference, Referrer, SERVICE, TargetKind};
+use self::grants::{Grants, Reference, Referrer};
 use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot, UNWATCHED};
@@ -54,7 +54,7 @@ pub(crate) struct Inputs<'a> {
     /// Who we are and what we claim. No result outlives a change of it.
     pub(crate) settings: &'a Settings,
     /// The kinds of which no object can be here. No result outlives a change of it.
-    pub(crate) absent_kinds: &'a BTreeMap<&'static str, Absence>,
+    pub(crate) absent_kinds: &'a BTreeMap<Kind, Absence>,
     objects: &'a ObjectSet,
     observed: &'a Observed,
     last_good: &'a LastContents,
@@ -152,7 +152,7 @@ impl<'a> Inputs<'a> {
 
     /// Returns a route of any kind.
     pub(crate) fn route(&self, name: &RouteName) -> Option<AnyRoute<'a>> {
-        self.read(Subject::Object(name.kind.as_str(), &name.key));
+        self.read(Subject::Object(name.kind.into(), &name.key));
         self.objects.route(name)
     }
 
@@ -227,12 +227,12 @@ impl<'a> Inputs<'a> {
 
     /// Refuses a listener of a Gateway or ListenerSet, by its `place` there, or a route, whose place is 0, that is beyond a quota of its
     /// namespace. An object whose answer changes counts as changed, so nothing else has to be recorded.
-    pub(crate) fn admit(&self, kind: &'static str, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
+    pub(crate) fn admit(&self, kind: Kind, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         self.usage.admit(kind, key, place)
     }
 
     /// Returns whether [`Self::admit`] refuses a route because of the quota of regular expressions.
-    pub(crate) fn exceeds_expressions(&self, kind: &'static str, key: &ObjectKey) -> bool {
+    pub(crate) fn exceeds_expressions(&self, kind: Kind, key: &ObjectKey) -> bool {
         self.usage.exceeds_expressions(kind, key)
     }
 
@@ -272,7 +272,7 @@ impl<'a> Inputs<'a> {
 
     /// Does what [`Self::why_missing`] does, for a kind that the operator may be unable to list.
     pub(crate) fn why_absent<K: Input>(&self, key: &ObjectKey) -> String {
-        self.why_missing::<K>(key, self.absent_kinds.get(K::KIND).unwrap_or(&Absence::NotInstalled).why())
+        self.why_missing::<K>(key, self.absent_kinds.get(&K::KIND).unwrap_or(&Absence::NotInstalled).why())
     }
 
     /// Does the same for a Secret, which may be outside of those that the operator reads.
@@ -284,12 +284,7 @@ impl<'a> Inputs<'a> {
     ///
     /// It is asked before anybody looks whether the target exists, so that the answer tells nothing of what is in another
     /// namespace.
-    pub(crate) fn permit(
-        &self,
-        from: Referrer<'_>,
-        kind: TargetKind,
-        target: &ObjectKey,
-    ) -> Result<(), Refusal> {
+    pub(crate) fn permit(&self, from: Referrer<'_>, kind: Kind, target: &ObjectKey) -> Result<(), Refusal> {
         let needs_none = from.namespace != target.namespace && self.needs_no_grant(from, kind, target);
         if needs_none { Ok(()) } else { self.permit_by_grant(from, kind, target) }
     }
@@ -298,14 +293,14 @@ impl<'a> Inputs<'a> {
     pub(crate) fn permit_by_grant(
         &self,
         from: Referrer<'_>,
-        kind: TargetKind,
+        kind: Kind,
         target: &ObjectKey,
     ) -> Result<(), Refusal> {
         if from.namespace == target.namespace {
             return Ok(());
         }
         if let Some(why) = self.settings.why_unwatched(target) {
-            return Err(Reason::RefNotPermitted.because(format!("{} `{target}` {why}", kind.kind)));
+            return Err(Reason::RefNotPermitted.because(format!("{} `{target}` {why}", kind)));
         }
         if !self.is_for_ingress.get() {
             return self.require_grant(Reference::new(from, kind, target));
@@ -317,10 +312,10 @@ impl<'a> Inputs<'a> {
 
     /// Returns whether an object that an Ingress has been converted into refers to the controller's default backend. Other ports
     /// of that Service may be for its administration, so they need a grant.
-    pub(crate) fn is_default_backend(&self, kind: TargetKind, target: &ObjectKey, port: Option<u16>) -> bool {
+    pub(crate) fn is_default_backend(&self, kind: Kind, target: &ObjectKey, port: Option<u16>) -> bool {
         let mut backends = self.settings.classes().filter_map(|class| class.default_backend.as_ref());
         let is_named = backends.any(|(service, number)| service == target && Some(*number) == port);
-        self.is_for_ingress.get() && kind == SERVICE && is_named
+        self.is_for_ingress.get() && kind == Kind::Service && is_named
     }
 
     /// Computes the result of an object. If an Ingress has been converted into it, a ReferenceGrant for Ingresses permits its
@@ -412,8 +407,8 @@ fn by_gateway(sets: &Objects<ListenerSet>) -> BTreeMap<ObjectKey, Vec<&ObjectKey
 
 /// A kind that stages can read. The table of kinds makes all of them so, and has changes of all of them looked for.
 pub(crate) trait Input: Readable + PartialEq {
-    /// As in `kind:`
-    const KIND: &'static str;
+    /// The kind.
+    const KIND: Kind;
 
     /// Returns the objects of this kind.
     fn objects(objects: &ObjectSet) -> &Objects<Self>;
@@ -431,7 +426,7 @@ pub(crate) trait Readable: Sized + 'static {
     fn content(&self) -> &Self::Content;
 }
 
-impl<S: Kind + PartialEq> Readable for Object<S> {
+impl<S: ObjectSpec + PartialEq> Readable for Object<S> {
     type Content = S;
 
     fn content(&self) -> &S {
@@ -469,7 +464,7 @@ macro_rules! inputs {
         )+ })+
     ) => {
         $($(impl Input for types::$type {
-            const KIND: &'static str = $kind;
+            const KIND: Kind = Kind::$type;
 
             fn objects(objects: &ObjectSet) -> &Objects<Self> {
                 &objects.$field

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use postern_api::types::{GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentReference, SectionName};
+use postern_api::types::{GROUP, ParentReference, SectionName};
 pub use postern_config::listener_set_of;
 use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
 
 use super::namespaces::AllowedNamespaces;
+use crate::kinds::Kind;
 
 /// The listeners of our parents, in the order of their objects.
 pub(crate) type Parents = SharedMap<ParentKey, Arc<[Arc<ParentListener>]>>;
@@ -19,25 +20,25 @@ pub(crate) type AttachedRoutes = SharedMap<ListenerKey, i32>;
 /// Kind, namespace and name of an object that has listeners.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct ParentKey {
-    pub(crate) kind: &'static str,
+    pub(crate) kind: Kind,
     pub(crate) key: ObjectKey,
 }
 
 impl ParentKey {
     /// Returns the key of a Gateway.
     pub(crate) fn gateway(key: ObjectKey) -> Self {
-        Self { kind: GatewaySpec::KIND, key }
+        Self { kind: Kind::Gateway, key }
     }
 
     /// Returns the key of a ListenerSet.
     pub(crate) fn listener_set(key: ObjectKey) -> Self {
-        Self { kind: ListenerSetSpec::KIND, key }
+        Self { kind: Kind::ListenerSet, key }
     }
 
     /// Returns the parent that a reference of a route in `namespace` names; `None` where its kind is not one with listeners.
     pub(crate) fn named(reference: &ParentReference, namespace: &str) -> Option<Self> {
         let namespace = reference.namespace.as_deref().unwrap_or(namespace);
-        let kinds = [GatewaySpec::KIND, ListenerSetSpec::KIND];
+        let kinds = [Kind::Gateway, Kind::ListenerSet];
         let kind = kinds.into_iter().find(|kind| reference.group == GROUP && reference.kind == *kind)?;
         Some(Self { kind, key: ObjectKey::new(namespace, &*reference.name) })
     }
@@ -60,7 +61,7 @@ impl ListenerKey {
     /// Returns the listener's name in the configuration of its Gateway, where the names of all parents are together. That of a
     /// ListenerSet's listener is `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
     pub(crate) fn config_name(&self) -> ListenerName {
-        if self.parent.kind == GatewaySpec::KIND {
+        if self.parent.kind == Kind::Gateway {
             self.name.clone()
         } else {
             format!("{}/{}", self.parent.key, self.name)

@@ -10,11 +10,12 @@ use postern_config::ObjectKey;
 use postern_config::routing::check_regex;
 
 use super::Input;
+use crate::kinds::ObjectRef;
 
 type Shared = Arc<dyn Any + Send + Sync>;
 
 /// Objects with what was made of them, by kind and name.
-type Results = BTreeMap<(&'static str, ObjectKey), (Shared, Shared)>;
+type Results = BTreeMap<ObjectRef, (Shared, Shared)>;
 
 /// Maximum size in bytes of all expressions that are kept.
 const MAX_EXPRESSIONS: usize = 4 << 20;

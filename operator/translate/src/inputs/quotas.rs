@@ -8,12 +8,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use k8s_openapi::api::networking::v1::HTTPIngressPath;
 use postern_api::ingress::{self, our_class, path_match};
-use postern_api::kinds::{AnyRoute, ObjectSet, Objects, RouteObject};
+use postern_api::kinds::{AnyRoute, Kind, ObjectRef, ObjectSet, Objects, RouteObject};
 use postern_api::types::{
-    GatewaySpec, GrpcMethodMatchType, GrpcRouteMatch, HttpHeaderMatch, HttpRouteMatch, Ingress, IngressClass,
-    Kind, ListenerSetSpec, MatchType, OwnFilter, OwnFilterSpec, PathMatchType,
+    GrpcMethodMatchType, GrpcRouteMatch, HttpHeaderMatch, HttpRouteMatch, Ingress, IngressClass, MatchType,
+    OwnFilter, PathMatchType,
 };
-use postern_config::{ObjectKey, PathMatch, RouteKind, RouteName};
+use postern_config::{ObjectKey, PathMatch, RouteName};
 
 use super::disjoint_sets::DisjointSets;
 use super::parents::ParentKey;
@@ -35,14 +35,11 @@ const EXPRESSIONS: usize = 2;
 /// Numbers of what is limited, in the order of [`QUOTAS`].
 type Amounts = [usize; QUOTAS.len()];
 
-/// Kind and name of an object.
-type ObjectRef = (&'static str, ObjectKey);
-
 /// The objects that are not served as a whole, each with its first part that is not and the place of the quota in [`QUOTAS`].
 type Beyond = BTreeMap<ObjectRef, (usize, usize)>;
 
 /// A listener, or a whole route, by what decides which is served first: age, name, kind, and place in the object.
-type Part<'a> = (i64, &'a ObjectKey, &'static str, usize);
+type Part<'a> = (i64, &'a ObjectKey, Kind, usize);
 
 /// What the namespaces have. It follows changes: thousands of routes are not counted again for each of them.
 #[derive(Debug, Default)]
@@ -70,11 +67,11 @@ impl Usage {
         let (quotas, joins_hosts) = (&settings.quotas, settings.annotations.is_some());
         let mut changed = BTreeSet::new();
         let mut objects = BTreeSet::from_iter(changes.routes_and_parents());
-        objects.extend(changes.objects::<OwnFilter>().map(|key| (OwnFilterSpec::KIND, key)));
+        objects.extend(changes.objects::<OwnFilter>().map(|key| (Kind::OwnFilter, key)));
         if changes.objects::<IngressClass>().next().is_some() {
             // Any of them may have become ours, or another controller's.
             let ingresses = [old, new].into_iter().flat_map(|objects| objects.ingresses.keys());
-            objects.extend(ingresses.map(|key| (<Ingress as Input>::KIND, key.clone())));
+            objects.extend(ingresses.map(|key| (Kind::Ingress, key.clone())));
         }
         for object in objects {
             let (before, after) = (amounts(old, &object), amounts(new, &object));
@@ -101,20 +98,20 @@ impl Usage {
             let before = std::mem::replace(&mut of.beyond, beyond.unwrap_or_default());
             let listed = before.keys().chain(of.beyond.keys());
             for (kind, key) in listed.filter(|object| before.get(*object) != of.beyond.get(*object)) {
-                changes.add(kind, key);
+                changes.add(*kind, key);
             }
         }
         self.namespaces.retain(|_, of| of.amounts != Amounts::default());
     }
 
     /// Returns whether an object is beyond the quota of regular expressions.
-    pub(super) fn exceeds_expressions(&self, kind: &'static str, key: &ObjectKey) -> bool {
+    pub(super) fn exceeds_expressions(&self, kind: Kind, key: &ObjectKey) -> bool {
         let beyond = self.namespaces.get(&key.namespace).and_then(|of| of.beyond.get(&(kind, key.clone())));
         beyond.is_some_and(|(_, quota)| *quota == EXPRESSIONS)
     }
 
     /// Refuses a part of an object that is beyond a quota.
-    pub(super) fn admit(&self, kind: &'static str, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
+    pub(super) fn admit(&self, kind: Kind, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         let of = self.namespaces.get(&key.namespace).filter(|of| !of.beyond.is_empty());
         let beyond = of.and_then(|of| of.beyond.get(&(kind, key.clone())));
         let Some((_, quota)) = beyond.filter(|(first, _)| place >= *first) else { return Ok(()) };
@@ -130,18 +127,18 @@ impl Usage {
 /// Returns what an object amounts to; nothing if it does not exist.
 fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
     let listeners = match *kind {
-        GatewaySpec::KIND => objects.gateways.get(key).map(|it| &it.spec.listeners),
-        ListenerSetSpec::KIND => objects.listener_sets.get(key).map(|it| &it.spec.listeners),
-        OwnFilterSpec::KIND => {
+        Kind::Gateway => objects.gateways.get(key).map(|it| &it.spec.listeners),
+        Kind::ListenerSet => objects.listener_sets.get(key).map(|it| &it.spec.listeners),
+        Kind::OwnFilter => {
             return objects.own_filters.get(key).map(|it| of_filter(it)).unwrap_or_default();
         }
-        <Ingress as Input>::KIND => {
+        Kind::Ingress => {
             let ingress = objects.ingresses.get(key);
             return ingress.map_or_else(Amounts::default, |it| of_ingress(&objects.ingress_classes, it));
         }
         route => {
-            let name = route.parse().map(|kind| RouteName { key: key.clone(), kind });
-            let route = name.ok().and_then(|name| objects.route(&name));
+            let route =
+                route.as_route().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
             return route.map_or_else(Amounts::default, |route| of_route(&route));
         }
     };
@@ -150,12 +147,12 @@ fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
 
 /// Returns the hosts by which an Ingress of ours, or an HTTPRoute that one is converted into, is bound to others. An empty one is all
 /// hosts.
-fn hosts(objects: &ObjectSet, kind: &str, key: &ObjectKey) -> Vec<String> {
-    if kind == RouteKind::Http.as_str() && key.is_converted() {
+fn hosts(objects: &ObjectSet, kind: Kind, key: &ObjectKey) -> Vec<String> {
+    if kind == Kind::HttpRoute && key.is_converted() {
         let route = objects.http_routes.get(key);
         return Vec::from_iter(route.map(|it| it.spec.hostnames.first().cloned().unwrap_or_default()));
     }
-    let found = objects.ingresses.get(key).filter(|_| kind == <Ingress as Input>::KIND);
+    let found = objects.ingresses.get(key).filter(|_| kind == Kind::Ingress);
     let ours = found.filter(|it| of_ingress(&objects.ingress_classes, it) != Amounts::default());
     let Some(ours) = ours else { return Vec::new() };
     let named = Vec::from_iter(ingress::hosts(ours));
@@ -228,27 +225,26 @@ fn in_headers(wanted: &[HttpHeaderMatch]) -> usize {
 /// Finds what a namespace has beyond its quotas. Routes, listeners and HTTPFilters take nothing from each other.
 fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: bool) -> Beyond {
     let routes = objects.routes().filter(|route| route.key.namespace == namespace);
-    let routes = routes.map(|it| ((created(it.metadata), it.key, it.kind.as_str(), 0), of_route(&it)));
+    let routes = routes.map(|it| ((created(it.metadata), it.key, it.kind.into(), 0), of_route(&it)));
     let ingresses = objects.ingresses.iter().filter(|(key, _)| key.namespace == namespace);
     let ingresses = ingresses.map(|(key, it)| {
         let amounts = of_ingress(&objects.ingress_classes, it);
-        ((created(&it.metadata), key, <Ingress as Input>::KIND, 0), amounts)
+        ((created(&it.metadata), key, Kind::Ingress, 0), amounts)
     });
     let gateways = objects.gateways.iter();
-    let gateways = gateways.map(|(key, it)| (GatewaySpec::KIND, key, &it.metadata, &it.spec.listeners));
+    let gateways = gateways.map(|(key, it)| (Kind::Gateway, key, &it.metadata, &it.spec.listeners));
     let sets = objects.listener_sets.iter();
-    let sets = sets.map(|(key, it)| (ListenerSetSpec::KIND, key, &it.metadata, &it.spec.listeners));
+    let sets = sets.map(|(key, it)| (Kind::ListenerSet, key, &it.metadata, &it.spec.listeners));
     let parents = gateways.chain(sets).filter(|(_, key, ..)| key.namespace == namespace);
     let listeners = parents.flat_map(|(kind, key, metadata, listeners)| {
         (0..listeners.len()).map(move |place| ((created(metadata), key, kind, place), [0, 0, 0, 1]))
     });
     let bonds =
-        |kind: &str, key: &ObjectKey| if joins_hosts { hosts(objects, kind, key) } else { Vec::new() };
+        |kind: Kind, key: &ObjectKey| if joins_hosts { hosts(objects, kind, key) } else { Vec::new() };
     let mut beyond = rest(routes.chain(ingresses).collect(), limits, bonds);
     beyond.extend(rest(listeners.collect(), limits, |_, _| Vec::new()));
     let filters = objects.own_filters.iter().filter(|(key, _)| key.namespace == namespace);
-    let filters =
-        filters.map(|(key, it)| ((created(&it.metadata), key, OwnFilterSpec::KIND, 0), of_filter(it)));
+    let filters = filters.map(|(key, it)| ((created(&it.metadata), key, Kind::OwnFilter, 0), of_filter(it)));
     let filters = filters.filter(|(_, amounts)| *amounts != Amounts::default());
     beyond.extend(rest(filters.collect(), limits, |_, _| Vec::new()));
     beyond
@@ -259,12 +255,12 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: b
 fn rest(
     mut parts: Vec<(Part<'_>, Amounts)>,
     limits: &Amounts,
-    hosts: impl Fn(&str, &ObjectKey) -> Vec<String>,
+    hosts: impl Fn(Kind, &ObjectKey) -> Vec<String>,
 ) -> Beyond {
     parts.sort_unstable();
     let (mut sets, mut first) = (DisjointSets::new(parts.len()), BTreeMap::new());
     for (index, ((_, key, kind, _), _)) in parts.iter().enumerate() {
-        for host in hosts(kind, key) {
+        for host in hosts(*kind, key) {
             sets.join([*first.entry(host).or_insert(index), index].into_iter());
         }
     }

@@ -3,22 +3,19 @@
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_api::kinds::ObjectSet;
+use postern_api::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_api::relations::{CLIENT_CA_SECRET, Protection, named_globally};
 use postern_api::types::{ClientValidationMode, Listener};
 use postern_config::ObjectKey;
 
 use super::annotated;
-use super::grants::{CONFIG_MAP, Grants, Reference, Referrer, SECRET, TargetKind};
+use super::grants::{Grants, Reference, Referrer};
 use crate::snapshot::{Annotations, Settings};
 
 /// The option of a listener that requires revocation lists for the certificates of its clients, or ignores them.
 pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
 /// The option of a listener with [`CLIENT_CA_SECRET`] that says whether clients need a certificate.
 pub(crate) const CLIENT_CERTIFICATE: &str = "postern.dev/client-certificate";
-
-/// An object by kind and name.
-type Name = (&'static str, ObjectKey);
 
 /// An index of references to Secrets and ConfigMaps, which follows a changing set of objects.
 ///
@@ -29,10 +26,10 @@ pub struct Referred {
     /// The objects as of the last refresh.
     objects: ObjectSet,
     /// What each referrer refers to, and the reverse.
-    targets: BTreeMap<Name, BTreeSet<Name>>,
-    referrers: BTreeMap<Name, BTreeSet<Name>>,
+    targets: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
+    referrers: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
     /// The referrers that depend on ReferenceGrants.
-    crossing: BTreeSet<Name>,
+    crossing: BTreeSet<ObjectRef>,
     /// How the annotations of Ingresses are applied, if they are.
     annotations: Option<Annotations>,
     /// Whether the ConfigMap of a class lets annotations do without ReferenceGrants.
@@ -41,17 +38,17 @@ pub struct Referred {
 
 impl Referred {
     /// The kinds whose objects decide what is referred to.
-    pub const KINDS: [&str; 10] = [
-        "AccessPolicy",
-        "BackendTLSPolicy",
-        "Gateway",
-        "HTTPFilter",
-        "Ingress",
-        "ListenerSet",
-        "PosternParameters",
-        "ReferenceGrant",
-        "TrafficPolicy",
-        "XBackend",
+    pub const KINDS: [Kind; 10] = [
+        Kind::AccessPolicy,
+        Kind::BackendTlsPolicy,
+        Kind::Gateway,
+        Kind::OwnFilter,
+        Kind::Ingress,
+        Kind::ListenerSet,
+        Kind::Parameters,
+        Kind::ReferenceGrant,
+        Kind::TrafficPolicy,
+        Kind::XBackend,
     ];
 
     /// Returns an empty index for an operator with these settings.
@@ -60,7 +57,7 @@ impl Referred {
     }
 
     /// Follows the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
-    pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<Name> {
+    pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<ObjectRef> {
         let before = std::mem::replace(&mut self.objects, Self::without_targets(objects));
         let changed_of = |kind| before.changed_keys(objects, kind).into_iter().map(move |key| (kind, key));
         let mut outdated = BTreeSet::from_iter(Self::KINDS.into_iter().flat_map(changed_of));
@@ -77,7 +74,7 @@ impl Referred {
         let mut changed = BTreeSet::new();
         for referrer in outdated {
             let from = Referrer { kind: referrer.0, namespace: &referrer.1.namespace };
-            let has_annotations = self.annotations.is_some() && from.kind == "Ingress";
+            let has_annotations = self.annotations.is_some() && from.kind == Kind::Ingress;
             let mut targets = contents(objects, &referrer, has_annotations);
             if targets.iter().any(|(_, key)| key.namespace != from.namespace) {
                 self.crossing.insert(referrer.clone());
@@ -85,9 +82,10 @@ impl Referred {
                 self.crossing.remove(&referrer);
             }
             targets.retain(|(kind, key)| {
-                let kind = TargetKind::core(kind);
-                let permits = |from| grants.permit(&Reference::new(from, kind, key));
-                let converted = || annotated::referrers(kind).iter().map(|kind| Referrer { kind, ..from });
+                let kind = kind;
+                let permits = |from| grants.permit(&Reference::new(from, *kind, key));
+                let converted =
+                    || annotated::referrers(*kind).iter().map(|kind| Referrer { kind: *kind, ..from });
                 key.namespace == from.namespace
                     || permits(from)
                     || has_annotations && (is_open || converted().any(permits))
@@ -95,7 +93,7 @@ impl Referred {
             self.set_targets(&referrer, targets, &mut changed);
         }
         for key in settings.all().filter_map(|class| class.default_certificate.clone()) {
-            let secret = (SECRET.kind, key);
+            let secret = (Kind::Secret, key);
             self.set_targets(&secret, [secret.clone()].into(), &mut changed);
         }
         let of_streams =
@@ -103,13 +101,18 @@ impl Referred {
         for key in settings.config_maps().into_iter().chain(of_streams).cloned() {
             // The settings name this ConfigMap, so it counts as its own referrer. The administrator needs no grants.
             let named = data(&key).into_iter().flat_map(|data| named_globally(data, &key.namespace));
-            let targets = named.chain([key.clone()]).map(|key| (CONFIG_MAP.kind, key)).collect();
-            self.set_targets(&(CONFIG_MAP.kind, key), targets, &mut changed);
+            let targets = named.chain([key.clone()]).map(|key| (Kind::ConfigMap, key)).collect();
+            self.set_targets(&(Kind::ConfigMap, key), targets, &mut changed);
         }
         changed
     }
 
-    fn set_targets(&mut self, referrer: &Name, targets: BTreeSet<Name>, changed: &mut BTreeSet<Name>) {
+    fn set_targets(
+        &mut self,
+        referrer: &ObjectRef,
+        targets: BTreeSet<ObjectRef>,
+        changed: &mut BTreeSet<ObjectRef>,
+    ) {
         let before = self.targets.remove(referrer).unwrap_or_default();
         for target in before.symmetric_difference(&targets) {
             let referrers = self.referrers.entry(target.clone()).or_default();
@@ -126,12 +129,12 @@ impl Referred {
     }
 
     /// Returns the objects that refer to a Secret or ConfigMap.
-    pub fn referrers(&self, target: &Name) -> impl Iterator<Item = &Name> + use<'_> {
+    pub fn referrers(&self, target: &ObjectRef) -> impl Iterator<Item = &ObjectRef> + use<'_> {
         self.referrers.get(target).into_iter().flatten()
     }
 
     /// Returns the Secrets and ConfigMaps that one object names, with or without a ReferenceGrant, also in annotations.
-    pub fn named_by(objects: &ObjectSet, referrer: &Name) -> BTreeSet<Name> {
+    pub fn named_by(objects: &ObjectSet, referrer: &ObjectRef) -> BTreeSet<ObjectRef> {
         contents(objects, referrer, true)
     }
 
@@ -142,21 +145,21 @@ impl Referred {
 
     /// Returns whether an object demands TLS with a backend, or a certificate or a check of clients, where its state `before` does
     /// not. To keep serving that state would fail open.
-    pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &Name) -> bool {
+    pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &ObjectRef) -> bool {
         match *kind {
             // Any edit may refuse what was admitted before.
-            "AccessPolicy" => {
+            Kind::AccessPolicy => {
                 let [before, after] =
                     [before, after].map(|it| it.access_policies.get(key).map(|it| &it.spec));
                 before != after
             }
-            "BackendTLSPolicy" => {
-                let [before, after] = [before, after].map(|it| it.relations(kind, key).targets);
+            Kind::BackendTlsPolicy => {
+                let [before, after] = [before, after].map(|it| it.relations(*kind, key).targets);
                 after.iter().any(|target| !before.contains(target))
             }
             // It has the settings for all Ingresses.
-            "ConfigMap" => true,
-            "Gateway" => {
+            Kind::ConfigMap => true,
+            Kind::Gateway => {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
                     return false;
                 };
@@ -175,7 +178,7 @@ impl Referred {
                     after && !before
                 })
             }
-            "HTTPFilter" => {
+            Kind::OwnFilter => {
                 let both = before.own_filters.get(key).zip(after.own_filters.get(key));
                 // A new one need not hurry: what names it fails closed while it is left out.
                 both.is_some_and(|(before, after)| {
@@ -183,19 +186,19 @@ impl Referred {
                         || before.spec.backend != after.spec.backend
                 })
             }
-            "Ingress" => {
+            Kind::Ingress => {
                 let both = before.ingresses.get(key).zip(after.ingresses.get(key));
                 both.is_some_and(|(old, new)| old.metadata.annotations != new.metadata.annotations)
             }
-            "ListenerSet" => {
+            Kind::ListenerSet => {
                 let both = before.listener_sets.get(key).zip(after.listener_sets.get(key));
                 both.is_some_and(|(before, after)| {
                     adds_client_check(&before.spec.listeners, &after.spec.listeners)
                 })
             }
-            "XBackend" => {
+            Kind::XBackend => {
                 let has_tls =
-                    |it: &ObjectSet| it.relations(kind, key).protection == Some(Protection::BackendTls);
+                    |it: &ObjectSet| it.relations(*kind, key).protection == Some(Protection::BackendTls);
                 // A new one need not hurry: routes to it fail closed while it is left out.
                 before.x_backends.contains_key(key) && !has_tls(before) && has_tls(after)
             }
@@ -221,8 +224,8 @@ pub(crate) fn option<'l>(listener: &'l Listener, name: &str) -> Option<&'l str> 
 }
 
 /// Returns the Secrets and ConfigMaps that an object names; none if it does not exist.
-fn contents(objects: &ObjectSet, (kind, key): &Name, with_annotations: bool) -> BTreeSet<Name> {
-    let relations = objects.relations(kind, key);
+fn contents(objects: &ObjectSet, (kind, key): &ObjectRef, with_annotations: bool) -> BTreeSet<ObjectRef> {
+    let relations = objects.relations(*kind, key);
     let annotated = relations.annotated.into_iter().filter(|_| with_annotations);
     let all = relations.references.into_iter().chain(annotated);
     all.filter(|it| it.is_to_content()).map(|it| (it.kind, it.key)).collect()

@@ -1,7 +1,7 @@
 //! The `targetSelectors` of policies: which objects they select, and which objects have other labels than before.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::ObjectSet;
+use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::types::{
     Gateway, GrpcRoute, HttpRoute, LabelOperator, LabelRequirement, ListenerSet, Service, ServiceImport,
     TargetSelector, TcpRoute, TlsRoute, UdpRoute, XBackend,
@@ -13,8 +13,9 @@ use super::{Input, Inputs};
 
 /// Returns the kind that a selector is for; `None` if no policy can target it.
 pub(crate) fn kind(selector: &TargetSelector) -> Option<ObjectKind> {
-    let is_of_group = |kind: &ObjectKind| selector.group.as_ref().is_none_or(|group| group == kind.group());
-    ObjectKind::all().find(|kind| selector.kind == kind.as_str() && is_of_group(kind))
+    let is_of_group =
+        |kind: &ObjectKind| selector.group.as_ref().is_none_or(|group| group == kind.kind().group());
+    ObjectKind::all().find(|kind| selector.kind == kind.kind() && is_of_group(kind))
 }
 
 /// Returns whether the labels of an object fulfill a selector.
@@ -34,8 +35,8 @@ pub(super) fn matches(selector: &TargetSelector, object: &ObjectMeta) -> bool {
 }
 
 /// Returns whether a selector selects an object of this kind, if the object is in the policy's namespace.
-pub fn selects(selector: &TargetSelector, object_kind: &str, object: &ObjectMeta) -> bool {
-    kind(selector).is_some_and(|kind| kind.as_str() == object_kind) && matches(selector, object)
+pub fn selects(selector: &TargetSelector, object_kind: Kind, object: &ObjectMeta) -> bool {
+    kind(selector).is_some_and(|kind| kind.kind() == object_kind) && matches(selector, object)
 }
 
 /// Objects by name, each with its metadata unless it is gone.

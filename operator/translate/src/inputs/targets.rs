@@ -4,13 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::{AnyDescendant, ObjectSet};
-use postern_api::types::{
-    BackendTlsPolicySpec, GROUP, GatewaySpec, Kind, ListenerSetSpec, PolicyTargetReference, XBackendSpec,
-};
+use postern_api::kinds::{AnyDescendant, Kind, ObjectRef, ObjectSet};
+use postern_api::types::PolicyTargetReference;
 use postern_config::{BackendKind, ObjectKey, RouteKind, RouteName, SharedMap};
 
-use super::grants::{SERVICE, SERVICE_IMPORT};
 use super::selectors::{self, Selectable};
 
 /// A kind of object that policies can target.
@@ -53,25 +50,15 @@ impl ObjectKind {
         all.into_iter().find(|kind| Self::from(*kind) == self)
     }
 
-    /// Returns the API group, which is empty for the core group.
-    pub(crate) fn group(self) -> &'static str {
+    /// Returns it among all kinds.
+    pub(crate) fn kind(self) -> Kind {
         match self {
-            Self::Gateway | Self::ListenerSet | Self::Route(_) => GROUP,
-            Self::Service => SERVICE.group,
-            Self::ServiceImport => SERVICE_IMPORT.group,
-            Self::XBackend => XBackendSpec::GROUP,
-        }
-    }
-
-    /// Returns the name, as in `kind:`.
-    pub(crate) fn as_str(self) -> &'static str {
-        match self {
-            Self::Gateway => GatewaySpec::KIND,
-            Self::ListenerSet => ListenerSetSpec::KIND,
-            Self::Route(kind) => kind.as_str(),
-            Self::Service => SERVICE.kind,
-            Self::ServiceImport => SERVICE_IMPORT.kind,
-            Self::XBackend => XBackendSpec::KIND,
+            Self::Gateway => Kind::Gateway,
+            Self::ListenerSet => Kind::ListenerSet,
+            Self::Route(kind) => kind.into(),
+            Self::Service => Kind::Service,
+            Self::ServiceImport => Kind::ServiceImport,
+            Self::XBackend => Kind::XBackend,
         }
     }
 
@@ -112,15 +99,15 @@ impl Target {
 
     /// Returns the object that a reference of a policy in `namespace` names; `None` if no policy can target its kind.
     pub(crate) fn named(reference: &PolicyTargetReference, namespace: &str) -> Option<Self> {
-        let kind = ObjectKind::all()
-            .find(|kind| reference.group == kind.group() && reference.kind == kind.as_str())?;
+        let named = Kind::find_in(&reference.group, &reference.kind)?;
+        let kind = ObjectKind::all().find(|it| it.kind() == named)?;
         Some(Self { kind, key: ObjectKey::new(namespace, &*reference.name) })
     }
 }
 
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} `{}`", self.kind.as_str(), self.key)
+        write!(f, "{} `{}`", self.kind.kind(), self.key)
     }
 }
 
@@ -128,15 +115,12 @@ impl fmt::Display for Target {
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct TargetEntry {
     /// The kind of the policy, as in `kind:`.
-    kind: &'static str,
+    kind: Kind,
     pub(crate) target: Target,
     pub(crate) policy: ObjectKey,
     /// The `sectionName`; `None` is the whole target.
     pub(crate) section: Option<String>,
 }
-
-/// A policy by kind and name.
-pub(super) type PolicyKey = (&'static str, ObjectKey);
 
 /// A target and the section of it that a policy names.
 type Place = (Target, Option<String>);
@@ -146,14 +130,14 @@ type Place = (Target, Option<String>);
 pub(super) struct Targets {
     entries: SharedMap<TargetEntry, ()>,
     /// The same by policy. No entry has `None`, which is where those of a policy begin.
-    by_policy: SharedMap<(PolicyKey, Option<Place>), ()>,
+    by_policy: SharedMap<(ObjectRef, Option<Place>), ()>,
     /// The policies that have selectors, by the kind that they select and by namespace.
-    selecting: SharedMap<(ObjectKind, ObjectKey, &'static str), ()>,
+    selecting: SharedMap<(ObjectKind, ObjectKey, Kind), ()>,
 }
 
 impl Targets {
     /// Follows the change of one policy. Returns the targets that it has, or had before.
-    pub(super) fn refresh(&mut self, name: &PolicyKey, objects: &ObjectSet) -> Vec<Target> {
+    pub(super) fn refresh(&mut self, name: &ObjectRef, objects: &ObjectSet) -> Vec<Target> {
         let (namespace, policy) = (&name.1.namespace, objects.descendant(name.0, &name.1));
         let mut now = BTreeSet::from_iter(policy.iter().flat_map(named));
         let may_select =
@@ -176,10 +160,12 @@ impl Targets {
 
     /// Follows the objects that came, went or got other labels. Each is compared only with the selectors of its own namespace. Returns the
     /// policies that have gained or lost a target, each with that target.
-    pub(super) fn follow_labels(&mut self, states: [&ObjectSet; 2]) -> Vec<(PolicyKey, Target)> {
+    pub(super) fn follow_labels(&mut self, states: [&ObjectSet; 2]) -> Vec<(ObjectRef, Target)> {
         let (selecting, mut changed) = (self.selecting.clone(), Vec::new());
         let from = |kind, namespace: &str| {
-            let rest = selecting.range((kind, ObjectKey::new(namespace, ""), "")..).map(|(entry, ())| entry);
+            let rest = selecting
+                .range((kind, ObjectKey::new(namespace, ""), Kind::FIRST)..)
+                .map(|(entry, ())| entry);
             rest.take_while(move |(other, ..)| *other == kind)
         };
         for kind in ObjectKind::all().filter(|kind| from(*kind, "").next().is_some()) {
@@ -187,7 +173,7 @@ impl Targets {
                 let place = (Target { kind, key: key.clone() }, None);
                 let policies =
                     from(kind, &key.namespace).take_while(|(_, it, _)| it.namespace == key.namespace);
-                for policy in policies.filter_map(|(_, key, kind)| states[1].descendant(kind, key)) {
+                for policy in policies.filter_map(|(_, key, kind)| states[1].descendant(*kind, key)) {
                     let is_target = selects(&policy, kind, object) || named(&policy).any(|it| it == place);
                     let name = (policy.kind, policy.key.clone());
                     if is_target != self.by_policy.contains_key(&(name.clone(), Some(place.clone()))) {
@@ -200,7 +186,7 @@ impl Targets {
         changed
     }
 
-    fn set(&mut self, name: &PolicyKey, place: &Place, is_target: bool) {
+    fn set(&mut self, name: &ObjectRef, place: &Place, is_target: bool) {
         let ((kind, policy), (target, section)) = (name.clone(), place.clone());
         let (entry, of_policy) =
             (TargetEntry { kind, target, policy, section }, (name.clone(), Some(place.clone())));
@@ -214,13 +200,13 @@ impl Targets {
     }
 
     /// Returns the targets of a policy, each with the section that it names.
-    pub(super) fn places(&self, name: &PolicyKey) -> impl Iterator<Item = &Place> + use<'_> {
+    pub(super) fn places(&self, name: &ObjectRef) -> impl Iterator<Item = &Place> + use<'_> {
         let (rest, name) = (self.by_policy.range((name.clone(), None)..), name.clone());
         rest.take_while(move |((other, _), ())| *other == name).filter_map(|((_, place), ())| place.as_ref())
     }
 
     /// Returns the entries of the policies of a kind that name a target.
-    pub(super) fn of(&self, kind: &'static str, target: &Target) -> Vec<&TargetEntry> {
+    pub(super) fn of(&self, kind: Kind, target: &Target) -> Vec<&TargetEntry> {
         let first =
             TargetEntry { kind, target: target.clone(), policy: ObjectKey::new("", ""), section: None };
         let rest = self.entries.range(first..).map(|(entry, ())| entry);
@@ -228,7 +214,7 @@ impl Targets {
     }
 
     /// Returns the targets of the policies of a kind, in order and each once.
-    pub(super) fn all(&self, kind: &'static str) -> Vec<&Target> {
+    pub(super) fn all(&self, kind: Kind) -> Vec<&Target> {
         let least = ObjectKey::new("", "");
         let first = TargetEntry { kind, target: Target::gateway(&least), policy: least, section: None };
         let entries =
@@ -241,7 +227,7 @@ impl Targets {
 
 /// Returns what the `targetRefs` of a policy name.
 fn named<'a>(policy: &AnyDescendant<'a>) -> impl Iterator<Item = Place> + use<'a> {
-    let (key, is_for_tls) = (policy.key, policy.kind == BackendTlsPolicySpec::KIND);
+    let (key, is_for_tls) = (policy.key, policy.kind == Kind::BackendTlsPolicy);
     policy.target_refs.iter().filter_map(move |reference| {
         let target = match is_for_tls && reference.is_misspelled_service() {
             // The policy is invalid then, so the Service gets no requests instead of cleartext.

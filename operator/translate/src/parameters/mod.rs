@@ -12,7 +12,7 @@ pub(crate) mod variables;
 pub(crate) mod without_cluster;
 
 use k8s_openapi::api::core::v1::Affinity;
-use postern_api::kinds::parse;
+use postern_api::kinds::{Kind, parse};
 use postern_api::relations::PROVIDERS;
 use postern_api::types::{
     OWN_GROUP, Parameters, ParametersReference, PosternParametersSpec, has_parameter, is_network,
@@ -22,12 +22,12 @@ use serde::de::DeserializeOwned;
 use serde_json::{Map, Value};
 
 pub(crate) use self::without_cluster::without_effect;
-use crate::inputs::{Input, Inputs};
+use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
 /// The kind, as in `kind:`.
-pub(crate) const KIND: &str = Parameters::KIND;
+pub(crate) const KIND: Kind = Kind::Parameters;
 /// How the kind gets into a cluster.
 const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
@@ -206,7 +206,7 @@ fn refuse(message: impl Into<String>) -> Refusal {
 /// Refuses parameters of other kinds. They may be about security, so they are never ignored.
 fn ours(reference: &ParametersReference) -> Result<(), Refusal> {
     let ParametersReference { group, kind, name, .. } = reference;
-    if (group.as_str(), kind.as_str()) == (OWN_GROUP, KIND) {
+    if KIND.is_named(group, kind) {
         return Ok(());
     }
     Err(refuse(format!(
@@ -220,7 +220,7 @@ fn find<'a>(inputs: &Inputs<'a>, namespace: &str, name: &str) -> Result<Found<'a
         let checked = check(spec).map_err(|why| refuse(format!("{KIND} `{key}` is malformed: {why}")));
         return checked.map(|()| Found { namespace: key.namespace.clone(), spec });
     }
-    Err(refuse(match inputs.absent_kinds.get(KIND) {
+    Err(refuse(match inputs.absent_kinds.get(&KIND) {
         Some(Absence::NotInstalled) => format!(
             "the kind {KIND}, which `parametersRef` names, is not installed in this cluster: install it with `{INSTALL}`"
         ),

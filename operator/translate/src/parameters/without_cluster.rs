@@ -11,6 +11,7 @@ use super::fields::Trait;
 use super::variables::{self, Variables};
 use super::{KIND, locked};
 use crate::inputs::Inputs;
+use crate::kinds::Kind;
 use crate::notes::Note;
 
 /// The command that makes all fields of `dataPlane` count.
@@ -69,7 +70,7 @@ pub(crate) fn variables(
     // The commands that explain do not ignore them.
     let ignored = dependent.into_iter().filter(|(_, is_set)| *is_set && !inputs.settings.predicts_cluster);
     let notes = ignored.map(|(field, _)| Note {
-        kind: "Gateway",
+        kind: Kind::Gateway,
         object: gateway.clone(),
         message: format!(
             "`dataPlane.{field}` of its {KIND} needs `trustedProxies`, which is ignored here: use `{COMMAND}`"

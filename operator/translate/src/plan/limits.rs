@@ -121,6 +121,6 @@ fn attachment(policy: &AttachedPolicy<'_, RateLimitPolicy>) -> AttachedLimits {
     let section = policy.section.map(|name| format!("/{name}")).unwrap_or_default();
     AttachedLimits {
         policy: policy.key.to_string(),
-        target: format!("{}/{}{section}", kind.as_str(), key.name),
+        target: format!("{}/{}{section}", kind.kind(), key.name),
     }
 }

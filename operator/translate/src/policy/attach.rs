@@ -132,7 +132,7 @@ impl<'i, P: Policy> Attached<'i, P> {
         let missing = |it: &AttachedPolicy<'i, P>| {
             let mut refusal = target::missing_section(it.target, &sections, it.section?)?;
             if P::MERGE == Merge::Guards {
-                refusal.message += &format!(". The policy covers all of the {}", it.target.kind.as_str());
+                refusal.message += &format!(". The policy covers all of the {}", it.target.kind.kind());
             }
             Some((it.section?, refusal))
         };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{BackendTlsPolicy, BackendTlsPolicySpec, Kind};
+use postern_api::types::{BackendTlsPolicy, BackendTlsPolicySpec};
 use postern_config::{BackendTls, ObjectKey};
 
 use super::{Merge, Policy, Scope, Unattached, effective, unattached};
@@ -10,6 +10,7 @@ use crate::backend;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Inputs, Memo};
+use crate::kinds::Kind;
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, not_understood};
 use crate::stage::{Context, OfObject};
@@ -57,7 +58,7 @@ pub(crate) fn setting<'a>(context: &Context<'a>, port: &Scope<'_>) -> Option<&'a
 
 /// Resolves what a policy asks for.
 fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> TlsSetting {
-    let from = Referrer { kind: BackendTlsPolicySpec::KIND, namespace: &key.namespace };
+    let from = Referrer { kind: Kind::BackendTlsPolicy, namespace: &key.namespace };
     let references = &policy.spec.validation.ca_certificate_refs;
     let authorities = match references.first().filter(|_| key.is_converted()) {
         // The annotation `proxy-ssl-secret` of a served Ingress names it.
@@ -98,6 +99,6 @@ fn notes(
     let targets = unattached::<BackendTlsPolicy>(inputs, &key.namespace, &spec.target_refs);
     let options: Vec<&str> = spec.options.keys().map(String::as_str).filter(|name| *name != GROUPS).collect();
     let options = (!options.is_empty()).then(|| format!("`options` have no effect: {}", options.join(", ")));
-    let note = |message| Note { kind: BackendTlsPolicySpec::KIND, object: key.clone(), message };
+    let note = |message| Note { kind: Kind::BackendTlsPolicy, object: key.clone(), message };
     targets.into_iter().map(Unattached::into_message).chain(options).chain(warnings).map(note).collect()
 }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use postern_api::durations;
 use postern_api::types::{
-    BackendTrafficPolicy, BackendTrafficPolicySpec, Kind, RequestRate, RetryBudgetDetails, RetryConstraint,
+    BackendTrafficPolicy, BackendTrafficPolicySpec, RequestRate, RetryBudgetDetails, RetryConstraint,
 };
 use postern_config::{Backend, ObjectKey, RetryBudget, SessionPersistence};
 
@@ -13,6 +13,7 @@ use super::{Merge, Policy, Scope, effective};
 use crate::backend::session_persistence;
 use crate::inputs::Inputs;
 use crate::inputs::targets::ObjectKind;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 
 impl Policy for BackendTrafficPolicy {
@@ -58,7 +59,7 @@ fn persistence(
     policy: &ObjectKey,
     spec: &BackendTrafficPolicySpec,
 ) -> Option<Result<SessionPersistence, Refusal>> {
-    let name = format!("{}/{policy}", BackendTrafficPolicySpec::KIND);
+    let name = format!("{}/{policy}", Kind::BackendTrafficPolicy);
     let translated = session_persistence::translate(spec.session_persistence.as_ref()?, &name);
     Some(translated.map_err(|refusal| Refusal { reason: Reason::Invalid, ..refusal }))
 }

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use postern_api::types::{
-    GuardMode, Kind, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, Part,
-    RateLimitPolicy, RateLimitPolicySpec, RateLimitScope, TrafficPolicy,
+    GuardMode, LimitFailureMode, LimitHeaders, LimitServiceSettings, LimitSettings, Part, RateLimitPolicy,
+    RateLimitScope, TrafficPolicy,
 };
 use postern_config::{self as config, KeyPart, Limit, LimitService, ObjectKey, OnFailure, Quota};
 
@@ -17,6 +17,7 @@ use super::{Merge, Policy, variables};
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Inputs, Memo, created};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, joined, sentence};
 use crate::risks::Risk;
 use crate::stage::{Context, OfObject};
@@ -209,11 +210,8 @@ fn service(
         Some(LimitFailureMode::Allow) => OnFailure::Allow,
         Some(LimitFailureMode::Deny) => OnFailure::Deny,
     };
-    let found = backend::resolve(
-        inputs,
-        Referrer { kind: RateLimitPolicySpec::KIND, namespace },
-        &backend_ref.into(),
-    );
+    let found =
+        backend::resolve(inputs, Referrer { kind: Kind::RateLimitPolicy, namespace }, &backend_ref.into());
     let unresolved = found.as_ref().err().map(|Refusal { reason, message }| {
         let reason = if reason.is_of_a_reference() { *reason } else { Reason::BackendNotFound };
         let effect = match on_failure {

@@ -121,8 +121,8 @@ pub(crate) fn exists<P: Policy>(inputs: &Inputs<'_>, target: &Target) -> bool {
 
 fn unsupported(group: Option<&str>, kind: &str, supported: &[ObjectKind]) -> Unattached {
     let plural = |kind: &ObjectKind| {
-        let core = if kind.group().is_empty() { "core " } else { "" };
-        format!("{core}{}s", kind.as_str())
+        let core = if kind.kind().group().is_empty() { "core " } else { "" };
+        format!("{core}{}s", kind.kind())
     };
     let group = group.map(|group| format!(" of group `{group}`")).unwrap_or_default();
     let supported = match Vec::from_iter(supported.iter().map(plural)).as_slice() {

@@ -3,11 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_api::kinds::AnyRoute;
+use postern_api::kinds::{AnyRoute, Kind};
 use postern_api::nearest::is_typo_of;
-use postern_api::types::{
-    GROUP, Gateway, GatewaySpec, Kind, ListenerSet, ListenerSetSpec, Namespace, ParentReference,
-};
+use postern_api::types::{GROUP, Gateway, ListenerSet, Namespace, ParentReference};
 use postern_config::{Attachment, Hostname, ObjectKey, Provenance, RouteKind};
 
 use crate::inputs::Inputs;
@@ -90,9 +88,9 @@ fn stem(name: &str) -> String {
 
 /// Returns the parent that a reference names, apart from a typo in its kind or group.
 fn meant_parent(written: &ParentReference, route: &AnyRoute<'_>) -> Option<ParentKey> {
-    let kind = [GatewaySpec::KIND, ListenerSetSpec::KIND]
+    let kind = [Kind::Gateway, Kind::ListenerSet]
         .into_iter()
-        .find(|kind| is_typo_of(&written.kind, kind))?;
+        .find(|kind| is_typo_of(&written.kind, kind.as_str()))?;
     let group = written.group.split('/').next().unwrap_or_default();
     let corrected = ParentReference { group: GROUP.into(), kind: kind.into(), ..written.clone() };
     // XListenerSet is a real kind.
@@ -238,7 +236,7 @@ fn no_matching_parent(
     parent: &ParentKey,
     listeners: &[Arc<ParentListener>],
 ) -> Refusal {
-    if listeners.is_empty() && parent.kind != GatewaySpec::KIND {
+    if listeners.is_empty() && parent.kind != Kind::Gateway {
         let message = format!("{parent} is not accepted by its Gateway: see its condition Accepted");
         return Reason::NoMatchingParent.because(message);
     }
@@ -256,13 +254,13 @@ fn no_matching_parent(
 
 /// Notes a parentRef to an object that does not exist: no controller writes a status for it.
 fn missing(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentKey) -> Option<Note> {
-    let missing = if parent.kind == GatewaySpec::KIND {
+    let missing = if parent.kind == Kind::Gateway {
         inputs.get::<Gateway>(&parent.key).is_none().then(|| inputs.missing::<Gateway>(&parent.key))
     } else {
         inputs.get::<ListenerSet>(&parent.key).is_none().then(|| inputs.missing::<ListenerSet>(&parent.key))
     };
     missing.map(|(why, hint)| Note {
-        kind: route.kind.as_str(),
+        kind: route.kind.into(),
         object: route.key.clone(),
         message: format!("{parent} in a parentRef {why}, so no controller will write a status for it{hint}"),
     })

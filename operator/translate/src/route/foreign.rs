@@ -1,9 +1,7 @@
 //! Closes the rules of a route that a guard of another implementation is meant to protect.
 
-use postern_api::kinds::AnyRoute;
-use postern_api::types::{
-    Gateway, GatewaySpec, Kind, Listener, ListenerSet, ParentReference, Service, ServiceImport,
-};
+use postern_api::kinds::{AnyRoute, Kind};
+use postern_api::types::{Gateway, Listener, ListenerSet, ParentReference, Service, ServiceImport};
 use postern_config::{BackendKey, BackendKind, Hostname, RouteKind, RuleAction, Target};
 
 use super::rules::failed::FailedRule;
@@ -17,7 +15,7 @@ use crate::refusal::{Reason, Refusal};
 pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules) {
     // The annotations of an Ingress have had their verdicts.
     let metadata = (!route.key.is_converted()).then_some(route.metadata);
-    let own = inputs.foreign_guards(route.kind.as_str(), route.key, metadata);
+    let own = inputs.foreign_guards(route.kind.into(), route.key, metadata);
     let inherited = route.parent_refs.iter().find_map(|parent| of_other_parent(inputs, route, parent));
     let of_target = |target: &Target| match target {
         Target::Backend(key) => of_backend(inputs, route, key),
@@ -75,7 +73,7 @@ fn of_other_parent(
 ) -> Option<Refusal> {
     let parent =
         ParentKey::named(reference, &route.key.namespace).filter(|it| inputs.parent(it).is_none())?;
-    let (metadata, listeners, gateway) = if parent.kind == GatewaySpec::KIND {
+    let (metadata, listeners, gateway) = if parent.kind == Kind::Gateway {
         let gateway = inputs.object::<Gateway>(&parent.key);
         (gateway.map(|it| &it.metadata), gateway.map(|it| &it.spec.listeners), None)
     } else {
@@ -95,7 +93,7 @@ fn of_other_parent(
     guards.retain(is_passed);
     if let Some(gateway) = gateway {
         let metadata = inputs.object::<Gateway>(&gateway).map(|it| &it.metadata);
-        let above = inputs.foreign_guards(GatewaySpec::KIND, &gateway, metadata);
+        let above = inputs.foreign_guards(Kind::Gateway, &gateway, metadata);
         guards.extend(above.into_iter().filter(|guard| guard.section.is_none()));
     }
     guards.into_iter().find(|guard| can_check(guard, route)).map(|guard| guard.refusal)
@@ -127,7 +125,6 @@ fn of_backend(inputs: &Inputs<'_>, route: &AnyRoute<'_>, backend: &BackendKey) -
     let port =
         ports.iter().find(|it| it.port == i32::from(backend.port.number)).and_then(|it| it.name.as_deref());
     let names = || ports.iter().filter_map(|it| it.name.as_deref());
-    let mut guards =
-        inputs.foreign_guards(backend.kind.as_str(), &backend.object, Some(metadata)).into_iter();
+    let mut guards = inputs.foreign_guards(backend.kind.into(), &backend.object, Some(metadata)).into_iter();
     guards.find(|guard| guard.covers(port, names()) && can_check(guard, route)).map(|guard| guard.refusal)
 }

@@ -111,7 +111,7 @@ impl RouteResult {
         }
         let controller = &inputs.settings.controller_name;
         let created = created(route.metadata);
-        if let Err(mut refusal) = inputs.admit(route.kind.as_str(), route.key, 0) {
+        if let Err(mut refusal) = inputs.admit(route.kind.into(), route.key, 0) {
             let served = protected::beyond_quota(inputs, route, ingress, &parents, &mut refusal, created);
             let status = Some(Arc::new(status::unserved(controller, route, &parents, &refusal)));
             return Self { status, served, notes, ..Self::default() };

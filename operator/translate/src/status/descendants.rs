@@ -1,8 +1,6 @@
 //! The stage that writes the statuses of the Gateway API's policies and of XBackends, with the problems that each kind can have.
 
-use postern_api::types::{
-    BackendTlsPolicy, BackendTrafficPolicy, Kind, TelemetryPolicy, XBackend, XBackendSpec,
-};
+use postern_api::types::{BackendTlsPolicy, BackendTrafficPolicy, TelemetryPolicy, XBackend};
 use postern_config::ObjectKey;
 
 use super::ancestors;
@@ -10,6 +8,7 @@ use super::policies::{Problems, Statuses, status, statuses};
 use crate::backend::x_backends::{Destination, Destinations};
 use crate::gateway::Gateways;
 use crate::inputs::{Changes, Dependency, Inputs};
+use crate::kinds::Kind;
 use crate::policy::backend_tls::TlsSettings;
 use crate::policy::backend_traffic;
 use crate::refusal::Reason;
@@ -52,7 +51,7 @@ pub(super) fn used_x_backends<'c>(
     context: &'c Context<'_>,
 ) -> impl Iterator<Item = (&'c ObjectKey, &'c Destination)> {
     let statuses = &context.translation.statuses.descendants;
-    let has_status = |key: &ObjectKey| statuses.contains_key(&(XBackendSpec::KIND, key.clone()));
+    let has_status = |key: &ObjectKey| statuses.contains_key(&(Kind::XBackend, key.clone()));
     context.results::<Destinations>().iter().filter(move |(key, _)| has_status(key))
 }
 
@@ -103,7 +102,7 @@ fn x_backends(context: &Context<'_>) -> Statuses {
         };
         let status =
             status(inputs, &object.metadata, ancestors, |_| problems.clone(), "the backend is valid");
-        Some(((XBackendSpec::KIND, key.clone()), status))
+        Some(((Kind::XBackend, key.clone()), status))
     });
     statuses.collect()
 }

@@ -16,6 +16,7 @@ use crate::ingress::live::converted::Share;
 use crate::ingress::live::{Ingresses, OurIngress, paths};
 use crate::inputs::{Changes, Inputs};
 use crate::installation::publishing::{Publishing, Publishings};
+use crate::kinds::{Kind, ObjectRef};
 use crate::refusal::{Reason, Refusal};
 use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
@@ -41,7 +42,7 @@ pub(crate) struct IngressOutcomes {
 }
 
 /// The statuses of policies, filters and XBackends, by kind and name.
-type Descendants = SharedMap<(&'static str, ObjectKey), Arc<PolicyStatus>>;
+type Descendants = SharedMap<ObjectRef, Arc<PolicyStatus>>;
 
 /// Leaves out the statuses of the objects that Ingresses are converted into, which no cluster has.
 #[derive(Debug, Default)]
@@ -120,8 +121,7 @@ impl IngressOutcomes {
     /// Returns why the TLS connections of an Ingress are not passed through, although a listener accepts its TLSRoute.
     fn unpassed(&mut self, context: &Context<'_>, key: &ObjectKey) -> Option<Refusal> {
         let ingress = context.results::<Ingresses>().peek(key)?.as_ref()?;
-        let objects =
-            ingress.share.as_ref()?.objects.iter().filter(|object| object.kind == RouteKind::Tls.as_str());
+        let objects = ingress.share.as_ref()?.objects.iter().filter(|object| object.kind == Kind::TlsRoute);
         let mut names =
             objects.map(|route| RouteName { key: route.object.key(), kind: RouteKind::Tls }).peekable();
         names.peek()?;
@@ -184,9 +184,9 @@ impl IngressOutcomes {
     /// Returns what the statuses of the objects that an Ingress is converted into would report, except for those of HTTPRoutes.
     fn problems_of_objects(&self, share: &Share, routes: &RouteResults) -> Vec<Warning> {
         let mut all = Vec::new();
-        let objects = share.objects.iter().filter(|converted| converted.kind != RouteKind::Http.as_str());
+        let objects = share.objects.iter().filter(|converted| converted.kind != Kind::HttpRoute);
         for (kind, key) in objects.map(|converted| (converted.kind, converted.object.key())) {
-            let conditions = if kind == RouteKind::Tls.as_str() {
+            let conditions = if kind == Kind::TlsRoute {
                 let result = routes.peek(&RouteName { key, kind: RouteKind::Tls });
                 let parents = result.iter().flat_map(|it| &it.status).flat_map(|it| &it.parents);
                 Vec::from_iter(parents.flat_map(|it| &it.conditions))
@@ -247,8 +247,8 @@ fn problems(parent: &ParentStatus) -> impl Iterator<Item = Warning> {
 }
 
 /// Returns whether a condition says that a BackendPolicy has lost settings to another one, without which requests are still served.
-fn only_loses_tuning(kind: &str, condition: &Condition) -> bool {
-    kind == "BackendPolicy"
+fn only_loses_tuning(kind: Kind, condition: &Condition) -> bool {
+    kind == Kind::BackendPolicy
         && [Reason::Conflicted, Reason::Overridden].iter().any(|reason| condition.reason == reason.as_str())
         && !["`protocol`", "`tls`"].iter().any(|setting| condition.message.contains(setting))
 }

@@ -3,10 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use postern_api::kinds::{AnyRoute, RouteObject};
-use postern_api::types::{
-    HttpBackendRef, HttpFilter, Kind, OwnFilter, OwnFilterSpec, ParentReference, PolicyStatus,
-};
+use postern_api::kinds::{AnyRoute, Kind, RouteObject};
+use postern_api::types::{HttpBackendRef, HttpFilter, OwnFilter, ParentReference, PolicyStatus};
 use postern_config::{ObjectKey, ResourceKey, RouteName};
 
 use super::own::programmed;
@@ -52,9 +50,9 @@ impl Stage for FilterStatuses {
         let mut outdated = self.follow_users(context);
         outdated.extend(changed.iter().filter(|key| self.watched.covers(key)).cloned());
         let before = std::mem::replace(&mut self.observed, context.observed.clone());
-        outdated.extend(programmed::concerned(context, OwnFilterSpec::KIND, &before));
+        outdated.extend(programmed::concerned(context, Kind::OwnFilter, &before));
         for key in outdated {
-            let name = (OwnFilterSpec::KIND, key.clone());
+            let name = (Kind::OwnFilter, key.clone());
             let (status, generation) = self.status(context, &key).unzip();
             let translation = &mut context.translation;
             programmed::set_generation(
@@ -154,7 +152,7 @@ impl FilterStatuses {
             }
             refusal => (refusal.cloned(), translated.stale.as_ref()),
         };
-        let (name, generation) = ((OwnFilterSpec::KIND, key.clone()), metadata.generation.unwrap_or(1));
+        let (name, generation) = ((Kind::OwnFilter, key.clone()), metadata.generation.unwrap_or(1));
         let entries = users.iter().map(|(gateway, users)| {
             let mut conditions = Conditions::new(metadata)
                 .accepted(refusal.as_ref(), "the filter is valid")

@@ -10,12 +10,13 @@ use postern_config::ObjectKey;
 use super::ancestors::{self, Ancestors};
 use crate::conditions::Conditions;
 use crate::inputs::{Input, Inputs};
+use crate::kinds::ObjectRef;
 use crate::policy::Policy;
 use crate::refusal::Refusal;
 use crate::stage::Context;
 
 /// Statuses by kind and name.
-pub(crate) type Statuses = BTreeMap<(&'static str, ObjectKey), Arc<PolicyStatus>>;
+pub(crate) type Statuses = BTreeMap<ObjectRef, Arc<PolicyStatus>>;
 
 /// What is wrong with the content of a policy. Conflicts and missing sections are found for all kinds alike, and come first.
 #[derive(Clone, Default)]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use postern_api::types::{
-    AttributeSourceType, Kind, PolicyMode, PolicyProvider, PolicyTracing, SpanAttribute, TelemetryPolicy,
+    AttributeSourceType, PolicyMode, PolicyProvider, PolicyTracing, SpanAttribute, TelemetryPolicy,
     TelemetryPolicySpec, TracingParameters,
 };
 use postern_config::{AttributeSource, ObjectKey, Otlp, Tracing};
@@ -14,6 +14,7 @@ use crate::backend;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
+use crate::kinds::Kind;
 use crate::parameters::GatewayParameters;
 use crate::policy::{AttachedPolicy, Merge, Policy, Scope, effective};
 use crate::refusal::{Reason, Refusal};
@@ -131,7 +132,7 @@ impl Verdict {
     ) -> Option<Tracing> {
         let wanted = self.policy.spec.tracing.as_ref().filter(|it| it.mode == Some(PolicyMode::Enabled))?;
         let provider = wanted.provider.as_ref()?;
-        let from = Referrer { kind: TelemetryPolicySpec::KIND, namespace: &gateway.namespace };
+        let from = Referrer { kind: Kind::TelemetryPolicy, namespace: &gateway.namespace };
         let found = backend::resolve(inputs, from, &provider.backend_ref);
         self.unresolved = found.as_ref().err().cloned();
         let below = TracingParameters {

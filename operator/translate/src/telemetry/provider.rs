@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use http::{HeaderName, HeaderValue};
-use postern_api::types::{GatewaySpec, Kind, OtlpProtocol, OtlpProvider, Secret};
+use postern_api::types::{OtlpProtocol, OtlpProvider, Secret};
 use postern_config::{BackendKey, BackendKind, ObjectKey, Otlp, SecretText};
 
 use crate::backend::x_backends::Destinations;
 use crate::filters::is_framing;
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SECRET};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::stage::Context;
 use crate::tls::certificates;
@@ -37,8 +38,8 @@ pub(super) fn resolve(
     // Whoever has the namespace of a Gateway can read what its data planes get.
     for credential in secret.iter().chain(client_certificate) {
         inputs.permit(
-            Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace },
-            SECRET,
+            Referrer { kind: Kind::Gateway, namespace: &gateway.namespace },
+            Kind::Secret,
             credential,
         )?;
     }

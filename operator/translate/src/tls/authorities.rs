@@ -2,17 +2,15 @@
 
 use std::sync::Arc;
 
-use postern_api::types::{
-    AuthorityReference, BackendTlsPolicySpec, ClusterTrustBundle, ClusterTrustBundleSpec, ConfigMap, Kind,
-    Secret,
-};
+use postern_api::types::{AuthorityReference, ClusterTrustBundle, ConfigMap, Secret};
 use postern_config::{Authority, AuthorityKey, ObjectKey};
 use rustls::RootCertStore;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
 use crate::inputs::Inputs;
-use crate::inputs::grants::{CONFIG_MAP, Referrer, SECRET};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 use crate::tls::certificates::{entry, raw_entry, to_pem, without_marks};
@@ -101,7 +99,7 @@ pub(crate) fn resolve(
 
 /// Returns the name in configurations of the CAs in a Secret.
 pub(crate) fn key_of_secret(secret: &ObjectKey) -> AuthorityKey {
-    format!("{}/{secret}", SECRET.kind)
+    format!("{}/{secret}", Kind::Secret)
 }
 
 /// Follows a reference to a Secret with `ca.crt`, and with `ca.crl` if it has one or `needs_lists`.
@@ -112,7 +110,7 @@ pub(crate) fn of_secret(
     needs_lists: bool,
 ) -> Authorities {
     let refused = |refusal| Authorities { refusal: Some(refusal), ..Authorities::default() };
-    if let Err(refusal) = inputs.permit(from, SECRET, key) {
+    if let Err(refusal) = inputs.permit(from, Kind::Secret, key) {
         return refused(refusal);
     }
     let parsed = inputs.parsed::<Secret, _>(key, |secret| {
@@ -148,23 +146,23 @@ fn follow(
     other_kind: Reason,
 ) -> Result<Followed, Refusal> {
     let AuthorityReference { group, kind, name, namespace } = reference;
-    if (group.as_str(), kind.as_str()) == (ClusterTrustBundleSpec::GROUP, ClusterTrustBundleSpec::KIND) {
+    if Kind::ClusterTrustBundle.is_named(group, kind) {
         return Ok((trust_bundle(inputs, reference, other_kind)?, None));
     }
     let key = ObjectKey::new(namespace.as_deref().unwrap_or(from.namespace), name.as_str());
-    if (group.as_str(), kind.as_str(), from.kind) == (SECRET.group, SECRET.kind, BackendTlsPolicySpec::KIND) {
+    if Kind::Secret.is_named(group, kind) && from.kind == Kind::BackendTlsPolicy {
         let Authorities { mut found, refusal, .. } = of_secret(inputs, from, &key, false);
         if let Some(result) = refusal.map(Err).or_else(|| Some(Ok((found.pop()?, None)))) {
             return result;
         }
     }
-    if (group.as_str(), kind.as_str()) != (CONFIG_MAP.group, CONFIG_MAP.kind) {
+    if !Kind::ConfigMap.is_named(group, kind) {
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
         return Err(other_kind.because(format!(
             "{kind} `{name}`{group} cannot hold CA certificates: use a core ConfigMap or a ClusterTrustBundle"
         )));
     }
-    inputs.permit(from, CONFIG_MAP, &key)?;
+    inputs.permit(from, Kind::ConfigMap, &key)?;
     let parsed = inputs.parsed::<ConfigMap, _>(&key, |map| {
         let entry = |name: &str| map.data.as_ref()?.get(name).map(String::as_str);
         let authority =
@@ -173,7 +171,7 @@ fn follow(
     });
     let problem = match parsed.as_deref() {
         Some(Ok((authority, lists))) => {
-            let name = format!("{}/{key}", CONFIG_MAP.kind);
+            let name = format!("{}/{key}", Kind::ConfigMap);
             let lists = lists.as_ref().map(|lists| match lists {
                 Ok(lists) => Ok((format!("{name}/{REVOCATION_ENTRY}"), lists.clone())),
                 Err(problem) => Err(format!("ConfigMap `{key}` {problem}")),
@@ -193,8 +191,8 @@ fn trust_bundle(
     AuthorityReference { name, namespace, .. }: &AuthorityReference,
     other_kind: Reason,
 ) -> Result<Found, Refusal> {
-    const KIND: &str = ClusterTrustBundleSpec::KIND;
-    let absence = inputs.absent_kinds.get(KIND);
+    const KIND: Kind = Kind::ClusterTrustBundle;
+    let absence = inputs.absent_kinds.get(&KIND);
     if absence == Some(&Absence::NotInstalled) {
         return Err(other_kind.because(format!(
             "{KIND} `{name}` cannot be read, because this kind is not enabled in the cluster: enable it, or use a core ConfigMap"

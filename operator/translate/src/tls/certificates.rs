@@ -5,7 +5,7 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
-use postern_api::types::{GatewaySpec, Kind, ListenerTls, Secret, SecretObjectReference};
+use postern_api::types::{GatewaySpec, ListenerTls, Secret, SecretObjectReference};
 use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey, SELF_SIGNED};
 use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::pem::PemObject;
@@ -15,7 +15,8 @@ use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 use super::authorities::{AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 use super::revocation::{MAX_REVOCATION_ENTRY, REVOCATION_ENTRY};
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SECRET};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 
 /// The entries of a Secret that hold a certificate, its key, the authorities to trust, and their revocation lists.
@@ -109,7 +110,7 @@ pub(crate) fn of_client(
     let Some(reference) = backend.and_then(|backend| backend.client_certificate_ref.as_ref()) else {
         return Ok(None);
     };
-    let from = Referrer { kind: GatewaySpec::KIND, namespace: &gateway.namespace };
+    let from = Referrer { kind: Kind::Gateway, namespace: &gateway.namespace };
     for_backends(inputs, from, reference).map(Some)
 }
 
@@ -132,7 +133,7 @@ fn follow(
     from: Referrer<'_>,
     reference: &SecretObjectReference,
 ) -> Result<(CertificateKey, Pair), Refusal> {
-    if (reference.group.as_str(), reference.kind.as_str()) != (SECRET.group, SECRET.kind) {
+    if !Kind::Secret.is_named(&reference.group, &reference.kind) {
         let SecretObjectReference { group, kind, name, .. } = reference;
         let group = if group.is_empty() { String::new() } else { format!(" of group `{group}`") };
         return Err(refuse(format!(
@@ -141,7 +142,7 @@ fn follow(
     }
     let namespace = reference.namespace.as_deref().unwrap_or(from.namespace);
     let key = ObjectKey::new(namespace, &*reference.name);
-    inputs.permit(from, SECRET, &key)?;
+    inputs.permit(from, Kind::Secret, &key)?;
     of_secret(inputs, key)
 }
 

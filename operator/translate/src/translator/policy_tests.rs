@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::marker::PhantomData;
 
-use postern_api::kinds::AnyObject;
+use postern_api::kinds::{AnyObject, Kind};
 use postern_api::types::{BackendTrafficPolicy, GROUP, X_GROUP};
 use postern_config::{ObjectKey, RouteKind, RouteName};
 use serde_json::{Value, json};
@@ -178,8 +178,7 @@ impl<P: TestKind> Cluster<P> {
     }
 
     fn insert(&mut self, kind: &str, object: Value) {
-        let object =
-            AnyObject::parse(group(kind), kind, &object).expect("a known kind").expect("well-formed");
+        let object = AnyObject::parse(Kind::find(kind).expect("a known kind"), &object).expect("well-formed");
         self.snapshot.objects.insert(object);
     }
 
@@ -489,7 +488,7 @@ fn changed_policy_concerns_only_the_routes_below_its_old_and_new_targets() {
         assert!(cluster.translator.is_affected(&cluster.snapshot));
         assert_eq!(cluster.translate().computed, computed, "{target}");
     }
-    cluster.snapshot.objects.remove(KIND, &ObjectKey::new("shop", "moving"));
+    cluster.snapshot.objects.remove(Kind::BackendTrafficPolicy, &ObjectKey::new("shop", "moving"));
     let outcome = cluster.translate();
     assert_eq!(outcome.computed, ["app", "blog"]);
     assert!(outcome.effective.values().all(String::is_empty));

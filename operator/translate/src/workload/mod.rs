@@ -33,7 +33,7 @@ pub use pod_selector::{add_pod_selectors, pod_selector_name};
 use postern_api::kinds::parse;
 use postern_api::names::{hash, hashed, short};
 use postern_api::types::{
-    Gateway, GatewayInfrastructure, Kind, Object, PosternParametersSpec, ServiceParameters,
+    Gateway, GatewayInfrastructure, Object, ObjectSpec, PosternParametersSpec, ServiceParameters,
 };
 use postern_config::Config;
 use serde::de::DeserializeOwned;
@@ -267,9 +267,9 @@ fn metadata(settings: &Settings, gateway: &Gateway, kept_name: Option<&str>) -> 
     }
 }
 
-fn owner_reference<S: Kind>(owner: &Object<S>) -> OwnerReference {
+fn owner_reference<S: ObjectSpec>(owner: &Object<S>) -> OwnerReference {
     OwnerReference {
-        api_version: format!("{}/{}", S::GROUP, S::VERSION),
+        api_version: S::KIND.newest_api_version(),
         kind: S::KIND.into(),
         name: owner.metadata.name.clone().unwrap_or_default(),
         uid: owner.metadata.uid.clone().unwrap_or_default(),
@@ -321,7 +321,7 @@ fn typed<T: DeserializeOwned>(value: Value) -> T {
 /// manifests need no uid.
 ///
 /// Labels do not count: anybody may remove one by mistake, and it is put back.
-pub fn is_of<S: Kind>(metadata: &ObjectMeta, owner: &Object<S>) -> bool {
+pub fn is_of<S: ObjectSpec>(metadata: &ObjectMeta, owner: &Object<S>) -> bool {
     let uid = owner.metadata.uid.as_deref().unwrap_or_default();
     metadata.owner_references.iter().flatten().any(|owner| owner.kind == S::KIND && owner.uid == uid)
 }

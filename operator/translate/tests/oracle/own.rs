@@ -1,5 +1,6 @@
 //! Our own kind: what files may say of it is what its CRD lets through, and the CRD refuses what would not work.
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, openapi};
 use serde_json::{Value, json};
 
@@ -16,7 +17,7 @@ fn the_schema_for_files_says_what_the_crd_says() {
     let server = Server::own();
     let (_, version) = server.versions().next().expect("one version");
     let (crd, mut ours) =
-        (&version.whole["properties"]["spec"], keywords(&openapi(KIND).expect("a kind of ours")));
+        (&version.whole["properties"]["spec"], keywords(&openapi(Kind::Parameters).expect("a kind of ours")));
     // A pattern is all that the CRD has for networks; that each is one is found when the parameters are read.
     ours.retain(|place, _| !place.ends_with("rule must be a network such as 10.0.0.0/8"));
     assert_eq!(ours, keywords(crd));

@@ -1,6 +1,7 @@
 //! Postern's own policies and filters: files accept what their CRDs accept, whose rules run here as CEL.
 
 use postern_translate::api::policy_crd;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, openapi};
 use postern_translate_support::own_kinds::{Mistake, refused, valid};
 use serde_json::Value;
@@ -14,13 +15,13 @@ use crate::tally::Tally;
 const KINDS: [&str; 5] = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy", "RateLimitPolicy"];
 
 fn server() -> Server {
-    Server::of_own_crds(&KINDS.map(|kind| policy_crd(kind).expect("a kind of ours")))
+    Server::of_own_crds(&KINDS.map(|kind| Kind::find(kind).and_then(policy_crd).expect("a kind of ours")))
 }
 
 #[test]
 fn the_schemas_for_files_say_what_the_crds_say() {
     for ((_, kind), version) in server().versions() {
-        let ours = keywords(&openapi(kind).expect("a kind of ours"));
+        let ours = keywords(&Kind::find(kind).and_then(openapi).expect("a kind of ours"));
         assert_eq!(ours, keywords(&version.whole["properties"]["spec"]), "{kind}");
     }
 }

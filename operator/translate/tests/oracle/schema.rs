@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::openapi_of_version;
 use serde_json::Value;
 
@@ -20,7 +21,10 @@ fn our_schemas_say_what_upstreams_say() {
             if !seeds::is_version_read(kind, name) {
                 continue;
             }
-            let ours = keywords(&openapi_of_version(kind, name).expect("it is one of our kinds"));
+            let ours = keywords(
+                &openapi_of_version(Kind::find(kind).expect("a known kind"), name)
+                    .expect("it is one of our kinds"),
+            );
             let theirs = keywords(&version["schema"]["openAPIV3Schema"]["properties"]["spec"]);
             differences.extend(theirs.iter().filter(|(place, theirs)| ours.get(*place) != Some(theirs)).map(
                 |(place, theirs)| format!("{kind} {name} {place}: {theirs}; ours {:?}", ours.get(place)),

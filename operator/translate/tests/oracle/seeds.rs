@@ -1,7 +1,7 @@
 //! Objects to start from, and a few that are wrong in ways that chance does not find.
 
 use postern_translate::api::{GROUP, X_GROUP};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use serde_json::{Value, json};
 
 use crate::sample::Sampler;
@@ -10,12 +10,12 @@ use crate::upstream;
 
 /// Returns whether a kind is one of Gateway API that we read.
 pub fn is_read(kind: &str) -> bool {
-    KindInfo::find(kind).is_some_and(|info| [GROUP, X_GROUP].contains(&info.group))
+    Kind::find(kind).is_some_and(|kind| [GROUP, X_GROUP].contains(&kind.group()))
 }
 
 /// Returns whether we read a version of a kind.
 pub fn is_version_read(kind: &str, version: &str) -> bool {
-    is_read(kind) && KindInfo::find(kind).is_some_and(|info| info.versions.contains(&version))
+    is_read(kind) && Kind::find(kind).is_some_and(|kind| kind.versions().contains(&version))
 }
 
 /// Valid objects: the examples, ours for what they leave out, and objects made up from the schemas.

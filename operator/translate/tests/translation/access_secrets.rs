@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::{AccessPolicy, ObjectKey, with_secrets_exposed};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{Referred, Translation, Translator, credential, translate};
 use postern_translate_support::given;
@@ -80,9 +81,9 @@ fn earlier_contents_of_a_secret_are_not_used() {
 
 #[test]
 fn a_new_or_edited_policy_does_not_wait_for_its_secrets() {
-    let name = ("AccessPolicy", ObjectKey::new("shop", "staff"));
+    let name = (Kind::AccessPolicy, ObjectKey::new("shop", "staff"));
     let objects = given::snapshot(OBJECTS).objects;
-    let secrets = ["keys", "users"].map(|name| ("Secret", ObjectKey::new("shop", name)));
+    let secrets = ["keys", "users"].map(|name| (Kind::Secret, ObjectKey::new("shop", name)));
     assert_eq!(Referred::named_by(&objects, &name), BTreeSet::from(secrets));
     let edited = given::snapshot(&OBJECTS.replace("name: users", "name: admins")).objects;
     assert!(Referred::adds_guard(&Default::default(), &objects, &name));

@@ -1,6 +1,7 @@
 //! The methods `jwt` and `oidc`: each mistake closes the policy and names its field, and Secrets stay out of statuses and dumps.
 
 use postern_config::{AccessPolicy, ObjectKey, with_secrets_exposed};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Infrastructure;
 use postern_translate::{Referred, Translation, translate};
 use postern_translate_support::given;
@@ -209,8 +210,8 @@ fn login_names_its_secrets_and_trusts_the_certificates_of_its_config_map() {
          provider: {caCertificateRef: {name: ca, key: root.pem}}",
     );
     let snapshot = given::snapshot(&format!("{OBJECTS}  authentication: {{anyOf: [{login}]}}\n"));
-    let named = Referred::named_by(&snapshot.objects, &("AccessPolicy", ObjectKey::new("shop", "staff")));
-    let expected = [("ConfigMap", "ca"), ("Secret", "sessions"), ("Secret", "values")];
+    let named = Referred::named_by(&snapshot.objects, &(Kind::AccessPolicy, ObjectKey::new("shop", "staff")));
+    let expected = [(Kind::ConfigMap, "ca"), (Kind::Secret, "sessions"), (Kind::Secret, "values")];
     assert_eq!(Vec::from_iter(named), expected.map(|(kind, name)| (kind, ObjectKey::new("shop", name))));
     let translation = translate(&snapshot);
     let provider = policy(&translation).authentication[0].method.provider().expect("a provider");
@@ -227,6 +228,6 @@ fn edited_claims_filter_does_not_wait_for_its_secret() {
         );
         given::snapshot(&text).objects
     });
-    let name = ("HTTPFilter", ObjectKey::new("shop", "plan"));
+    let name = (Kind::OwnFilter, ObjectKey::new("shop", "plan"));
     assert!(Referred::adds_guard(&old, &new, &name) && !Referred::adds_guard(&new, &new, &name));
 }

@@ -7,24 +7,24 @@ use std::path::Path;
 
 use postern_convert::foreign::kinds::WATCHED;
 use postern_translate::api::{OWN_GROUP, crds};
-use postern_translate::kinds::{KINDS, KindInfo};
+use postern_translate::kinds::Kind;
 
 /// `UPDATE=1` writes the chart's file anew.
 #[test]
 fn rbac_reader_role_has_every_kind_that_is_watched() {
     // Objects of these kinds are read one by one, too: before their status is written again after a conflict, and before a workload
     // takes a name that may be somebody else's.
-    let is_got = |info: &KindInfo| info.has_status() || ["ConfigMap", "Service"].contains(&info.kind);
-    let verbs = |info: &KindInfo| if is_got(info) { "get, list, watch" } else { "list, watch" };
+    let is_got = |kind: Kind| kind.has_status() || [Kind::ConfigMap, Kind::Service].contains(&kind);
+    let verbs = |kind: Kind| if is_got(kind) { "get, list, watch" } else { "list, watch" };
     for (file, is_of_ingresses) in [("kinds.yaml", false), ("ingress-kinds.yaml", true)] {
-        let watched = KINDS.iter().filter(|info| info.is_of_ingresses() == is_of_ingresses);
+        let watched = Kind::all().filter(|kind| kind.is_of_ingresses() == is_of_ingresses);
         // Secrets have roles of their own, by `rbac.secrets`.
-        let watched = watched.filter(|info| info.kind != "Secret");
+        let watched = watched.filter(|kind| *kind != Kind::Secret);
         let foreign = WATCHED
             .iter()
             .filter(|_| !is_of_ingresses)
             .map(|it| (it.group(), "list, watch", it.plural().into()));
-        compare(file, &rules(watched.map(|info| (info.group, verbs(info), info.plural())).chain(foreign)));
+        compare(file, &rules(watched.map(|kind| (kind.group(), verbs(kind), kind.plural())).chain(foreign)));
     }
 }
 
@@ -33,8 +33,8 @@ fn rbac_reader_role_has_every_kind_that_is_watched() {
 fn rbac_status_role_has_every_kind_with_a_status() {
     for (file, is_of_ingresses) in [("statuses.yaml", false), ("ingress-statuses.yaml", true)] {
         let written =
-            KINDS.iter().filter(|info| info.has_status() && info.is_of_ingresses() == is_of_ingresses);
-        let statuses = written.map(|info| (info.group, "patch", format!("{}/status", info.plural())));
+            Kind::all().filter(|kind| kind.has_status() && kind.is_of_ingresses() == is_of_ingresses);
+        let statuses = written.map(|kind| (kind.group(), "patch", format!("{}/status", kind.plural())));
         compare(file, &rules(statuses));
     }
 }
@@ -42,8 +42,9 @@ fn rbac_status_role_has_every_kind_with_a_status() {
 /// `UPDATE=1` writes the chart's file anew.
 #[test]
 fn rbac_reader_role_has_the_crd_of_every_kind_that_has_one() {
-    let kinds = KINDS.iter().filter(|info| info.has_crd());
-    let mut names: BTreeSet<String> = kinds.map(|info| format!("{}.{}", info.plural(), info.group)).collect();
+    let kinds = Kind::all().filter(|kind| kind.has_crd());
+    let mut names: BTreeSet<String> =
+        kinds.map(|kind| format!("{}.{}", kind.plural(), kind.group())).collect();
     names.extend(WATCHED.iter().map(|foreign| foreign.crd.into()));
     let names = Vec::from_iter(names).join(", ");
     compare(
@@ -83,15 +84,10 @@ fn rules(resources: impl Iterator<Item = (&'static str, &'static str, String)>) 
 #[test]
 fn plurals_of_our_own_kinds_are_those_of_their_crds() {
     let crds = crds();
-    for info in KINDS.iter().filter(|info| info.group == OWN_GROUP) {
-        let crd = crds.iter().find(|crd| crd["spec"]["names"]["kind"] == info.kind);
-        let spec = &crd.unwrap_or_else(|| panic!("{} has no CRD", info.kind))["spec"];
-        assert_eq!(spec["names"]["plural"], info.plural());
-        assert_eq!(
-            spec["versions"][0]["subresources"]["status"].is_object(),
-            info.has_status(),
-            "{}",
-            info.kind
-        );
+    for kind in Kind::all().filter(|kind| kind.group() == OWN_GROUP) {
+        let crd = crds.iter().find(|crd| crd["spec"]["names"]["kind"] == kind);
+        let spec = &crd.unwrap_or_else(|| panic!("{} has no CRD", kind))["spec"];
+        assert_eq!(spec["names"]["plural"], kind.plural());
+        assert_eq!(spec["versions"][0]["subresources"]["status"].is_object(), kind.has_status(), "{}", kind);
     }
 }

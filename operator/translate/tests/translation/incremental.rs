@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use postern_config::{ObjectKey, RouteName};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{CONTROLLER_NAME, Claim, Infrastructure, Snapshot};
 use postern_translate::workload::pod_selector_name;
 use postern_translate::{Translation, Translator};
@@ -219,7 +220,7 @@ fn listener_set_takes_over_when_an_earlier_one_goes() {
         it.plans.values().flat_map(|plan| plan.config.listeners.keys().cloned()).collect()
     };
     assert_eq!(served(&translator.translate(&snapshot)), ["https", "shop/a/http"]);
-    snapshot.objects.remove("ListenerSet", &ObjectKey::new("shop", "a"));
+    snapshot.objects.remove(Kind::ListenerSet, &ObjectKey::new("shop", "a"));
     let after = translator.translate(&snapshot);
     assert_eq!(served(&after), ["https", "shop/b/http"]);
     let routes = after.plans.values().flat_map(|plan| &plan.config.routes);
@@ -327,12 +328,12 @@ fn remove_and_restore_each(manifests: &str) {
     let whole = given::snapshot(manifests);
     let mut translator = Translator::default();
     let expected = render::yaml(&translator.translate(&whole));
-    for (info, key) in whole.objects.names() {
+    for (kind, key) in whole.objects.names() {
         let mut less = whole.clone();
-        less.objects.remove(info.kind, &key);
+        less.objects.remove(kind, &key);
         let fresh = render::yaml(&postern_translate::translate(&less));
-        assert!(fresh == expected || translator.is_affected(&less), "{} {key}", info.kind);
-        assert_eq!(render::yaml(&translator.translate(&less)), fresh, "without {} {key}", info.kind);
-        assert_eq!(render::yaml(&translator.translate(&whole)), expected, "with {} {key}", info.kind);
+        assert!(fresh == expected || translator.is_affected(&less), "{} {key}", kind);
+        assert_eq!(render::yaml(&translator.translate(&less)), fresh, "without {} {key}", kind);
+        assert_eq!(render::yaml(&translator.translate(&whole)), expected, "with {} {key}", kind);
     }
 }

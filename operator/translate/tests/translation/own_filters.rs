@@ -1,6 +1,7 @@
 //! HTTPFilters: what golden files cannot show, because it takes large inputs or several translations.
 
 use postern_config::{Filter, MAX_RESOURCE_SIZE, ObjectKey, Resource, RuleAction};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{Translation, Translator, translate};
 use postern_translate_support::{given, object};
@@ -62,7 +63,7 @@ fn credential_follows_its_secret_and_fails_without_it() {
         (Some("\n"), "Opaque", None),
         (Some("canary"), "kubernetes.io/tls", None),
     ] {
-        snapshot.objects.remove("Secret", &ObjectKey::new("shop", "api"));
+        snapshot.objects.remove(Kind::Secret, &ObjectKey::new("shop", "api"));
         if let Some(token) = token {
             snapshot.objects.insert(object(json!({ "apiVersion": "v1", "kind": "Secret", "type": kind,
                 "metadata": { "name": "api", "namespace": "shop" }, "stringData": { "token": token } })));

@@ -6,6 +6,7 @@ use super::super::tree::Entry;
 use super::pattern::{DNS_1035_LABEL, DNS_LABEL, DNS_SUBDOMAIN, LABEL_KEY, LABEL_VALUE, TRUST_BUNDLE_NAME};
 use super::rules::{violated, violating_keys};
 use super::{Node, RelativePath, Schema, Shape, Step, any, integer, list, map, object, optional, string};
+use crate::kinds::Kind;
 
 /// The fields of `metadata`, in alphabetical order.
 pub(crate) static FIELD_NAMES: LazyLock<Vec<&str>> = LazyLock::new(|| {
@@ -16,7 +17,7 @@ pub(crate) static FIELD_NAMES: LazyLock<Vec<&str>> = LazyLock::new(|| {
 });
 
 /// Returns the schema of `metadata` for a kind.
-pub(crate) fn metadata_of(kind: &str) -> &'static Schema {
+pub(crate) fn metadata_of(kind: Kind) -> &'static Schema {
     static SERVICE: LazyLock<Schema> =
         LazyLock::new(|| metadata(string().min(1).max(63).pattern(&DNS_1035_LABEL)));
     static NAMESPACE: LazyLock<Schema> =
@@ -26,9 +27,9 @@ pub(crate) fn metadata_of(kind: &str) -> &'static Schema {
     static OTHER: LazyLock<Schema> =
         LazyLock::new(|| metadata(string().min(1).max(253).pattern(&DNS_SUBDOMAIN)));
     match kind {
-        "Service" => &SERVICE,
-        "Namespace" => &NAMESPACE,
-        "ClusterTrustBundle" => &CLUSTER_TRUST_BUNDLE,
+        Kind::Service => &SERVICE,
+        Kind::Namespace => &NAMESPACE,
+        Kind::ClusterTrustBundle => &CLUSTER_TRUST_BUNDLE,
         _ => &OTHER,
     }
 }

@@ -37,7 +37,7 @@ use self::own::{access_policy, backend_policy, http_filter, parameters, rate_lim
 use self::policies::{backend_tls_policy, backend_traffic_policy, telemetry_policy};
 use super::tree::Node;
 use crate::kinds;
-use crate::kinds::KindInfo;
+use crate::kinds::Kind;
 use crate::pattern::{self, Pattern};
 
 macro_rules! specs {
@@ -48,9 +48,9 @@ macro_rules! specs {
     ) => {
         /// Returns the schema of `spec` for the newest version of a kind of Gateway API or of ours. Each is built when it is first
         /// needed, since reading all CRDs would take most of the time of a short command.
-        pub(super) fn spec_of(kind: &str) -> Option<&'static Schema> {
+        pub(super) fn spec_of(kind: Kind) -> Option<&'static Schema> {
             match kind {
-                $($($($kind => {
+                $($($(Kind::$type => {
                     static SCHEMA: LazyLock<Schema> = LazyLock::new($schema::spec);
                     Some(&SCHEMA)
                 })?)+)+
@@ -62,19 +62,19 @@ macro_rules! specs {
 kinds!(specs);
 
 /// Returns the schema of `spec` for one version of a kind. Only `v1alpha2` of three routes differs from the newest version.
-pub(super) fn spec_of_version(kind: &str, version: &str) -> Option<&'static Schema> {
+pub(super) fn spec_of_version(kind: Kind, version: &str) -> Option<&'static Schema> {
     static WITHOUT_HOSTNAMES: LazyLock<Schema> = LazyLock::new(tcp_route::alpha2_spec);
     static WITH_HOSTNAMES: LazyLock<Schema> = LazyLock::new(tls_route::alpha2_spec);
     match (kind, version) {
-        ("TCPRoute" | "UDPRoute", "v1alpha2") => Some(&WITHOUT_HOSTNAMES),
-        ("TLSRoute", "v1alpha2") => Some(&WITH_HOSTNAMES),
+        (Kind::TcpRoute | Kind::UdpRoute, "v1alpha2") => Some(&WITHOUT_HOSTNAMES),
+        (Kind::TlsRoute, "v1alpha2") => Some(&WITH_HOSTNAMES),
         _ => spec_of(kind),
     }
 }
 
 /// Returns the schema of an object's top level for a kind of Gateway API or of ours. The fields are checked
 /// separately; `status` is not checked, since controllers write it.
-pub(super) fn top_of(kind: &KindInfo) -> &'static Schema {
+pub(super) fn top_of(kind: Kind) -> &'static Schema {
     fn fields() -> [Field; 4] {
         ["apiVersion", "kind", "metadata", "spec"].map(|name| required(name, any()))
     }

@@ -3,17 +3,18 @@
 use serde_json::{Map, Value, json};
 
 use super::{Field, Schema, Shape, Unique, spec_of, spec_of_version};
+use crate::kinds::Kind;
 
 /// Returns the schema of `spec` for a kind of Gateway API or of ours, as OpenAPI with Kubernetes' extensions.
 /// Rules have only their messages. Returns `None` for other kinds.
-pub fn openapi(kind: &str) -> Option<Value> {
+pub fn openapi(kind: Kind) -> Option<Value> {
     let mut schema = of(spec_of(kind)?);
     crate::types::own::never_empty::make_nullable(kind, &mut schema);
     Some(schema)
 }
 
 /// Returns the same as [`openapi`] for one version of the kind, such as `v1alpha2`.
-pub fn openapi_of_version(kind: &str, version: &str) -> Option<Value> {
+pub fn openapi_of_version(kind: Kind, version: &str) -> Option<Value> {
     spec_of_version(kind, version).map(of)
 }
 

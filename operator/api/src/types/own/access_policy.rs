@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     AuthenticationSettings, ExemptionSettings, ExternalAuthorization, TargetSelector, rules, values,
 };
+use crate::kinds::Kind;
 use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference};
 
 /// Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request.
@@ -223,8 +224,15 @@ pub struct HeaderSettings {
 
 impl AccessPolicySpec {
     /// The kinds that it can target, all in the group of the Gateway API.
-    pub(crate) const TARGET_KINDS: [&str; 7] =
-        ["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
+    pub(crate) const TARGET_KINDS: [Kind; 7] = [
+        Kind::Gateway,
+        Kind::ListenerSet,
+        Kind::HttpRoute,
+        Kind::GrpcRoute,
+        Kind::TcpRoute,
+        Kind::TlsRoute,
+        Kind::UdpRoute,
+    ];
 }
 
 impl DescendantSpec for AccessPolicySpec {

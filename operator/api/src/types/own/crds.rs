@@ -7,24 +7,31 @@ use super::{
     AccessPolicyResource, BackendPolicyResource, OwnFilterResource, RateLimitPolicyResource,
     TrafficPolicyResource,
 };
+use crate::kinds::Kind;
 use crate::types::parameters::schema::{crd as parameters_crd, tidy};
 
 /// Returns the CRDs of all kinds in the group `postern.dev`.
 pub fn crds() -> Vec<Value> {
-    let policies = ["TrafficPolicy", "BackendPolicy", "HTTPFilter", "AccessPolicy", "RateLimitPolicy"]
-        .into_iter()
-        .filter_map(policy_crd);
+    let policies = [
+        Kind::TrafficPolicy,
+        Kind::BackendPolicy,
+        Kind::OwnFilter,
+        Kind::AccessPolicy,
+        Kind::RateLimitPolicy,
+    ]
+    .into_iter()
+    .filter_map(policy_crd);
     [parameters_crd()].into_iter().chain(policies).collect()
 }
 
 /// Returns the CRD of AccessPolicy, RateLimitPolicy, TrafficPolicy, BackendPolicy or HTTPFilter; `None` for any other kind.
-pub fn policy_crd(kind: &str) -> Option<Value> {
+pub fn policy_crd(kind: Kind) -> Option<Value> {
     let crd = match kind {
-        "AccessPolicy" => AccessPolicyResource::crd(),
-        "RateLimitPolicy" => RateLimitPolicyResource::crd(),
-        "TrafficPolicy" => TrafficPolicyResource::crd(),
-        "BackendPolicy" => BackendPolicyResource::crd(),
-        "HTTPFilter" => OwnFilterResource::crd(),
+        Kind::AccessPolicy => AccessPolicyResource::crd(),
+        Kind::RateLimitPolicy => RateLimitPolicyResource::crd(),
+        Kind::TrafficPolicy => TrafficPolicyResource::crd(),
+        Kind::BackendPolicy => BackendPolicyResource::crd(),
+        Kind::OwnFilter => OwnFilterResource::crd(),
         _ => return None,
     };
     let mut crd = serde_json::to_value(crd).expect("a CRD is plain data");

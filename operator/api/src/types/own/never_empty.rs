@@ -2,10 +2,12 @@
 //!
 //! In YAML, `addresses:` with nothing below it is null. An API server drops such a field unless its CRD makes it nullable.
 
+use crate::kinds::Kind;
+
 /// Returns those fields of a kind, as paths below `spec` without indexes.
-pub(crate) fn fields(kind: &str) -> &'static [&'static str] {
+pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {
     match kind {
-        "AccessPolicy" => &[
+        Kind::AccessPolicy => &[
             "addresses",
             "addresses.allow",
             "authentication",
@@ -28,15 +30,15 @@ pub(crate) fn fields(kind: &str) -> &'static [&'static str] {
             "exempt.queryParams",
             "external",
         ],
-        "BackendPolicy" => &["tls"],
-        "HTTPFilter" => &["backend.tls", "claims.jwt.audiences", "claims.jwt.types"],
-        "TrafficPolicy" => &["cache", "cache.maxObject", "requestBody"],
+        Kind::BackendPolicy => &["tls"],
+        Kind::OwnFilter => &["backend.tls", "claims.jwt.audiences", "claims.jwt.types"],
+        Kind::TrafficPolicy => &["cache", "cache.maxObject", "requestBody"],
         _ => &[],
     }
 }
 
 /// Makes those fields nullable in the OpenAPI schema of a kind's `spec`.
-pub(crate) fn make_nullable(kind: &str, spec: &mut serde_json::Value) {
+pub(crate) fn make_nullable(kind: Kind, spec: &mut serde_json::Value) {
     for field in fields(kind) {
         let schema = field.split('.').fold(&mut *spec, |schema, name| {
             let mapping = if schema["type"] == "array" { &mut schema["items"] } else { schema };

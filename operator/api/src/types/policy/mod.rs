@@ -6,7 +6,8 @@ pub(super) mod telemetry;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Condition, Kind, ParentReference, SectionName, ServiceImportSpec, UnknownFields};
+use super::{Condition, ParentReference, SectionName, UnknownFields};
+use crate::kinds::Kind;
 
 /// The target of a policy, which is in the policy's own namespace.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -35,10 +36,9 @@ impl PolicyTargetReference {
     }
 
     /// Returns the kind and the name of the Service or ServiceImport that it targets, if it does.
-    pub fn service(&self) -> Option<(&'static str, &str)> {
-        let kinds = [("", "Service"), (ServiceImportSpec::GROUP, ServiceImportSpec::KIND)];
-        let (_, kind) = kinds.into_iter().find(|(group, kind)| self.group == *group && self.kind == *kind)?;
-        Some((kind, &self.name))
+    pub fn service(&self) -> Option<(Kind, &str)> {
+        let kind = Kind::find_in(&self.group, &self.kind)?;
+        kind.is_service().then_some((kind, &self.name))
     }
 
     /// Returns the part that it targets; `None` is all of the target.

@@ -17,12 +17,12 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use kube::Client;
 use pace::Pace;
+use postern_translate::kinds::ObjectRef;
 use postern_translate::shadows::Shadowed;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 use update::{Outcome, Patcher, StatusUpdate, Written};
 
-use crate::object::ObjectRef;
 use crate::queue::{FairQueue, RETRY_BACKOFF};
 use crate::status::events::{Events, Notice};
 use crate::telemetry::Telemetry;

@@ -2,7 +2,7 @@
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_translate::api::{Condition, ConditionStatus, ListenerSet, ListenerSetStatus};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 
 use crate::object::MANAGER;
 
@@ -24,7 +24,7 @@ pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetSta
     let message = match gateway {
         Some(gateway) => {
             let otherwise = "does not exist: create it, or change `parentRef`";
-            format!("Gateway `{gateway}` {}", objects.why_missing("Gateway", &gateway, otherwise))
+            format!("Gateway `{gateway}` {}", objects.why_missing(Kind::Gateway, &gateway, otherwise))
         }
         None => format!("A {} cannot have ListenerSets: name a Gateway in `parentRef`", parent.kind),
     };

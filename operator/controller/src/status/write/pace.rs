@@ -3,12 +3,12 @@
 //!
 //! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
 
+use postern_translate::kinds::{Kind, ObjectRef};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::object::ObjectRef;
 use crate::time_share::TimeShare;
 
 /// Statuses up to this many bytes never wait. That of a route has a thousand, and each listener as many.
@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     fn set(namespace: &str, number: u32) -> ObjectRef {
-        ("ListenerSet", ObjectKey::new(namespace, number.to_string()))
+        (Kind::ListenerSet, ObjectKey::new(namespace, number.to_string()))
     }
 
     #[tokio::test(start_paused = true)]

@@ -7,12 +7,11 @@ use kube::core::discovery::ApiResource;
 use postern_config::ObjectKey;
 use postern_controller_support::Cluster;
 use postern_translate::api::{GROUP, GatewayStatus};
-use postern_translate::kinds::AnyObject;
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef};
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::{Outcome, StatusWriter, Written};
-use crate::object::ObjectRef;
 use crate::status::events::Events;
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
@@ -25,19 +24,19 @@ fn writer() -> StatusWriter {
 }
 
 fn gateway() -> ObjectRef {
-    ("Gateway", ObjectKey::new("shop", "web"))
+    (Kind::Gateway, ObjectKey::new("shop", "web"))
 }
 
 /// Returns a state with a Gateway whose status is to be written, and so many routes.
 fn desired(routes: usize) -> Arc<DesiredState> {
     let mut cluster = ClusterState::default();
-    let mut insert = |kind: &str, name: &str, spec: Value| {
+    let mut insert = |kind: Kind, name: &str, spec: Value| {
         let object = json!({ "metadata": { "name": name, "namespace": "shop" }, "spec": spec });
-        let object = AnyObject::parse(GROUP, kind, &object).expect("a known kind").expect("a valid object");
+        let object = AnyObject::parse(kind, &object).expect("a valid object");
         cluster.objects.insert(object);
     };
-    insert("Gateway", "web", json!({ "gatewayClassName": "postern", "listeners": [] }));
-    (0..routes).for_each(|number| insert("HTTPRoute", &format!("r{number}"), json!({ "rules": [] })));
+    insert(Kind::Gateway, "web", json!({ "gatewayClassName": "postern", "listeners": [] }));
+    (0..routes).for_each(|number| insert(Kind::HttpRoute, &format!("r{number}"), json!({ "rules": [] })));
     let resource = ApiResource {
         group: GROUP.into(),
         version: "v1".into(),
@@ -68,7 +67,7 @@ async fn status_that_is_due_while_others_are_compared_is_written() {
 #[tokio::test]
 async fn write_to_an_object_that_was_deleted_is_forgotten() {
     let mut writer = writer();
-    for name in [gateway(), ("HTTPRoute", ObjectKey::new("shop", "gone"))] {
+    for name in [gateway(), (Kind::HttpRoute, ObjectKey::new("shop", "gone"))] {
         let written = Written { superseded: vec![None], version: Some("2".into()), status: Value::Null };
         writer.finish(name, 0, Outcome::Written(written), None);
     }

@@ -8,6 +8,7 @@ use kube::api::{DynamicObject, ObjectMeta, Patch, PatchParams};
 use kube::core::discovery::ApiResource;
 use kube::{Api, Client};
 use postern_common::Backoff;
+use postern_translate::kinds::ObjectRef;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -15,7 +16,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use super::pace::SMALL;
-use crate::object::{MANAGER, ObjectRef};
+use crate::object::MANAGER;
 use crate::status::conditions;
 use crate::status::events::{Events, Notice};
 use crate::status::merge::Merge;
@@ -223,7 +224,7 @@ impl Patcher {
 
     /// Counts an attempt that began at `began`.
     fn count(&self, name: &ObjectRef, result: &'static str, began: Instant) {
-        self.telemetry.status_writes.get_or_create(&Write { kind: name.0, result }).inc();
+        self.telemetry.status_writes.get_or_create(&Write { kind: name.0.as_str(), result }).inc();
         self.telemetry.traces.wrote_status(name, result, began);
     }
 }

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use http::Uri;
 use postern_config::{ObjectKey, Version};
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use prometheus_client::metrics::counter::Counter;
 use prometheus_client::metrics::gauge::Gauge;
 use tokio::time::sleep;
@@ -23,7 +23,6 @@ use tracing::{Dispatch, dispatcher};
 use self::export::Exporter;
 use self::subscriber::subscriber;
 use self::trace::{Change, Trace};
-use crate::object::ObjectRef;
 use crate::sync::lock;
 use crate::telemetry::Telemetry;
 
@@ -86,7 +85,7 @@ impl Traces {
     }
 
     /// Says that an object was created or changed. `objects` are those before, and `revision` is the one that has the change.
-    pub(crate) fn changed(&self, kind: &'static str, object: &AnyObject, objects: &ObjectSet, revision: u64) {
+    pub(crate) fn changed(&self, kind: Kind, object: &AnyObject, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && !objects.is_unchanged(object)
         {
@@ -95,7 +94,7 @@ impl Traces {
     }
 
     /// Says that an object was deleted.
-    pub(crate) fn deleted(&self, kind: &'static str, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
+    pub(crate) fn deleted(&self, kind: Kind, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && let Some(object) = objects.get(kind, key)
         {
@@ -199,7 +198,7 @@ impl Traces {
 }
 
 impl Tracer {
-    fn begin(&self, kind: &'static str, object: &AnyObject, revision: u64) {
+    fn begin(&self, kind: Kind, object: &AnyObject, revision: u64) {
         let mut changes = lock(&self.changes);
         if changes.room() < Trace::MIN_SPANS {
             self.lost.inc();

@@ -23,7 +23,7 @@ fn route(collector: Uri) -> (Telemetry, AnyObject) {
     telemetry.traces.start(collector, 100, &service, &telemetry);
     let route =
         json!({ "metadata": { "namespace": "shop", "name": "app", "resourceVersion": "7" }, "spec": {} });
-    let route = AnyObject::parse("gateway.networking.k8s.io", "HTTPRoute", &route).expect("a kind of ours");
+    let route = AnyObject::parse(Kind::HttpRoute, &route);
     (telemetry, route.expect("a route"))
 }
 
@@ -34,11 +34,11 @@ async fn data_plane_that_does_not_acknowledge_has_a_span_that_failed() {
     let (traces, gateway) = (&telemetry.traces, ObjectKey::new("shop", "web"));
     // While another replica leads, that one tells.
     telemetry.leads.set(0);
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 1);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
     telemetry.leads.set(1);
     // Both are translated at once, and each has a trace.
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 1);
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 2);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 2);
     traces.translated(2, Instant::now());
     traces.publishing(2);
     traces.pushed(&gateway, &Version::new("a"), ["web-1", "web-2"].into_iter());
@@ -64,11 +64,11 @@ async fn stop_of_the_operator_loses_no_span_uncounted() {
     // Nobody takes them there, so that all are counted.
     let (telemetry, route) = route(Uri::from_static("http://127.0.0.1:1"));
     let traces = &telemetry.traces;
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 1);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
     traces.translated(1, Instant::now());
     traces.publishing(1);
     traces.pushed(&ObjectKey::new("shop", "web"), &Version::new("a"), ["web-1"].into_iter());
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 2);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 2);
     traces.stop().await;
     assert_eq!(telemetry.spans_lost.get(), 5, "four of the first change, and the second one");
 }
@@ -77,11 +77,11 @@ async fn stop_of_the_operator_loses_no_span_uncounted() {
 async fn traces_under_way_are_bounded() {
     let (telemetry, route) = route(Uri::from_static("http://127.0.0.1:1"));
     for revision in 1..=1_500 {
-        telemetry.traces.changed("HTTPRoute", &route, &ObjectSet::default(), revision);
+        telemetry.traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), revision);
     }
     assert_eq!(telemetry.spans_lost.get(), 500, "one for each change that has no room");
     telemetry.traces.ignored(1_500);
-    telemetry.traces.changed("HTTPRoute", &route, &ObjectSet::default(), 1_501);
+    telemetry.traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1_501);
     assert_eq!(telemetry.spans_lost.get(), 500, "there is room again");
 }
 
@@ -104,7 +104,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
         now
     };
     let mut marks = vec![pause().await];
-    traces.changed("HTTPRoute", &route, &ObjectSet::default(), 1);
+    traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
     marks.push(pause().await);
     let began = Instant::now();
     marks.push(pause().await);
@@ -115,7 +115,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
     let began = Instant::now();
     traces.acknowledged(&gateway, |_, _| true);
     marks.push(pause().await);
-    traces.wrote_status(&("HTTPRoute", route.key()), "conflict", began);
+    traces.wrote_status(&(Kind::HttpRoute, route.key()), "conflict", began);
     marks.push(pause().await);
     traces.stop().await;
 
@@ -158,7 +158,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
 
 /// Ends so many traces of two spans each.
 fn end_traces(telemetry: &Telemetry, route: &AnyObject, count: usize) {
-    (0..count).for_each(|_| telemetry.traces.changed("HTTPRoute", route, &ObjectSet::default(), 1));
+    (0..count).for_each(|_| telemetry.traces.changed(Kind::HttpRoute, route, &ObjectSet::default(), 1));
     telemetry.traces.translated(1, Instant::now());
     telemetry.traces.send_finished(Instant::now() + Duration::from_secs(10));
 }

@@ -3,10 +3,10 @@
 use std::time::{Duration, Instant, SystemTime};
 
 use postern_config::{ObjectKey, Version};
+use postern_translate::kinds::ObjectRef;
 use tracing::{Span, info_span};
 
 use super::subscriber::{END_FIELD, START_FIELD};
-use crate::object::ObjectRef;
 
 /// A change of an object.
 pub(super) struct Change {
@@ -136,7 +136,7 @@ impl Trace {
             "reconcile",
             Step { began: *began, ended, error: None },
             "otel.name" = format!("reconcile {kind}"),
-            "k8s.object.kind" = kind,
+            "k8s.object.kind" = kind.as_str(),
             "k8s.namespace.name" = Some(key.namespace.as_str()).filter(|namespace| !namespace.is_empty()),
             "k8s.object.name" = key.name.as_str(),
             "k8s.object.resource_version" = version

@@ -7,14 +7,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{
-    Condition, ConditionStatus, GROUP, GatewaySpec, Kind, ListenerSetSpec, ParentStatus, RouteStatus,
-};
-use postern_translate::kinds::{AnyRoute, ObjectSet, Role};
+use postern_translate::api::{Condition, ConditionStatus, ParentStatus, RouteStatus};
+use postern_translate::kinds::{AnyRoute, Kind, ObjectRef, ObjectSet, Role};
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{Translation, Translator, unread};
-
-use crate::object::ObjectRef;
 
 /// A translation, and which objects had to be isolated for it.
 #[derive(Debug)]
@@ -47,14 +43,14 @@ impl Suspects {
     /// Returns the suspects of these names, which have just been tried.
     fn new(names: Vec<ObjectRef>, objects: &ObjectSet) -> Self {
         let mut states = ObjectSet::default();
-        names.iter().for_each(|(kind, key)| states.copy_from(objects, kind, key));
+        names.iter().for_each(|(kind, key)| states.copy_from(objects, *kind, key));
         Self { names, states, needs_minimal: false, tried: Some(Instant::now()) }
     }
 
     /// Returns whether translation would most likely panic again.
     fn are_unchanged(&self, objects: &ObjectSet) -> bool {
         let is_unchanged =
-            |(kind, key): &ObjectRef| objects.get(kind, key).is_some_and(|it| self.states.is_unchanged(&it));
+            |(kind, key): &ObjectRef| objects.get(*kind, key).is_some_and(|it| self.states.is_unchanged(&it));
         self.tried.is_some_and(|at| at.elapsed() < RETRY_INTERVAL)
             && !self.names.is_empty()
             && self.names.iter().all(is_unchanged)
@@ -106,19 +102,19 @@ fn isolated(
     let mut harmless = replace(snapshot, poisoned, earlier);
     for (kind, key) in poisoned {
         let targets = |objects| {
-            ObjectSet::descendant(objects, kind, key)
+            ObjectSet::descendant(objects, *kind, key)
                 .map(|policy| (policy.target_refs, policy.target_selectors))
         };
         // The earlier state of a policy would not protect its new targets.
-        if (earlier.get(kind, key).is_none() || targets(earlier) != targets(&snapshot.objects))
-            && let Some(stand_in) = unread::untranslatable(&snapshot.objects, kind, key, is_minimal)
+        if (earlier.get(*kind, key).is_none() || targets(earlier) != targets(&snapshot.objects))
+            && let Some(stand_in) = unread::untranslatable(&snapshot.objects, *kind, key, is_minimal)
         {
             harmless.objects.insert(stand_in);
         }
     }
     let mut translation = try_incremental(translator, &harmless)?;
     for (kind, key) in poisoned {
-        report(&mut translation, snapshot, kind, key);
+        report(&mut translation, snapshot, *kind, key);
     }
     Some((translation, harmless.objects))
 }
@@ -141,15 +137,15 @@ fn try_incremental(translator: &mut Translator, snapshot: &Snapshot) -> Option<T
 /// ListenerSet none without its Gateway. Policies are looked at for the backends of routes.
 fn find_poisoned(snapshot: &Snapshot) -> Vec<ObjectRef> {
     let mut stages: [Vec<ObjectRef>; 5] = Default::default();
-    for (info, key) in snapshot.objects.names() {
-        let stage = match info.role {
+    for (kind, key) in snapshot.objects.names() {
+        let stage = match kind.role() {
             Role::Gateway => 1,
             Role::ListenerSet => 2,
             Role::Route | Role::Ingress => 3,
             Role::Descendant => 4,
             Role::Class | Role::Support => 0,
         };
-        stages[stage].push((info.kind, key));
+        stages[stage].push((kind, key));
     }
     let nothing = ObjectSet::default();
     let mut poisoned = Vec::new();
@@ -180,20 +176,20 @@ fn bisect(snapshot: &Snapshot, all: &[ObjectRef], range: Range<usize>) -> Vec<Ob
 /// Returns the snapshot with some objects as they are in another set, or without them.
 fn replace(snapshot: &Snapshot, some: &[ObjectRef], other: &ObjectSet) -> Snapshot {
     let mut snapshot = snapshot.clone();
-    some.iter().for_each(|(kind, key)| snapshot.objects.copy_from(other, kind, key));
+    some.iter().for_each(|(kind, key)| snapshot.objects.copy_from(other, *kind, key));
     snapshot
 }
 
 /// Sets the status of a poisoned object. All other conditions of it are about its earlier state.
-fn report(translation: &mut Translation, snapshot: &Snapshot, kind: &str, key: &ObjectKey) {
+fn report(translation: &mut Translation, snapshot: &Snapshot, kind: Kind, key: &ObjectKey) {
     let (objects, statuses) = (&snapshot.objects, &mut translation.statuses);
     let entries = |route: &AnyRoute<'_>| {
         let parents = route.parent_refs.iter().cloned().filter_map(|mut parent_ref| {
             let namespace = parent_ref.namespace.get_or_insert_with(|| key.namespace.clone());
             let parent = ObjectKey::new(namespace.as_str(), parent_ref.name.as_str());
-            let is_ours = match (parent_ref.group.as_str(), parent_ref.kind.as_str()) {
-                (GROUP, GatewaySpec::KIND) => statuses.gateways.contains_key(&parent),
-                (GROUP, ListenerSetSpec::KIND) => statuses.listener_sets.contains_key(&parent),
+            let is_ours = match Kind::find_in(&parent_ref.group, &parent_ref.kind) {
+                Some(Kind::Gateway) => statuses.gateways.contains_key(&parent),
+                Some(Kind::ListenerSet) => statuses.listener_sets.contains_key(&parent),
                 _ => false,
             };
             let controller_name = snapshot.settings.controller_name.clone();
@@ -202,7 +198,7 @@ fn report(translation: &mut Translation, snapshot: &Snapshot, kind: &str, key: &
         });
         RouteStatus { parents: parents.collect() }
     };
-    if let Ok(kind) = kind.parse() {
+    if let Some(kind) = kind.as_route() {
         let name = RouteName { key: key.clone(), kind };
         let status = objects.route(&name).map(|route| Arc::new(entries(&route)));
         statuses.routes.extend(status.map(|status| (name, status)));
@@ -210,13 +206,13 @@ fn report(translation: &mut Translation, snapshot: &Snapshot, kind: &str, key: &
     }
     // No other kind has an Accepted condition that depends on translation.
     let (conditions, generation) = match kind {
-        GatewaySpec::KIND => {
+        Kind::Gateway => {
             let Some(gateway) = objects.gateways.get(key) else { return };
             let present = || Arc::new(gateway.status.clone().unwrap_or_default());
             let status = statuses.gateways.entry(key.clone()).or_insert_with(present);
             (&mut Arc::make_mut(status).conditions, gateway.metadata.generation)
         }
-        ListenerSetSpec::KIND => {
+        Kind::ListenerSet => {
             let Some(set) = objects.listener_sets.get(key) else { return };
             let present = || Arc::new(set.status.clone().unwrap_or_default());
             let status = statuses.listener_sets.entry(key.clone()).or_insert_with(present);

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{RouteKind, RuleAction};
+use postern_translate::api::GROUP;
 use postern_translate::kinds::AnyObject;
 use serde_json::Value;
 
@@ -59,10 +60,8 @@ pub fn route(gateway: &str, number: u32, metadata: &str) -> String {
 fn snapshot(yaml: &str) -> Snapshot {
     let mut snapshot = Snapshot::default();
     for document in serde_saphyr::from_multiple::<Value>(yaml).expect("the test's YAML is right") {
-        let api_version = document["apiVersion"].as_str().expect("a version");
-        let group = api_version.split_once('/').map_or("", |(group, _)| group);
         let kind = document["kind"].as_str().expect("a kind").to_owned();
-        let object = AnyObject::parse(group, &kind, &document).expect("a kind that we read");
+        let object = AnyObject::parse(Kind::find(&kind).expect("a known kind"), &document);
         snapshot.objects.insert(object.expect("an object"));
     }
     snapshot
@@ -103,7 +102,7 @@ fn open_shop() -> String {
 fn poisoned_route_without_a_good_state_is_left_out() {
     let snapshot = poison(snapshot(&open_shop()), "HTTPRoute", "web-42");
     let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
-    assert_eq!(guarded.suspects.names, [("HTTPRoute", key("web-42"))]);
+    assert_eq!(guarded.suspects.names, [(Kind::HttpRoute, key("web-42"))]);
     assert_eq!((served(&guarded, "web").len(), served(&guarded, "other").len()), (99, 1));
     let statuses = guarded.translation.expect("a translation").statuses.routes;
     let name = RouteName { key: key("web-42"), kind: RouteKind::Http };
@@ -124,7 +123,7 @@ fn poisoned_backend_tls_policy_leaves_no_backend_in_cleartext() {
     let route = route("web", 100, "").replace("[{}]", "[{backendRefs: [{name: web, port: 80}]}]");
     let snapshot = snapshot(&[shop(), route, policy.into()].concat());
     let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
-    assert_eq!(guarded.suspects.names, [("BackendTLSPolicy", key("tls"))]);
+    assert_eq!(guarded.suspects.names, [(Kind::BackendTlsPolicy, key("tls"))]);
     assert_eq!(served(&guarded, "web").len(), 101);
     let plans = guarded.translation.expect("a translation").plans;
     assert_eq!(
@@ -141,7 +140,7 @@ fn poisoned_backend_policy_with_tls_leaves_no_backend_in_cleartext() {
     let route = route("web", 100, "").replace("[{}]", "[{backendRefs: [{name: web, port: 80}]}]");
     let snapshot = snapshot(&[shop(), route, policy.into()].concat());
     let guarded = guarded(&mut Translator::default(), snapshot, &ObjectSet::default(), &Suspects::default());
-    assert_eq!(guarded.suspects.names, [("BackendPolicy", key("tls"))]);
+    assert_eq!(guarded.suspects.names, [(Kind::BackendPolicy, key("tls"))]);
     let plans = guarded.translation.expect("a translation").plans;
     assert_eq!(
         Vec::from_iter(plans[&key("web")].config.backends.values().map(|backend| backend.fault.is_some())),
@@ -202,7 +201,7 @@ fn poisoned_object_keeps_its_last_good_state() {
             &former.objects,
             &Suspects::default(),
         );
-        assert_eq!(guarded.suspects.names, [(kind, key(name))]);
+        assert_eq!(guarded.suspects.names, [(Kind::find(kind).expect("a known kind"), key(name))]);
         assert_eq!((served(&guarded, "web").len(), served(&guarded, "other").len()), (100, 1), "{kind}");
     }
 }
@@ -210,7 +209,7 @@ fn poisoned_object_keeps_its_last_good_state() {
 #[test]
 fn poisoned_objects_are_remembered_until_they_are_mended() {
     let former = snapshot(&shop());
-    let name = ("HTTPRoute", key("web-42"));
+    let name = (Kind::HttpRoute, key("web-42"));
     let one = poison(former.clone(), "HTTPRoute", "web-42");
     let suspects = Suspects::new(vec![name.clone()], &one.objects);
     let mut translator = Translator::default();
@@ -218,7 +217,7 @@ fn poisoned_objects_are_remembered_until_they_are_mended() {
     assert_eq!(again.suspects.names, suspects.names);
     let two = poison(one, "HTTPRoute", "web-77");
     let two = guarded(&mut translator, two, &former.objects, &suspects);
-    assert_eq!(two.suspects.names, [name, ("HTTPRoute", key("web-77"))]);
+    assert_eq!(two.suspects.names, [name, (Kind::HttpRoute, key("web-77"))]);
     assert!(guarded(&mut translator, former.clone(), &former.objects, &suspects).suspects.names.is_empty());
 }
 
@@ -232,7 +231,7 @@ fn changes_beside_a_poisoned_object_are_translated_incrementally() {
     let route = changed.objects.http_routes.get_mut(&key("web-1")).expect("it");
     Arc::make_mut(route).metadata.generation = Some(9);
     let after = guarded(&mut translator, changed, &before.objects, &before.suspects);
-    assert_eq!(after.suspects.names, [("HTTPRoute", key("web-42"))]);
+    assert_eq!(after.suspects.names, [(Kind::HttpRoute, key("web-42"))]);
     let [before, after] = [before, after].map(|it| it.translation.expect("a translation").statuses.routes);
     let is_kept = |name: &str| {
         let name = RouteName { key: key(name), kind: RouteKind::Http };
@@ -249,7 +248,7 @@ fn poisoned_gateway_affects_no_other() {
         &ObjectSet::default(),
         &Suspects::default(),
     );
-    assert_eq!(guarded.suspects.names, [("Gateway", key("other"))]);
+    assert_eq!(guarded.suspects.names, [(Kind::Gateway, key("other"))]);
     assert_eq!(served(&guarded, "web").len(), 100);
     let statuses = guarded.translation.expect("a translation").statuses.gateways;
     assert_eq!(statuses[&key("other")].conditions[0].reason, "InternalError");

@@ -5,9 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use postern_translate::kinds::Invalid;
-
-use crate::object::ObjectRef;
+use postern_translate::kinds::{Invalid, Kind, ObjectRef};
 
 /// An object with its creation time in seconds, which sorts the oldest first.
 pub type Aged = (i64, ObjectRef);
@@ -133,7 +131,7 @@ mod tests {
         fn oldest_objects_are_within_the_budget_whatever_the_order_of_events(
             events in prop::collection::vec((0..8_i64, prop::option::weighted(0.8, 0..60_usize)), 1..60),
         ) {
-            let aged = |age: i64| (age, ("Secret", ObjectKey::new("shop", age.to_string())));
+            let aged = |age: i64| (age, (Kind::Secret, ObjectKey::new("shop", age.to_string())));
             let (mut budgets, mut sizes) = (Budgets::new(100, None), [None; 8]);
             for (age, size) in events {
                 let before = Vec::from_iter((0..8).map(|age| budgets.admits(&aged(age))));

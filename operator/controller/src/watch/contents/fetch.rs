@@ -8,12 +8,11 @@ use k8s_openapi::api::core::v1::{ConfigMap, Secret};
 use kube::api::{ApiResource, DynamicObject, ListParams};
 use kube::{Api, Client};
 use postern_common::Backoff;
-use postern_translate::kinds::{AnyObject, key};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, key};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::task::AbortHandle;
 use tokio::time::sleep;
 
-use crate::object::ObjectRef;
 use crate::watch::WatchTarget;
 use crate::watch::reflector::{Parsed, parse};
 
@@ -137,7 +136,7 @@ impl Request {
             drop(permits);
             if failures == 2 {
                 tracing::warn!(
-                    kind,
+                    kind = kind.as_str(),
                     %object,
                     %error,
                     "cannot fetch the object, will retry: changes that reference it are delayed, and then fail closed"
@@ -159,7 +158,7 @@ impl Request {
     async fn send(&self) -> Result<AnyObject, FetchError> {
         let (kind, name) = &self.object;
         let resource = match *kind {
-            "Secret" => ApiResource::erase::<Secret>(&()),
+            Kind::Secret => ApiResource::erase::<Secret>(&()),
             _ => ApiResource::erase::<ConfigMap>(&()),
         };
         let api = Api::<DynamicObject>::namespaced_with(self.client.clone(), &name.namespace, &resource);
@@ -168,8 +167,7 @@ impl Request {
         let is_wanted = |it: &DynamicObject| {
             key(&it.metadata) == *name && it.metadata.resource_version.as_ref() == Some(&self.version)
         };
-        match list.items.into_iter().find(is_wanted).map(|it| parse(WatchTarget { kind, managed: false }, it))
-        {
+        match list.items.into_iter().find(is_wanted).map(|it| parse(WatchTarget::Input(*kind), it)) {
             Some(Parsed::Input(object)) => Ok(object),
             _ => Err(FetchError::OtherVersion),
         }

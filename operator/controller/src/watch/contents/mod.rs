@@ -13,7 +13,7 @@ use fetch::Fetches;
 use futures::stream::{self, BoxStream, StreamExt};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use kube::Client;
-use postern_translate::kinds::{AnyObject, Invalid, ObjectSet};
+use postern_translate::kinds::{AnyObject, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::Settings;
 use postern_translate::{AUTHORITY_ENTRY, Referred};
 use tokio::sync::{mpsc, watch};
@@ -22,14 +22,10 @@ use super::WatchTarget;
 use super::lists::Verdict;
 use super::reflector::{Event, Parsed, WatchEvent};
 use super::trim::is_well_known_entry;
-use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
 
 /// Maximum number of events in the store's queue when another Secret or ConfigMap is added to it. Each may have 1 MiB.
 const MAX_QUEUED: usize = 32;
-
-/// The kinds that are managed here.
-pub const CONTENT_KINDS: [&str; 2] = ["ConfigMap", "Secret"];
 
 /// Decides which Secrets and ConfigMaps are in the cluster's state.
 pub struct Contents {
@@ -58,7 +54,7 @@ struct Known {
 
 /// Returns whether the objects of a watch are managed here.
 pub fn is_content(target: WatchTarget) -> bool {
-    !target.managed && CONTENT_KINDS.contains(&target.kind)
+    target.input().is_some_and(Kind::is_content)
 }
 
 impl Contents {
@@ -119,7 +115,9 @@ impl Contents {
         let moved: Vec<ObjectRef> = changed.iter().flat_map(|name| self.count(name)).collect();
         changed.iter().chain(&moved).for_each(|name| self.settle(name, None, latest));
         self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
-        if !*self.may_list.borrow() && !unlisted.any(|target| Referred::KINDS.contains(&target.kind)) {
+        if !*self.may_list.borrow()
+            && !unlisted.any(|target| target.input().is_some_and(|kind| Referred::KINDS.contains(&kind)))
+        {
             self.may_list.send_replace(true);
         }
     }
@@ -141,7 +139,7 @@ impl Contents {
         served: &ObjectSet,
         is_first: bool,
         is_changed: impl Fn(&ObjectRef) -> bool,
-    ) -> Vec<(&'static str, Verdict)> {
+    ) -> Vec<(Kind, Verdict)> {
         let awaited = self.fetches.pending.iter().filter(|(name, fetch)| {
             // The owner of a namespace can delete the RoleBinding for its Secrets, and must not keep a replica from starting.
             if is_first {
@@ -279,7 +277,7 @@ mod tests {
 
     use super::*;
 
-    const SECRETS: WatchTarget = WatchTarget { kind: "Secret", managed: false };
+    const SECRETS: WatchTarget = WatchTarget::Input(Kind::Secret);
 
     #[tokio::test]
     async fn object_that_nothing_refers_to_is_dropped_before_its_list_ends() {
@@ -288,7 +286,7 @@ mod tests {
         let secret = Arc::new(Secret::default());
         let object = Parsed::Input(AnyObject::Secret(Arc::clone(&secret)));
         let mut latest = ObjectSet::default();
-        contents.update(&("Secret", object.key()), Some(object), &mut latest);
+        contents.update(&(Kind::Secret, object.key()), Some(object), &mut latest);
         assert!(contents.changed.is_empty());
         assert_eq!((Arc::strong_count(&secret), contents.known.len()), (1, 1));
     }
@@ -299,8 +297,8 @@ mod tests {
             Contents::new(Cluster::default().client(), &Settings::default(), Telemetry::default());
         let (queue, store) = mpsc::channel(1024);
         let mut events = contents.pace(SECRETS, stream::repeat_with(|| Event::Init).boxed(), &queue);
-        for (kind, queued) in [("Gateway", 0), ("EndpointSlice", MAX_QUEUED + 1)] {
-            let unlisted = [WatchTarget { kind, managed: false }];
+        for (kind, queued) in [(Kind::Gateway, 0), (Kind::EndpointSlice, MAX_QUEUED + 1)] {
+            let unlisted = [WatchTarget::Input(kind)];
             contents.follow_references(&mut ObjectSet::default(), unlisted.into_iter());
             while let Some(Some(event)) = tokio::task::unconstrained(events.next()).now_or_never() {
                 assert!(queue.try_send(WatchEvent { target: SECRETS, epoch: 0, event }).is_ok());

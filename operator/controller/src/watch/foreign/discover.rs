@@ -24,12 +24,15 @@ pub async fn find(client: &Client, known: Option<&Resources>) -> kube::Result<Re
             for kind in of_group.filter(|kind| resources.iter().any(|it| it.name == kind.plural())) {
                 let name = GroupVersionKind::gvk(&group.name, &version.version, kind.kind);
                 let resource = ApiResource::from_gvk_with_plural(&name, kind.plural());
-                found.entry(WatchTarget::of_foreign(kind)).or_insert(resource);
+                found.entry(WatchTarget::Foreign(kind)).or_insert(resource);
             }
         }
     }
-    for (target, resource) in known.into_iter().flatten().filter(|(target, _)| target.foreign().is_some()) {
-        if !found.contains_key(target) && !is_removed(client, target.kind).await {
+    for (target, resource) in known.into_iter().flatten() {
+        if let WatchTarget::Foreign(kind) = target
+            && !found.contains_key(target)
+            && !is_removed(client, kind.crd).await
+        {
             found.insert(*target, resource.clone());
         }
     }

@@ -6,26 +6,14 @@ use std::sync::Arc;
 
 use kube::api::DynamicObject;
 use postern_config::ObjectKey;
-use postern_convert::foreign::kinds::{WATCHED, WatchedKind};
+use postern_convert::foreign::kinds::WatchedKind;
 use postern_convert::foreign::policies;
 use postern_translate::kinds::key;
 use postern_translate::manifest::Foreign;
 use serde_json::json;
 
+use super::Store;
 use super::reflector::Parsed;
-use super::{Store, WatchTarget};
-
-impl WatchTarget {
-    /// Returns the target for a kind of another implementation. It goes by the name of its CRD, since kinds share their names.
-    fn of_foreign(kind: &WatchedKind) -> Self {
-        Self { kind: kind.crd, managed: false }
-    }
-
-    /// Returns the kind if it belongs to another implementation.
-    pub(super) fn foreign(self) -> Option<&'static WatchedKind> {
-        WATCHED.iter().find(|it| it.crd == self.kind)
-    }
-}
 
 /// Keeps what translation reads of an object.
 pub(super) fn parse(kind: &WatchedKind, DynamicObject { metadata, mut data, .. }: DynamicObject) -> Parsed {
@@ -60,7 +48,7 @@ impl Store {
         }
         served.objects.foreign.set(&name, guard);
         served.revision += 1;
-        served.recent.add(kind.kind, &name.0);
+        served.recent.add(&name.0.namespace);
         true
     }
 }

@@ -5,13 +5,12 @@ use std::mem::take;
 use std::time::Duration;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use tokio::time::Instant;
 
 use super::needs::needs;
 use super::waits::Hosts;
-use crate::object::ObjectRef;
-use crate::watch::contents::{CONTENT_KINDS, Contents};
+use crate::watch::contents::Contents;
 use crate::watch::lists::{Scope, Tick, Verdict};
 use crate::watch::references::{Collection, references};
 use crate::watch::view::{View, copy};
@@ -54,9 +53,9 @@ pub struct Batch {
     /// Since when it waits only for other batches.
     pub confirmed: Option<Tick>,
     /// The kinds that keep it from being confirmed, or the batches that it waits for.
-    pub unreadable: BTreeSet<&'static str>,
+    pub unreadable: BTreeSet<Kind>,
     /// All kinds that it has been stuck on. What was served early remains until the rest is.
-    pub stuck_on: BTreeSet<&'static str>,
+    pub stuck_on: BTreeSet<Kind>,
     /// Whether its tenant holds it up, so that other namespaces do not wait for it.
     pub is_isolated: bool,
     /// When it can advance without an event or a list.
@@ -131,7 +130,7 @@ impl Batch {
 
     /// Finds out what it is waiting for.
     pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents) {
-        let own = ("Namespace", ObjectKey::new("", namespace));
+        let own = (Kind::Namespace, ObjectKey::new("", namespace));
         let is_deleted = self.has(&own) && !view.latest.namespaces.contains_key(&own.1);
         self.unreadable = if is_deleted { BTreeSet::new() } else { view.freezing_kinds(namespace) };
         (self.is_isolated, self.deadline) = (!self.unreadable.is_empty(), None);
@@ -143,8 +142,8 @@ impl Batch {
             self.find_needs(view);
         }
         let is_confirmed = self.is_confirmed(view, contents);
-        self.is_isolated =
-            self.unreadable.contains("Secret") && view.is_refused(&Collection::of(&own).with("Secret"));
+        self.is_isolated = self.unreadable.contains(&Kind::Secret)
+            && view.is_refused(&Collection::of(&own).with(Kind::Secret));
         let must_reopen = if is_confirmed { !self.may_be_cut(view) } else { !self.unreadable.is_empty() };
         if must_reopen && !self.later.is_empty() {
             self.reopen(&view.latest, if is_confirmed { self.rounds + 1 } else { 0 });
@@ -178,12 +177,12 @@ impl Batch {
         }
         self.unreadable
             .extend(verdicts.iter().filter(|(_, it)| *it == Verdict::Unreadable).map(|(kind, _)| kind));
-        if !is_first && self.unreadable.iter().any(|kind| CONTENT_KINDS.contains(kind)) {
+        if !is_first && self.unreadable.iter().any(|kind| kind.is_content()) {
             let has_edit = self.changes.values().any(|change| change.was_served);
             let end = *self.lacks_contents_since.get_or_insert_with(Instant::now)
                 + if has_edit { CONTENTS_WAIT } else { CONTENTS_WAIT_OF_NEW };
             self.deadline = Some(end).filter(|end| *end > Instant::now());
-            verdicts.retain(|(kind, _)| self.deadline.is_some() || !CONTENT_KINDS.contains(kind));
+            verdicts.retain(|(kind, _)| self.deadline.is_some() || !kind.is_content());
         }
         verdicts.iter().all(|(_, verdict)| *verdict == Verdict::Current)
     }
@@ -192,7 +191,7 @@ impl Batch {
     fn may_be_cut(&self, view: &View) -> bool {
         let is_missing = |(kind, key): &ObjectRef| {
             !key.name.is_empty()
-                && [&view.served.objects, &self.objects].iter().all(|it| it.get(kind, key).is_none())
+                && [&view.served.objects, &self.objects].iter().all(|it| it.get(*kind, key).is_none())
         };
         let is_incomplete = |name: &ObjectRef| {
             let latest = references(&view.latest, name);

@@ -7,7 +7,7 @@ use postern_config::ObjectKey;
 use postern_config::lingering::is_lingering;
 use postern_translate::api::{AccessPolicy, AccessPolicySpec, EndpointSlice};
 use postern_translate::credential::TLS_SECRET_TYPE;
-use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::may_be_guard_annotation;
 use postern_translate::{AUTHORITY_ENTRY, REVOCATION_ENTRY, Referred};
 
@@ -15,8 +15,7 @@ use super::batch::Batch;
 use super::guards::{is_protected, targets_of};
 use super::needs::GUARD_KINDS;
 use super::waits::Hosts;
-use crate::object::ObjectRef;
-use crate::watch::contents::{CONTENT_KINDS, Contents};
+use crate::watch::contents::Contents;
 use crate::watch::references::{backends_of, references, spec};
 use crate::watch::view::View;
 
@@ -25,7 +24,7 @@ const MAX_VERSIONS: usize = 8;
 
 /// Returns whether a change needs no batch: it is one of addresses, or brings or drops contents that no served object refers to.
 pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
-    match (view.served.objects.get(kind, key), view.latest.get(kind, key)) {
+    match (view.served.objects.get(*kind, key), view.latest.get(*kind, key)) {
         (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
             let ports =
                 |it: &EndpointSlice| BTreeSet::from_iter(it.ports.iter().flatten().map(|it| it.name.clone()));
@@ -36,11 +35,11 @@ pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
         (Some(AnyObject::EndpointSlice(_)), None) => {
             references(&view.served.objects, name).iter().all(|it| view.index.times(&it.target, name) > 1)
         }
-        (Some(_), None) if CONTENT_KINDS.contains(kind) => {
+        (Some(_), None) if kind.is_content() => {
             view.index.referrers(name).chain(view.latest_index.referrers(name)).next().is_none()
         }
-        (None, _) if CONTENT_KINDS.contains(kind) => view.index.referrers(name).next().is_none(),
-        (old, _) => old.is_none() && *kind == "EndpointSlice",
+        (None, _) if kind.is_content() => view.index.referrers(name).next().is_none(),
+        (old, _) => old.is_none() && *kind == Kind::EndpointSlice,
     }
 }
 
@@ -68,14 +67,15 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     };
     let keeps_routes = batch.names().any(loses_guard)
         || batch.unreadable.is_empty()
-        || batch.unreadable.iter().any(|kind| is_route(kind));
-    let keeps_grants = batch.names().any(|it| it.0 == "ReferenceGrant" && latest.get(it.0, &it.1).is_some());
+        || batch.unreadable.iter().any(|kind| kind.is_route());
+    let keeps_grants =
+        batch.names().any(|it| it.0 == Kind::ReferenceGrant && latest.get(it.0, &it.1).is_some());
     let lacks_only_contents =
-        !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| CONTENT_KINDS.contains(kind));
+        !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| kind.is_content());
     let mut abandoned = 0;
     // The guard that a lingering version comes from is still served.
     for name @ (kind, key) in batch.names().filter(|(_, key)| !is_lingering(&key.name)) {
-        let (old, new) = (served.get(kind, key), latest.get(kind, key));
+        let (old, new) = (served.get(*kind, key), latest.get(*kind, key));
         let is_urgent = match (&old, &new) {
             (_, Some(AnyObject::AccessPolicy(new))) => {
                 add_version(view, name, restriction(served.access_policies.get(key), new));
@@ -86,7 +86,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
                 serve(view, name, Some(AnyObject::EndpointSlice(slice.into())));
                 continue;
             }
-            (Some(_), _) if is_route(kind) && !is_same_object(old.as_ref(), new.as_ref()) => {
+            (Some(_), _) if kind.is_route() && !is_same_object(old.as_ref(), new.as_ref()) => {
                 let is_replaced = new.is_none() && !Hosts::of(&[&served], name).own.is_disjoint(new_hosts);
                 if !keeps_routes && !is_replaced && !is_protected(&served, name) {
                     serve(view, name, None);

@@ -7,12 +7,11 @@ use postern_translate::api::{
     AccessPolicySpec, BackendPolicySpec, BackendTlsPolicySpec, DescendantSpec, GuardMode, Object,
     PolicyTargetReference, RateLimitPolicySpec, TargetSelector, TrafficPolicySpec,
 };
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet, Objects};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet, Objects};
 use postern_translate::relations::{Protection, protecting_part};
 use postern_translate::{selects, unread};
 
 use super::needs::GUARD_KINDS;
-use crate::object::ObjectRef;
 
 /// An entry of the `targetRefs` or `targetSelectors` of a guard.
 #[derive(Clone)]
@@ -28,7 +27,7 @@ impl Target {
     /// Names a whole object.
     pub fn naming((kind, key): &ObjectRef) -> Self {
         Self::Named(PolicyTargetReference {
-            group: KindInfo::find(kind).map_or("", |info| info.group).into(),
+            group: kind.group().into(),
             kind: (*kind).into(),
             name: key.name.clone(),
             section_name: None,
@@ -48,7 +47,7 @@ impl Target {
 
 /// Returns what a guard is attached to; nothing for any other object.
 pub fn targets_of(objects: &ObjectSet, (kind, key): &ObjectRef) -> Targets {
-    let guard = objects.descendant(kind, key).filter(|_| GUARD_KINDS.contains(kind));
+    let guard = objects.descendant(*kind, key).filter(|_| GUARD_KINDS.contains(kind));
     let named = guard.iter().flat_map(|it| it.target_refs).cloned().map(Target::Named);
     let selected = guard.iter().flat_map(|it| it.target_selectors).cloned().map(Target::Selected);
     named.chain(selected).map(Target::into_entry).collect()
@@ -56,7 +55,7 @@ pub fn targets_of(objects: &ObjectSet, (kind, key): &ObjectRef) -> Targets {
 
 /// Returns the guards that name or select an object.
 pub fn guards_of(objects: &ObjectSet, target @ (kind, key): &ObjectRef) -> Vec<ObjectRef> {
-    let Some(object) = objects.get(kind, key) else { return Vec::new() };
+    let Some(object) = objects.get(*kind, key) else { return Vec::new() };
     attached(&objects.access_policies, target, &object)
         .chain(attached(&objects.rate_limit_policies, target, &object))
         .chain(attached(&objects.traffic_policies, target, &object))
@@ -66,10 +65,10 @@ pub fn guards_of(objects: &ObjectSet, target @ (kind, key): &ObjectRef) -> Vec<O
 
 /// Returns whether a policy, a filter, a rule or an annotation can refuse the requests of a route or an Ingress.
 pub fn is_protected(objects: &ObjectSet, name @ (kind, key): &ObjectRef) -> bool {
-    let route = kind.parse().ok().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
-    guards_of(objects, name).iter().any(|(kind, _)| *kind != "TrafficPolicy")
+    let route = kind.as_route().and_then(|kind| objects.route(&RouteName { key: key.clone(), kind }));
+    guards_of(objects, name).iter().any(|(kind, _)| *kind != Kind::TrafficPolicy)
         || route.as_ref().is_some_and(unread::has_own_guard)
-        || objects.relations(kind, key).protection == Some(Protection::OwnGuard)
+        || objects.relations(*kind, key).protection == Some(Protection::OwnGuard)
 }
 
 /// Returns the policies of one kind that name or select an object.
@@ -82,7 +81,7 @@ fn attached<S: DescendantSpec>(
     let attached =
         neighbors.take_while(|(other, _)| other.namespace == key.namespace).filter(|(_, policy)| {
             policy.spec.target_refs().iter().any(|it| it.kind == *kind && it.name == key.name)
-                || policy.spec.target_selectors().iter().any(|it| selects(it, kind, object.metadata()))
+                || policy.spec.target_selectors().iter().any(|it| selects(it, *kind, object.metadata()))
         });
     attached.map(|(key, _)| (S::KIND, key.clone()))
 }

@@ -9,11 +9,10 @@ use std::time::Duration;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
 use postern_config::{ObjectKey, lingering};
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use tokio::time::Instant;
 
 use super::guards::{Target, Targets, guards_of, refusing_part, targets_of};
-use crate::object::ObjectRef;
 
 /// How long lost protection stays.
 pub const LINGER: Duration = Duration::from_secs(5);
@@ -23,7 +22,7 @@ pub const LINGER: Duration = Duration::from_secs(5);
 pub struct LingeringGuards {
     lost: BTreeMap<ObjectRef, LostGuard>,
     /// The guards that a target has lately gained, by their kind and that target, and until when they can replace one that it loses.
-    gained: BTreeMap<(&'static str, String), (Vec<ObjectRef>, Instant)>,
+    gained: BTreeMap<(Kind, String), (Vec<ObjectRef>, Instant)>,
     /// The guards whose lingering versions have changed.
     changed: BTreeSet<ObjectRef>,
 }
@@ -138,5 +137,5 @@ impl LingeringGuards {
 /// Returns whether an object is a guard of the cluster that can refuse a request.
 fn refuses(objects: &ObjectSet, (kind, key): &ObjectRef) -> bool {
     !lingering::is_lingering(&key.name)
-        && objects.get(kind, key).is_some_and(|object| refusing_part(&object, [].iter()).is_some())
+        && objects.get(*kind, key).is_some_and(|object| refusing_part(&object, [].iter()).is_some())
 }

@@ -20,14 +20,13 @@ pub use overdue::Overdue;
 use postern_config::ObjectKey;
 use postern_config::lingering::is_lingering;
 use postern_translate::Referred;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use tokio::time::Instant;
 use waits::{Hosts, Waits};
 
-use super::contents::{CONTENT_KINDS, Contents};
+use super::contents::Contents;
 use super::references::{Collection, Index};
 use super::view::View;
-use crate::object::ObjectRef;
 
 /// The changes that wait.
 #[derive(Default)]
@@ -43,7 +42,7 @@ pub struct Order {
     pub deadline: Option<Instant>,
     /// Whether the batches have changed since the last report on those that are stuck, and which were stuck then.
     has_changed: bool,
-    stuck: BTreeMap<String, BTreeSet<&'static str>>,
+    stuck: BTreeMap<String, BTreeSet<Kind>>,
 }
 
 impl Order {
@@ -85,7 +84,7 @@ impl Order {
         let namespace = self.batch_name(&name);
         let (served, latest) = (view.served.objects.get(name.0, &name.1), view.latest.get(name.0, &name.1));
         // Kubernetes deletes the workload with its Gateway, and the operator must not create it again meanwhile.
-        if name.0 == "Gateway" && !early::is_same_object(served.as_ref(), latest.as_ref()) {
+        if name.0 == Kind::Gateway && !early::is_same_object(served.as_ref(), latest.as_ref()) {
             early::serve(view, &name, None);
         }
         self.add(view, name.clone(), version);
@@ -95,7 +94,7 @@ impl Order {
         let guards = self.lingering.entry(namespace.clone()).or_default();
         guards.note(before, &view.latest, &name);
         // The operator may lose its permissions with a namespace, and could then never confirm the end.
-        if name.0 == "Namespace" && latest.is_none() {
+        if name.0 == Kind::Namespace && latest.is_none() {
             guards.expire(Instant::now() + LINGER);
         }
         self.pass_on_lingering(view, &namespace, version);
@@ -186,7 +185,7 @@ impl Order {
         };
         self.deleted.retain(|name| {
             // A reference needs any of the grants in a namespace.
-            let any = ("ReferenceGrant", ObjectKey::new(&name.1.namespace, ""));
+            let any = (Kind::ReferenceGrant, ObjectKey::new(&name.1.namespace, ""));
             let used = if name.0 == any.0 { &any } else { name };
             let all = uses(&view.index, used);
             let is_kept = all > 0 && all == uses(&of_lingering, used);
@@ -205,7 +204,7 @@ impl Order {
         let (namespaces, mut batches): (Vec<_>, Vec<_>) = self.batches.iter_mut().unzip();
         let (waits, all) = (Waits::new(&batches), 0..batches.len());
         for kind in BTreeSet::from_iter(batches.iter().flat_map(|batch| batch.unreadable.clone())) {
-            for position in waits.behind(all.clone().filter(|it| batches[*it].unreadable.contains(kind))) {
+            for position in waits.behind(all.clone().filter(|it| batches[*it].unreadable.contains(&kind))) {
                 batches[position].unreadable.insert(kind);
             }
         }
@@ -229,7 +228,7 @@ impl Order {
             // The latest version may have a newer status.
             let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
             let may_serve_guard =
-                CONTENT_KINDS.contains(&name.0) || ["ClusterTrustBundle", "ReferenceGrant"].contains(&name.0);
+                name.0.is_content() || [Kind::ClusterTrustBundle, Kind::ReferenceGrant].contains(&name.0);
             if may_serve_guard
                 && objects.get(name.0, &name.1).is_none()
                 && !objects.invalid.contains_key(name)
@@ -244,10 +243,10 @@ impl Order {
         self.has_changed = true;
         // A part of a frozen namespace is not safe to serve without the rest.
         if !std::mem::replace(&mut self.is_serving, true) {
-            for (info, key) in view.served.objects.names() {
+            for (kind, key) in view.served.objects.names() {
                 if !view.freezing_kinds(&key.namespace).is_empty() {
-                    view.serve(&ObjectSet::default(), &(info.kind, key.clone()));
-                    self.receive(view, &latest, (info.kind, key), None);
+                    view.serve(&ObjectSet::default(), &(kind, key.clone()));
+                    self.receive(view, &latest, (kind, key), None);
                 }
             }
         }

@@ -4,26 +4,29 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
 
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::Relations;
 use serde_json::Value;
 
-use crate::object::ObjectRef;
-use crate::watch::contents::CONTENT_KINDS;
 use crate::watch::lists::Scope;
 use crate::watch::references::{Collection, PARENT_KINDS, Reference, backends_of, references, spec};
 use crate::watch::view::View;
 
 /// The policies that can refuse or encrypt requests: three for routes and their parents, and two for backends.
-pub const GUARD_KINDS: [&str; 5] =
-    ["AccessPolicy", "RateLimitPolicy", "TrafficPolicy", "BackendPolicy", "BackendTLSPolicy"];
+pub const GUARD_KINDS: [Kind; 5] = [
+    Kind::AccessPolicy,
+    Kind::RateLimitPolicy,
+    Kind::TrafficPolicy,
+    Kind::BackendPolicy,
+    Kind::BackendTlsPolicy,
+];
 /// The kinds that workloads are made from.
-const WORKLOAD_KINDS: [&str; 4] = ["Gateway", "GatewayClass", "ListenerSet", "PosternParameters"];
+const WORKLOAD_KINDS: [Kind; 4] = [Kind::Gateway, Kind::GatewayClass, Kind::ListenerSet, Kind::Parameters];
 /// Groups of kinds whose objects can replace each other.
-const PEERS: [&[&str]; 3] = [
-    &["GRPCRoute", "HTTPRoute", "Ingress"],
-    &["Gateway", "ListenerSet"],
-    &["BackendPolicy", "BackendTLSPolicy"],
+const PEERS: [&[Kind]; 3] = [
+    &[Kind::GrpcRoute, Kind::HttpRoute, Kind::Ingress],
+    &[Kind::Gateway, Kind::ListenerSet],
+    &[Kind::BackendPolicy, Kind::BackendTlsPolicy],
 ];
 /// The fields of a route or its parent that change neither which requests it takes nor where they can go.
 const TUNING_FIELDS: [&str; 8] = [
@@ -40,17 +43,17 @@ const TUNING_FIELDS: [&str; 8] = [
 /// Returns the collections of the guards that apply to the requests of a collection.
 pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
     let kinds = match collection.kind {
-        "Gateway" | "ListenerSet" => &GUARD_KINDS[..3],
-        "Service" | "ServiceImport" | "XBackend" => &GUARD_KINDS[3..],
-        kind if is_route(kind) => &GUARD_KINDS,
+        Kind::Gateway | Kind::ListenerSet => &GUARD_KINDS[..3],
+        Kind::Service | Kind::ServiceImport | Kind::XBackend => &GUARD_KINDS[3..],
+        kind if kind.is_route() => &GUARD_KINDS,
         _ => &[],
     };
-    kinds.iter().map(|kind| collection.with(kind))
+    kinds.iter().map(|kind| collection.with(*kind))
 }
 
 /// Returns the targets of a policy. A selector yields an empty name.
 pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
-    let Relations { targets, selected_kinds, .. } = objects.relations(kind, key);
+    let Relations { targets, selected_kinds, .. } = objects.relations(*kind, key);
     let selected = selected_kinds.into_iter().map(|kind| (kind, ObjectKey::new(&key.namespace, "")));
     targets.into_iter().map(|target| (target.kind, target.key)).chain(selected).collect()
 }
@@ -66,8 +69,10 @@ pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope,
     for (collection, is_listed) in collections(view, next, name) {
         match &gateways {
             // A namespace can have hundreds of Gateways.
-            Some(gateways) if collection.kind == "Gateway" => {
-                scopes.extend(gateways.iter().map(|gateway| (Scope::object("Gateway", gateway), is_listed)));
+            Some(gateways) if collection.kind == Kind::Gateway => {
+                scopes.extend(
+                    gateways.iter().map(|gateway| (Scope::object(Kind::Gateway, gateway), is_listed)),
+                );
             }
             _ => _ = scopes.insert(collection.into(), is_listed),
         }
@@ -77,14 +82,14 @@ pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope,
 
 /// Returns the Gateways that a route names in both states; `None` for any other object, and if a ListenerSet leads to more.
 fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTreeSet<ObjectKey>> {
-    let name = RouteName { key: key.clone(), kind: kind.parse().ok()? };
+    let name = RouteName { key: key.clone(), kind: kind.as_route()? };
     let mut gateways = BTreeSet::new();
     for parent in states.into_iter().filter_map(|objects| objects.route(&name)).flat_map(|it| it.parent_refs)
     {
-        if parent.kind == "ListenerSet" {
+        if parent.kind == Kind::ListenerSet {
             return None;
         }
-        if parent.kind == "Gateway" {
+        if parent.kind == Kind::Gateway {
             gateways
                 .insert(ObjectKey::new(parent.namespace.as_ref().unwrap_or(&key.namespace), &parent.name));
         }
@@ -104,7 +109,7 @@ fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
 /// Returns the same as [`needs`], as whole collections.
 fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
     let (served, own) = (&view.served.objects, Collection::of(name));
-    let (old, new) = (served.get(kind, key), next.get(kind, key));
+    let (old, new) = (served.get(*kind, key), next.get(*kind, key));
     let mut subjects = [targets(served, name), targets(next, name)].concat();
     let is_policy = !subjects.is_empty();
     match new.as_ref().or(old.as_ref()) {
@@ -117,28 +122,28 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
-    if all.is_empty() && !is_policy && !is_route(kind) && !PARENT_KINDS.contains(kind) {
+    if all.is_empty() && !is_policy && !kind.is_route() && !PARENT_KINDS.contains(kind) {
         return BTreeMap::new();
     }
     // Parents and classes only stand between the object and what uses it.
-    let is_data = CONTENT_KINDS.contains(kind) || *kind == "EndpointSlice";
+    let is_data = kind.is_content() || *kind == Kind::EndpointSlice;
     close(&mut all, |it| {
-        let is_link =
-            matches!(it.kind, "GatewayClass" | "IngressClass") || it.kind == "ListenerSet" && !is_data;
+        let is_link = matches!(it.kind, Kind::GatewayClass | Kind::IngressClass)
+            || it.kind == Kind::ListenerSet && !is_data;
         view.index.referrers(&any_in(it)).take_while(|_| is_link).cloned().collect()
     });
     // Listeners select namespaces by their labels.
     let tenants = all.iter().filter(|it| PARENT_KINDS.contains(kind) && !it.namespace.is_empty());
-    all.extend(Vec::from_iter(tenants.map(|it| it.with("Namespace"))));
+    all.extend(Vec::from_iter(tenants.map(|it| it.with(Kind::Namespace))));
     all.extend(subjects.iter().filter(|subject| *subject != name).map(Collection::of));
 
     // A namespace can have thousands of Services and Secrets, so a route lists them only if one that it names is missing.
     let (mut resolved, mut missing) = (BTreeSet::new(), BTreeSet::new());
-    for reference in references(next, name).iter().filter(|it| it.target.0 != "EndpointSlice") {
+    for reference in references(next, name).iter().filter(|it| it.target.0 != Kind::EndpointSlice) {
         let collection = Collection::of(&reference.target);
-        let slices = collection.kind.starts_with("Service").then(|| collection.with("EndpointSlice"));
+        let slices = collection.kind.is_service().then(|| collection.with(Kind::EndpointSlice));
         match is_resolved(view, reference) {
-            Some(true) if is_route(kind) => &mut resolved,
+            Some(true) if kind.is_route() => &mut resolved,
             Some(false) => &mut missing,
             _ => &mut all,
         }
@@ -146,20 +151,22 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     }
     let parents = references(served, name).into_iter().map(|it| Collection::of(&it.target));
     all.extend(parents.filter(|it| PARENT_KINDS.contains(&it.kind)).chain(missing.iter().cloned()));
-    all.extend(kind.starts_with("Service").then(|| own.with("EndpointSlice")));
+    all.extend(kind.is_service().then(|| own.with(Kind::EndpointSlice)));
     close(&mut all, |from| {
         let is_followed = |to: &&Collection| {
             PARENT_KINDS.contains(&to.kind) && !is_data
-                || from.kind == "IngressClass"
+                || from.kind == Kind::IngressClass
                 || WORKLOAD_KINDS.contains(kind) && WORKLOAD_KINDS.contains(&to.kind)
         };
-        let siblings =
-            view.index.referrers(&any_in(from)).take_while(|_| from.kind == "Gateway" && !is_route(kind));
+        let siblings = view
+            .index
+            .referrers(&any_in(from))
+            .take_while(|_| from.kind == Kind::Gateway && !kind.is_route());
         let siblings = siblings.filter(|it| match *kind {
             // They add ports to the Service that parameters describe.
-            "GatewayClass" | "PosternParameters" => it.kind == "ListenerSet",
+            Kind::GatewayClass | Kind::Parameters => it.kind == Kind::ListenerSet,
             // They may have taken over the hosts of its Ingresses.
-            "IngressClass" => old.is_some() && PEERS[0].contains(&it.kind),
+            Kind::IngressClass => old.is_some() && PEERS[0].contains(&it.kind),
             _ => false,
         });
         view.index.targets(from).filter(is_followed).chain(siblings).cloned().collect()
@@ -168,12 +175,12 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
     // A grant opens the backends of its own namespace.
-    all.extend(guards(&own.with("Service")).filter(|_| *kind == "ReferenceGrant" && new.is_some()));
+    all.extend(guards(&own.with(Kind::Service)).filter(|_| *kind == Kind::ReferenceGrant && new.is_some()));
     let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
-    all.extend(peers.map(|peer| own.with(peer)));
+    all.extend(peers.map(|peer| own.with(*peer)));
     // An Ingress replaces a route only once its class exists.
     all.extend(
-        (old.is_some() && PEERS[0].contains(kind)).then(|| Collection::default().with("IngressClass")),
+        (old.is_some() && PEERS[0].contains(kind)).then(|| Collection::of_cluster(Kind::IngressClass)),
     );
 
     // A watch delivers its own changes in order. But an edit that names something missing may be outdated by now.
@@ -182,11 +189,12 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     // A policy is equal to its served version if it was served early, and still needs its lists.
     if !is_data
         && !is_policy
-        && old.zip(new).is_some_and(|(old, new)| essence(kind, &old) == essence(kind, &new))
+        && old.zip(new).is_some_and(|(old, new)| essence(*kind, &old) == essence(*kind, &new))
     {
         let is_failing = |it: &Collection| view.lists.sources_of(it).any(|it| it.is_failing.load(Relaxed));
-        let is_of_traffic =
-            |it: &Collection| is_route(it.kind) || GUARD_KINDS.contains(&it.kind) || it.kind == "Namespace";
+        let is_of_traffic = |it: &Collection| {
+            it.kind.is_route() || GUARD_KINDS.contains(&it.kind) || it.kind == Kind::Namespace
+        };
         all.retain(|it| {
             if PARENT_KINDS.contains(kind) {
                 !is_of_traffic(it)
@@ -212,18 +220,18 @@ pub fn close<T: Clone + Ord>(all: &mut BTreeSet<T>, mut neighbors: impl FnMut(&T
 
 /// Returns whether a Secret or ConfigMap exists, or a Service with that port and a ready endpoint; `None` for other kinds.
 fn is_resolved(view: &View, Reference { target: name @ (kind, key), port }: &Reference) -> Option<bool> {
-    if *kind != "Service" {
-        let exists = view.latest.get(kind, key).is_some() || view.latest.invalid.contains_key(name);
-        return CONTENT_KINDS.contains(kind).then_some(exists);
+    if *kind != Kind::Service {
+        let exists = view.latest.get(*kind, key).is_some() || view.latest.invalid.contains_key(name);
+        return kind.is_content().then_some(exists);
     }
     let mut ports =
         view.latest.services.get(key).and_then(|it| it.spec.as_ref()?.ports.as_ref()).into_iter().flatten();
     let has_port = ports.any(|it| *port == it.port || it.name.as_ref().is_some_and(|name| port == name));
-    Some(has_port && view.index.referrers(&("EndpointSlice", key.clone())).next().is_some())
+    Some(has_port && view.index.referrers(&(Kind::EndpointSlice, key.clone())).next().is_some())
 }
 
 /// Returns the parts of an object that can decide whether a request is served.
-fn essence<'a>(kind: &str, object: &'a AnyObject) -> impl PartialEq + use<'a> {
+fn essence<'a>(kind: Kind, object: &'a AnyObject) -> impl PartialEq + use<'a> {
     fn remove_tuning(value: &mut Value) {
         match value {
             Value::Array(items) => items.iter_mut().for_each(remove_tuning),
@@ -236,7 +244,7 @@ fn essence<'a>(kind: &str, object: &'a AnyObject) -> impl PartialEq + use<'a> {
         }
     }
     let (mut spec, metadata) = (spec(object), object.metadata());
-    if is_route(kind) || PARENT_KINDS.contains(&kind) {
+    if kind.is_route() || PARENT_KINDS.contains(&kind) {
         remove_tuning(&mut spec);
     }
     (spec, &metadata.uid, &metadata.labels, &metadata.annotations)

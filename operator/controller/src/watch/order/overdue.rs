@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{ObjectSet, is_route};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::selects;
 use tokio::time::Instant;
 
@@ -13,7 +13,6 @@ use super::batch::Batch;
 use super::early::serve_urgent;
 use super::needs::{GUARD_KINDS, targets};
 use super::waits::Hosts;
-use crate::object::ObjectRef;
 use crate::telemetry::Telemetry;
 use crate::watch::contents::Contents;
 use crate::watch::references::Collection;
@@ -27,7 +26,7 @@ pub struct Overdue {
     /// The served objects that keep an outdated version or policy, or that a waiting guard applies to.
     pub affected: BTreeSet<ObjectRef>,
     /// The kinds that they wait for.
-    pub kinds: BTreeSet<&'static str>,
+    pub kinds: BTreeSet<Kind>,
 }
 
 impl Order {
@@ -46,7 +45,7 @@ impl Order {
             .batches
             .values()
             .flat_map(|batch| batch.names())
-            .filter(|(kind, key)| is_route(kind) && latest.get(kind, key).is_some());
+            .filter(|(kind, key)| kind.is_route() && latest.get(*kind, key).is_some());
         telemetry.waiting_routes.set(routes.count().try_into().unwrap_or(i64::MAX));
         let shared = self.batches.values().filter(|batch| !batch.is_isolated);
         telemetry
@@ -119,10 +118,10 @@ fn served_targets(view: &View, objects: &ObjectSet, policy: &ObjectRef) -> Vec<O
     for target @ (kind, key) in &targets(objects, policy) {
         let candidates = view.lists.names(&Collection::of(target)).take_while(|_| key.name.is_empty());
         let candidates = candidates
-            .filter_map(|name| view.served.objects.get(kind, &ObjectKey::new(&key.namespace, name)));
+            .filter_map(|name| view.served.objects.get(*kind, &ObjectKey::new(&key.namespace, name)));
         let selected =
-            candidates.filter(|object| selectors.iter().any(|it| selects(it, kind, object.metadata())));
-        all.extend(selected.chain(view.served.objects.get(kind, key)).map(|object| (*kind, object.key())));
+            candidates.filter(|object| selectors.iter().any(|it| selects(it, *kind, object.metadata())));
+        all.extend(selected.chain(view.served.objects.get(*kind, key)).map(|object| (*kind, object.key())));
     }
     all
 }

@@ -3,12 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_translate::ingress::fields;
-use postern_translate::kinds::{ObjectSet, is_route};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Relations};
 
 use super::batch::{Batch, Change};
 use super::needs::close;
-use crate::object::ObjectRef;
 use crate::watch::references::Collection;
 
 /// The hosts of a route, an Ingress or their parent. The name of a parent or of its listener stands for all hosts of that.
@@ -25,16 +24,16 @@ impl Hosts {
     pub fn of(states: &[&ObjectSet], (kind, key): &ObjectRef) -> Self {
         let (mut own, mut wider) = (BTreeSet::new(), BTreeSet::new());
         for objects in states {
-            let of_class = objects.ingresses.values().take_while(|_| *kind == "IngressClass");
+            let of_class = objects.ingresses.values().take_while(|_| *kind == Kind::IngressClass);
             let of_class = of_class.filter(|it| fields::class(it).is_none_or(|class| class == key.name));
             own.extend(of_class.flat_map(|ingress| fields::hosts(ingress)));
             // Nothing can take the requests of a Gateway but its own routes.
-            if !is_route(kind) && *kind != "ListenerSet" {
+            if !kind.is_route() && *kind != Kind::ListenerSet {
                 continue;
             }
-            let Relations { hosts, parents, .. } = objects.relations(kind, key);
-            for parent in parents.iter().filter(|_| is_route(kind)) {
-                if parent.kind == "IngressClass" {
+            let Relations { hosts, parents, .. } = objects.relations(*kind, key);
+            for parent in parents.iter().filter(|_| kind.is_route()) {
+                if parent.kind == Kind::IngressClass {
                     wider.insert(String::new());
                     continue;
                 }

@@ -45,7 +45,7 @@ fn server() -> Unreliable {
 /// Names those kinds of [`EVERYTHING`] of which a state has objects.
 fn kinds_in(state: &ClusterState) -> String {
     let names = state.objects.names();
-    let present = EVERYTHING.split(' ').filter(|kind| names.iter().any(|(info, _)| info.kind == *kind));
+    let present = EVERYTHING.split(' ').filter(|kind| names.iter().any(|(other, _)| *kind == *other));
     Vec::from_iter(present).join(" ")
 }
 

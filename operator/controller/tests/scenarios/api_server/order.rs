@@ -9,7 +9,7 @@ use postern_config::ObjectKey;
 use postern_controller::DesiredState;
 use postern_controller_support::Cluster;
 use postern_controller_support::shop::{route, route_in};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use serde_json::json;
 use tokio::time::{sleep, timeout};
 
@@ -51,7 +51,13 @@ pub async fn is_in_order(
         routes.any(|route| route.metadata.uid.as_deref() == uid.as_str())
     };
     let state = timeout(time, desired.wait_for(has_route)).await.ok()?.ok()?.clone()?;
-    Some(state.cluster.objects.get(kind, &ObjectKey::new("shop", "older")).is_some())
+    Some(
+        state
+            .cluster
+            .objects
+            .get(Kind::find(kind).expect("a known kind"), &ObjectKey::new("shop", "older"))
+            .is_some(),
+    )
 }
 
 /// Returns a route with a backend. One without any refuses its requests, and so counts as a guard.
@@ -227,7 +233,9 @@ async fn no_new_target_overtakes_a_policy_whose_watch_has_gone_silent() {
             ("Gateway", "web"),
             ("HTTPRoute", "app"),
         ];
-        let objects = names.map(|(kind, name)| served(&running).get(kind, &ObjectKey::new("shop", name)));
+        let objects = names.map(|(kind, name)| {
+            served(&running).get(Kind::find(kind).expect("a known kind"), &ObjectKey::new("shop", name))
+        });
         objects.map(|object| object.map_or(0, |object| object.metadata().generation.unwrap_or(1)))
     };
     silence(&server, plural).await;

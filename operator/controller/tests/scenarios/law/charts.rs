@@ -216,7 +216,8 @@ impl Chart {
         self.add(slice(&backend, number, &[&port], pod));
         if namespace != home && self.pick("has grant", [true, true, true, false]) {
             let from = format!("group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: {home}");
-            let spec = format!("from: [{{{from}}}], to: [{{group: '{}', kind: {kind}}}]", backend.info.group);
+            let spec =
+                format!("from: [{{{from}}}], to: [{{group: '{}', kind: {kind}}}]", backend.kind.group());
             self.add_spec("ReferenceGrant", namespace, "grant", &spec);
         }
         if self.has("backend TLS", 4) {

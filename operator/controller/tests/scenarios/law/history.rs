@@ -6,7 +6,7 @@ use std::time::Duration;
 use fastrand::Rng;
 use futures::future::join_all;
 use http::StatusCode;
-use postern_translate::kinds::{KINDS, Role};
+use postern_translate::kinds::{Kind, Role};
 use tokio::time::sleep;
 
 use super::charts::Chart;
@@ -102,9 +102,9 @@ impl History {
 
     fn moves_to_another_watch(&self, old: &Object, new: &Object) -> bool {
         let [stem, new_stem] = [old, new].map(|it| it.key.name.trim_end_matches(char::is_numeric));
-        [old, new].iter().all(|it| matches!(it.info.role, Role::Route | Role::Ingress))
+        [old, new].iter().all(|it| matches!(it.kind.role(), Role::Route | Role::Ingress))
             && stem == new_stem
-            && (old.info != new.info || self.has_watched_namespaces && old.key.namespace != new.key.namespace)
+            && (old.kind != new.kind || self.has_watched_namespaces && old.key.namespace != new.key.namespace)
     }
 
     /// Returns the writes of all releases.
@@ -170,8 +170,8 @@ async fn follow(world: &World, script: &[Step]) {
 /// Adds a fault to a release, mostly of a kind that it writes.
 fn add_fault(rng: &mut Rng, writes: &[Write], steps: &mut Vec<Step>) {
     let scope = match rng.choice(writes).map(Write::object).filter(|_| rng.u8(..4) > 0) {
-        Some(object) => Scope::new(&object.info.plural(), &object.key.namespace),
-        None => Scope::new(&KINDS[rng.usize(..KINDS.len())].plural(), ""),
+        Some(object) => Scope::new(&object.kind.plural(), &object.key.namespace),
+        None => Scope::new(&Vec::from_iter(Kind::all())[rng.usize(..Kind::all().count())].plural(), ""),
     };
     let effects = [
         Effect::Lag(Duration::from_millis(rng.u64(UNHEALTHY_LAG..12_000))),

@@ -9,7 +9,7 @@ use postern_config::lingering::is_lingering;
 use postern_config::{Config, ObjectKey};
 use postern_controller::DesiredState;
 use postern_controller_support::{Key, is_managed};
-use postern_translate::kinds::{ObjectSet, Role};
+use postern_translate::kinds::{Kind, ObjectSet, Role};
 use postern_translate::snapshot::{Settings, Snapshot};
 use postern_translate::{Translation, Translator};
 use serde_json::{Value, json};
@@ -108,7 +108,7 @@ impl Judge {
     pub fn follow(&mut self, object: &Object, before: &Value, after: Value) {
         self.note_concerns(object, before, &after);
         if after.is_null() {
-            self.snapshot.objects.remove(object.info.kind, &object.key);
+            self.snapshot.objects.remove(object.kind, &object.key);
         } else {
             self.snapshot.objects.insert(postern_translate_support::object(after));
         }
@@ -118,11 +118,11 @@ impl Judge {
         }
     }
 
-    fn note_concerns(&mut self, Object { info, key, .. }: &Object, before: &Value, after: &Value) {
+    fn note_concerns(&mut self, Object { kind, key, .. }: &Object, before: &Value, after: &Value) {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let namespace = key.namespace.clone();
-        match info.kind {
-            "AccessPolicy" | "BackendPolicy" | "BackendTLSPolicy" | "RateLimitPolicy" => {
+        match kind {
+            Kind::AccessPolicy | Kind::BackendPolicy | Kind::BackendTlsPolicy | Kind::RateLimitPolicy => {
                 for target in after["spec"]["targetRefs"].as_array().into_iter().flatten() {
                     self.concerns.insert(Concern::Object(ObjectKey::new(&namespace, text(&target["name"]))));
                 }
@@ -134,14 +134,14 @@ impl Judge {
                     self.concerns.extend(selected.map(|route| Concern::Object(route.key.clone())));
                 }
             }
-            "ReferenceGrant" if !before.is_null() => {
+            Kind::ReferenceGrant if !before.is_null() => {
                 let from = text(&before["spec"]["from"][0]["namespace"]);
                 self.concerns.insert(Concern::Grant { from, to: namespace });
             }
-            "Secret" if before["data"]["member"].is_string() => {
+            Kind::Secret if before["data"]["member"].is_string() => {
                 _ = self.concerns.insert(Concern::Keys(namespace))
             }
-            _ if after.is_null() && matches!(info.role, Role::Route | Role::Ingress) => {
+            _ if after.is_null() && matches!(kind.role(), Role::Route | Role::Ingress) => {
                 self.concerns.insert(Concern::Object(key.clone()));
             }
             _ => {}
@@ -363,15 +363,10 @@ fn config(translation: &Translation) -> Arc<Config> {
 /// itself when a class is gone.
 fn versions(objects: &ObjectSet) -> BTreeSet<String> {
     let names =
-        objects.names().into_iter().filter(|(info, _)| !matches!(info.role, Role::Support | Role::Class));
-    let versions = names.filter_map(|(info, key)| {
-        let object = objects.get(info.kind, &key)?;
-        Some(format!(
-            "{} {key} {} {}",
-            info.kind,
-            object.metadata().uid.as_ref()?,
-            object.metadata().generation?
-        ))
+        objects.names().into_iter().filter(|(kind, _)| !matches!(kind.role(), Role::Support | Role::Class));
+    let versions = names.filter_map(|(kind, key)| {
+        let object = objects.get(kind, &key)?;
+        Some(format!("{} {key} {} {}", kind, object.metadata().uid.as_ref()?, object.metadata().generation?))
     });
     versions.collect()
 }

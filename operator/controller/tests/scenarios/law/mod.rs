@@ -22,7 +22,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::{env, iter, panic, thread};
 
 use history::History;
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 use tools::Write;
 
 use super::convergence::block_on;
@@ -85,12 +85,11 @@ fn histories_write_and_delete_every_kind() {
     for history in (0..500).map(History::generate) {
         for write in history.writes() {
             let kinds = if matches!(write, Write::Put(_)) { &mut written } else { &mut deleted };
-            kinds.insert(write.object().info.kind);
+            kinds.insert(write.object().kind);
         }
     }
-    let missing =
-        KINDS.iter().map(|info| info.kind).filter(|it| !written.contains(it) || !deleted.contains(it));
-    assert_eq!(Vec::from_iter(missing), [""; 0], "add these kinds to the charts");
+    let missing = Kind::all().filter(|it| !written.contains(it) || !deleted.contains(it));
+    assert_eq!(Vec::from_iter(missing), [] as [Kind; 0], "add these kinds to the charts");
 }
 
 fn seeds() -> Range<u64> {

@@ -4,7 +4,7 @@ use std::fmt;
 
 use postern_config::ObjectKey;
 use postern_controller_support::Key;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate_support::pairs;
 use serde_json::Value;
 
@@ -20,7 +20,7 @@ pub const INTERNAL: &str = "annotations: {example.com/internal: 'true'}";
 /// A manifest.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Object {
-    pub info: &'static KindInfo,
+    pub kind: Kind,
     pub key: ObjectKey,
     metadata: String,
     fields: String,
@@ -28,8 +28,8 @@ pub struct Object {
 
 impl Object {
     pub fn new(kind: &str, namespace: &str, name: &str, fields: &str) -> Self {
-        let info = KindInfo::find(kind).expect("a kind that the operator reads");
-        Self { info, key: ObjectKey::new(namespace, name), metadata: String::new(), fields: fields.into() }
+        let kind = Kind::find(kind).expect("a kind that the operator reads");
+        Self { kind, key: ObjectKey::new(namespace, name), metadata: String::new(), fields: fields.into() }
     }
 
     /// Returns an object that has only a `spec`.
@@ -44,12 +44,12 @@ impl Object {
 
     /// Returns its key in the cluster.
     pub fn place(&self) -> Key {
-        [self.info.plural(), self.key.namespace.clone(), self.key.name.clone()]
+        [self.kind.plural(), self.key.namespace.clone(), self.key.name.clone()]
     }
 
     /// Returns the fields of a reference to it from its own namespace.
     pub fn reference(&self) -> String {
-        format!("group: '{}', kind: {}, name: {}", self.info.group, self.info.kind, self.key.name)
+        format!("group: '{}', kind: {}, name: {}", self.kind.group(), self.kind, self.key.name)
     }
 
     /// Returns the fields of a reference to it from anywhere.
@@ -68,8 +68,8 @@ impl Object {
         let mut value: Value =
             serde_saphyr::from_str(&yaml).unwrap_or_else(|error| panic!("{error} in {yaml}"));
         value["apiVersion"] =
-            format!("{}/{}", self.info.group, self.info.versions[0]).trim_start_matches('/').into();
-        value["kind"] = self.info.kind.into();
+            format!("{}/{}", self.kind.group(), self.kind.versions()[0]).trim_start_matches('/').into();
+        value["kind"] = self.kind.into();
         value["metadata"]["name"] = self.key.name.as_str().into();
         if !self.key.namespace.is_empty() {
             value["metadata"]["namespace"] = self.key.namespace.as_str().into();
@@ -81,7 +81,7 @@ impl Object {
 
 impl fmt::Display for Object {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.info.kind, self.key)
+        write!(f, "{} {}", self.kind, self.key)
     }
 }
 
@@ -125,14 +125,14 @@ pub fn service(namespace: &str, name: &str, port: &str) -> Object {
 pub fn slice(of: &Object, suffix: usize, ports: &[&str], pod: usize) -> Object {
     let ports = Vec::from_iter(ports.iter().map(|port| format!("{{{port}, port: 3000}}"))).join(", ");
     let fields = format!("addressType: IPv4, ports: [{ports}], endpoints: [{{addresses: [10.0.1.{pod}]}}]");
-    let (prefix, name) = (if of.info.kind == "Service" { "" } else { "multicluster." }, &of.key.name);
+    let (prefix, name) = (if of.kind == Kind::Service { "" } else { "multicluster." }, &of.key.name);
     Object::new("EndpointSlice", &of.key.namespace, &format!("{name}-{suffix}"), &fields)
         .with_metadata(&format!("labels: {{{prefix}kubernetes.io/service-name: {name}}}"))
 }
 
 /// Returns the `backendRefs` of a rule.
 pub fn backend_refs(backend: &Object) -> String {
-    let port = if backend.info.kind == "XBackend" { "" } else { ", port: 80" };
+    let port = if backend.kind == Kind::XBackend { "" } else { ", port: 80" };
     format!("backendRefs: [{{{}{port}}}]", backend.full_reference())
 }
 

@@ -80,7 +80,7 @@ fn changed_outcomes(before: &Verdicts, after: &Verdicts) -> Vec<String> {
 }
 
 fn changed_objects(before: &ObjectSet, after: &ObjectSet) -> Vec<String> {
-    let names = before.names().into_iter().chain(after.names()).map(|(info, key)| (info.kind, key));
+    let names = before.names().into_iter().chain(after.names());
     let lines = BTreeSet::from_iter(names).into_iter().filter_map(|(kind, key)| {
         let sign = match after.get(kind, &key) {
             None => '-',

@@ -44,13 +44,13 @@ impl Tool {
             pruned.reverse();
         } else if self == Self::Helm && new.is_empty() {
             // `helm uninstall` reverses only the kinds that it knows.
-            let known = pruned.iter().filter(|object| FIRST.contains(&object.info.kind)).count();
+            let known = pruned.iter().filter(|object| FIRST.contains(&object.kind.as_str())).count();
             pruned[..known].reverse();
         }
         let mut puts = Vec::new();
         for object in applied {
             // Recreating these would need a garbage collector.
-            let is_owner = ["Gateway", "GatewayClass", "Namespace"].contains(&object.info.kind);
+            let is_owner = ["Gateway", "GatewayClass", "Namespace"].contains(&object.kind.as_str());
             if self == Self::ArgoReplace && has(old, &object) && !is_owner {
                 puts.push(Write::Delete(object.clone()));
             }
@@ -65,20 +65,20 @@ impl Tool {
     }
 
     fn sort(self, objects: &mut [Object]) {
-        objects.sort_by_cached_key(|Object { info, key, .. }| {
+        objects.sort_by_cached_key(|Object { kind, key, .. }| {
             let known = if self == Self::Kustomize { &FIRST[..5] } else { &FIRST[..] };
-            let rank = known.iter().position(|kind| *kind == info.kind).unwrap_or(FIRST.len());
+            let rank = known.iter().position(|it| *it == *kind).unwrap_or(FIRST.len());
             let first = match self {
-                Self::Helm => info.kind,
-                Self::Kustomize => info.group,
+                Self::Helm => kind.as_str(),
+                Self::Kustomize => kind.group(),
                 Self::Argo | Self::ArgoPruneLast | Self::ArgoReplace => &key.name,
             };
-            (rank, first.to_owned(), info.kind, key.clone())
+            (rank, first.to_owned(), *kind, key.clone())
         });
     }
 }
 
 /// Returns whether there is an object of the same kind and name.
 pub fn has(objects: &[Object], object: &Object) -> bool {
-    objects.iter().any(|other| other.key == object.key && other.info.kind == object.info.kind)
+    objects.iter().any(|other| other.key == object.key && other.kind == object.kind)
 }

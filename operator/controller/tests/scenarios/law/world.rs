@@ -106,7 +106,7 @@ impl World {
     }
 
     fn get(&self, object: &Object) -> Value {
-        self.cluster.get(&object.info.plural(), &object.key.namespace, &object.key.name)
+        self.cluster.get(&object.kind.plural(), &object.key.namespace, &object.key.name)
     }
 
     /// Creates or edits an object.
@@ -133,7 +133,7 @@ impl World {
     pub fn delete(&self, object: &Object) {
         self.note(format!("delete {object}"));
         let before = self.get(object);
-        self.cluster.remove(&object.info.plural(), &object.key.namespace, &object.key.name);
+        self.cluster.remove(&object.kind.plural(), &object.key.namespace, &object.key.name);
         self.judge().follow(object, &before, self.get(object));
     }
 
@@ -154,7 +154,7 @@ impl World {
     /// Waits until a watch has delivered the creation of an object.
     pub async fn await_delivery(&self, object: &Object) {
         let Some(version) = self.created.borrow().get(&object.place()).copied() else { return };
-        let scope = Scope::new(&object.info.plural(), &object.key.namespace);
+        let scope = Scope::new(&object.kind.plural(), &object.key.namespace);
         if !eventually(|| self.network.has_delivered(&scope, version)).await {
             self.judge().report(Breach::Stuck, format!("no watch delivers {object}"));
         }

@@ -1,6 +1,7 @@
 //! Converts the annotations that become AccessPolicies: address lists and Basic authentication.
 
 use ipnet::IpNet;
+use postern_api::kinds::Kind;
 use serde_json::{Map, Value, json};
 
 use super::{Draft, external};
@@ -234,7 +235,7 @@ fn basic(draft: &mut Draft<'_>) -> Option<Value> {
     {
         draft.deny("auth-secret", &why);
     }
-    let mut reference = draft.refer("AccessPolicy", "Secret", &secret);
+    let mut reference = draft.refer(Kind::AccessPolicy, Kind::Secret, &secret);
     match draft.get("auth-secret-type").unwrap_or("auth-file") {
         "auth-file" => reference["key"] = "auth".into(),
         "auth-map" => reference["entryPerUser"] = true.into(),

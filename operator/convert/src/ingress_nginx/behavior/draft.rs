@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::str::FromStr;
 
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::{Map, Value};
 
@@ -55,7 +56,7 @@ pub(in crate::ingress_nginx) enum Need {
     /// An XBackend for a host outside the cluster.
     External { name: String, host: String, port: u16 },
     /// A ReferenceGrant from a kind in the Ingress's namespace to an object of another.
-    Grant { from: &'static str, kind: &'static str, to: ObjectKey },
+    Grant { from: Kind, kind: Kind, to: ObjectKey },
     /// Settings of a BackendPolicy, and the `spec` of a BackendTLSPolicy that replaces their `tls`. Without a port, the target is
     /// an XBackend. With `has_filter`, the location does not rely on these policies for its protocol and TLS.
     Backend {
@@ -297,7 +298,7 @@ impl<'a> Draft<'a> {
     }
 
     /// Returns a reference to a Service or a Secret, and asks for a ReferenceGrant if it is in another namespace.
-    pub(super) fn refer(&mut self, from: &'static str, kind: &'static str, to: &ObjectKey) -> Value {
+    pub(super) fn refer(&mut self, from: Kind, kind: Kind, to: &ObjectKey) -> Value {
         let mut reference = serde_json::json!({ "name": to.name });
         if to.namespace != self.namespace() {
             reference["namespace"] = to.namespace.as_str().into();

@@ -1,6 +1,7 @@
 //! Converts `auth-url` and its family, and the ConfigMap's `global-auth-url`, into external authorization.
 
 use postern_api::ingress::is_normal;
+use postern_api::kinds::Kind;
 use serde_json::{Value, json};
 
 use super::draft::Origin;
@@ -137,7 +138,7 @@ pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
 fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), String> {
     let server = draft.server;
     if !OWN_HOST.contains(&url.host) {
-        return Ok((urls::backend(draft, "AccessPolicy", url)?, Vec::new()));
+        return Ok((urls::backend(draft, Kind::AccessPolicy, url)?, Vec::new()));
     }
     // nginx sends the request to itself. The Service that gets it from there is asked directly, if nothing happens on the way.
     let direct = direct_location(draft, url);
@@ -146,7 +147,7 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
         let reference = backends::destination(draft, location.source, backend)?.reference;
         for need in &mut draft.needs[known..] {
             if let Need::Grant { from, .. } = need {
-                *from = "AccessPolicy";
+                *from = Kind::AccessPolicy;
             }
         }
         let scheme = if url.is_tls { "https" } else { "http" };
@@ -158,7 +159,7 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
     if server.host.is_empty() || server.host.starts_with('*') {
         return Err("replace the variable in the URL with the name of the Service".into());
     }
-    Ok((urls::backend(draft, "AccessPolicy", &Url { host: &server.host, ..*url })?, Vec::new()))
+    Ok((urls::backend(draft, Kind::AccessPolicy, &Url { host: &server.host, ..*url })?, Vec::new()))
 }
 
 /// Returns the location that a URL of the draft's own host leads to, if that is certain and the location only forwards requests.

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 pub(super) use postern_api::annotations::Url;
 use postern_api::annotations::service_of_host;
+use postern_api::kinds::Kind;
 use postern_api::types::X_GROUP;
 use postern_config::destination::{is_allowed, name_of_address, pod_of_name};
 use postern_config::{Hostname, ObjectKey};
@@ -27,7 +28,7 @@ pub(super) struct Destination {
 /// `from` is the kind that refers to it.
 pub(super) fn destination(
     draft: &mut Draft<'_>,
-    from: &'static str,
+    from: Kind,
     host: &str,
     port: u16,
 ) -> Result<Destination, String> {
@@ -65,14 +66,14 @@ pub(super) fn external(draft: &mut Draft<'_>, host: String, port: u16) -> Destin
 }
 
 /// Returns a port of a Service as a destination.
-pub(super) fn service(draft: &mut Draft<'_>, from: &'static str, key: ObjectKey, port: u16) -> Destination {
-    let mut reference = draft.refer(from, "Service", &key);
+pub(super) fn service(draft: &mut Draft<'_>, from: Kind, key: ObjectKey, port: u16) -> Destination {
+    let mut reference = draft.refer(from, Kind::Service, &key);
     reference["port"] = port.into();
     Destination { reference, target: key, port: Some(port) }
 }
 
 /// Returns the backendRef for a URL that nginx sends requests to. Like nginx, it does not verify a certificate. Fails with what to do.
-pub(super) fn backend(draft: &mut Draft<'_>, from: &'static str, url: &Url<'_>) -> Result<Value, String> {
+pub(super) fn backend(draft: &mut Draft<'_>, from: Kind, url: &Url<'_>) -> Result<Value, String> {
     let Destination { reference, target, port } = destination(draft, from, url.host, url.port())?;
     if url.is_tls {
         if !draft.options.mode.configures_foreign_services && target.namespace != draft.namespace() {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use postern_api::kinds::Kind;
 use postern_api::types::X_GROUP;
 use postern_config::ObjectKey;
 use serde_json::{Map, Value, json};
@@ -90,11 +91,11 @@ impl Objects<'_> {
         let mut changes = Vec::new();
         for need in needs {
             match need {
-                Need::Grant { from, kind, to } => self.grant(from, &source.key.namespace, kind, to),
+                Need::Grant { from, kind, to } => self.grant(*from, &source.key.namespace, *kind, to),
                 Need::External { name, host, port } => {
                     let key = ObjectKey::new(source.key.namespace.as_str(), name.as_str());
-                    if self.names.insert(("XBackend", key.clone())) {
-                        let index = self.push(Some(&source.key), "XBackend", &key, external(host, *port));
+                    if self.names.insert((Kind::XBackend, key.clone())) {
+                        let index = self.push(Some(&source.key), Kind::XBackend, &key, external(host, *port));
                         self.all[index]
                             .comments
                             .push("XBackend needs the experimental channel of the Gateway API.".into());
@@ -102,8 +103,8 @@ impl Objects<'_> {
                 }
                 Need::Filter { name, spec } => {
                     let key = ObjectKey::new(source.key.namespace.as_str(), name.as_str());
-                    if self.names.insert(("HTTPFilter", key.clone())) {
-                        self.push(Some(&source.key), "HTTPFilter", &key, spec.clone());
+                    if self.names.insert((Kind::OwnFilter, key.clone())) {
+                        self.push(Some(&source.key), Kind::OwnFilter, &key, spec.clone());
                     }
                 }
                 Need::Backend { target, port, settings, verification, has_filter } => {
@@ -137,11 +138,11 @@ impl Objects<'_> {
         self.check_agreement(need)?;
         match need {
             Need::Grant { .. } => Ok(()),
-            Need::External { host, port, .. } => check("XBackend", external(host, *port)),
-            Need::Filter { spec, .. } => check("HTTPFilter", spec.clone()),
+            Need::External { host, port, .. } => check(Kind::XBackend, external(host, *port)),
+            Need::Filter { spec, .. } => check(Kind::OwnFilter, spec.clone()),
             Need::Backend { port, settings, .. } => {
                 policy(&(ObjectKey::new("default", "backend"), *port), settings)
-                    .map_or(Ok(()), |spec| check("BackendPolicy", spec))
+                    .map_or(Ok(()), |spec| check(Kind::BackendPolicy, spec))
             }
         }
     }
@@ -163,7 +164,8 @@ impl Objects<'_> {
             if verification.is_some() {
                 settings.remove("tls");
             }
-            let all = [("BackendTLSPolicy", verification), ("BackendPolicy", policy(&target, &settings))];
+            let all =
+                [(Kind::BackendTlsPolicy, verification), (Kind::BackendPolicy, policy(&target, &settings))];
             for (kind, spec) in all.into_iter().filter_map(|(kind, spec)| Some((kind, spec?))) {
                 let name = match &target {
                     (key, None) => key.name.to_string(),

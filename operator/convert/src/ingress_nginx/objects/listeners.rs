@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::{Value, json};
 
@@ -29,7 +30,7 @@ pub(super) struct Sets {
 
 /// A Gateway or a ListenerSet.
 struct Set {
-    kind: &'static str,
+    kind: Kind,
     key: ObjectKey,
     /// The Gateway, which may be the object itself.
     gateway: ObjectKey,
@@ -92,7 +93,7 @@ impl Objects<'_> {
             }
             let (key, annotations) = (gateway.clone(), Annotations::new());
             all.push(Set {
-                kind: "Gateway",
+                kind: Kind::Gateway,
                 gateway: key.clone(),
                 key,
                 annotations,
@@ -102,9 +103,9 @@ impl Objects<'_> {
         all.sort_by_key(|set| set.key.namespace.clone());
         for set in &all {
             let mut spec = json!({ "listeners": set.listeners });
-            let children = all.iter().filter(|other| other.gateway == set.key && other.kind != "Gateway");
+            let children = all.iter().filter(|other| other.gateway == set.key && other.kind != Kind::Gateway);
             let namespaces: BTreeSet<&str> = children.map(|other| other.key.namespace.as_str()).collect();
-            if set.kind == "Gateway" {
+            if set.kind == Kind::Gateway {
                 spec["gatewayClassName"] = "postern".into();
                 if !namespaces.is_empty() {
                     spec["allowedListeners"] = allowed(&namespaces, &set.key.namespace)
@@ -119,14 +120,14 @@ impl Objects<'_> {
             let index = self.push(None, set.kind, &set.key, spec);
             let dns = of_gateways
                 .get(&set.key)
-                .filter(|_| set.kind == "Gateway")
+                .filter(|_| set.kind == Kind::Gateway)
                 .map(|(annotations, _)| annotations);
             let annotations = set.annotations.iter().chain(dns.into_iter().flatten());
             annotate(
                 &mut self.all[index].value,
                 annotations.map(|(name, value)| (name.as_str(), value.as_str())),
             );
-            if set.kind != "Gateway" && !set.annotations.is_empty() {
+            if set.kind != Kind::Gateway && !set.annotations.is_empty() {
                 self.all[index].comments.push(
                     "cert-manager reads these annotations once its support for ListenerSets is on.".into(),
                 );
@@ -145,10 +146,10 @@ impl Objects<'_> {
             let (gateway, kind) = match &self.options.target {
                 Target::Gateways { name } => (
                     ObjectKey::new(namespace, name.as_str()),
-                    if number == 1 { "Gateway" } else { "ListenerSet" },
+                    if number == 1 { Kind::Gateway } else { Kind::ListenerSet },
                 ),
                 Target::Shared { gateway, .. } | Target::Live { gateway, .. } => {
-                    (gateway.clone(), "ListenerSet")
+                    (gateway.clone(), Kind::ListenerSet)
                 }
             };
             let name =
@@ -159,7 +160,7 @@ impl Objects<'_> {
         })
     }
 
-    fn listeners(&mut self, server: &Server<'_>, kind: &'static str) -> Vec<Value> {
+    fn listeners(&mut self, server: &Server<'_>, kind: Kind) -> Vec<Value> {
         let namespace = server.namespace();
         let mut http = json!({ "name": section("http", server), "port": 80, "protocol": "HTTP" });
         if !server.host.is_empty() {
@@ -186,7 +187,7 @@ impl Objects<'_> {
         https["tls"] = json!({ "certificateRefs": [{ "name": secret.name }] });
         if secret.namespace != namespace {
             https["tls"]["certificateRefs"][0]["namespace"] = secret.namespace.as_str().into();
-            self.grant(kind, namespace, "Secret", &secret);
+            self.grant(kind, namespace, Kind::Secret, &secret);
         }
         // Data planes present the first certificate that is valid for the host. cert-manager would add the host to all of them.
         if let Some(all) =
@@ -204,7 +205,7 @@ impl Objects<'_> {
                 "postern.dev/client-certificate": if is_required { "Required" } else { "Optional" },
                 "postern.dev/client-verify-depth": verify_depth(depth).to_string(),
             });
-            self.grant(kind, namespace, "Secret", &authorities);
+            self.grant(kind, namespace, Kind::Secret, &authorities);
         }
         for (name, value) in server.tls_options(self.options) {
             https["tls"]["options"][name] = value.into();
@@ -237,7 +238,7 @@ impl Set {
     /// Returns what a route in a namespace refers to for one of its listeners.
     fn reference(&self, listener: &str, namespace: &str) -> Value {
         let mut parent = json!({ "name": self.key.name, "sectionName": listener });
-        if self.kind != "Gateway" {
+        if self.kind != Kind::Gateway {
             parent["kind"] = self.kind.into();
         }
         if namespace != self.key.namespace {

@@ -9,6 +9,7 @@ mod streams;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use postern_api::kinds::{Kind, ObjectRef};
 use postern_config::ObjectKey;
 use postern_config::monitoring::RouteOrigin;
 use serde_json::{Value, json};
@@ -19,25 +20,25 @@ pub(super) use self::names::{own_name, section};
 pub use self::streams::{Stream, streams};
 use super::report::Report;
 use super::{Cluster, Options};
-use crate::json::{group, items, object};
+use crate::json::{items, object};
 
 /// The kinds in the order in which they are applied. A route comes after all that it needs, and a ListenerSet takes its hosts over from
 /// other listeners of a shared Gateway only once their routes exist.
-const ORDER: [&str; 14] = [
-    "Gateway",
-    "ReferenceGrant",
-    "XBackend",
-    "BackendTLSPolicy",
-    "BackendPolicy",
-    "HTTPFilter",
-    "AccessPolicy",
-    "RateLimitPolicy",
-    "TrafficPolicy",
-    "HTTPRoute",
-    "TLSRoute",
-    "TCPRoute",
-    "UDPRoute",
-    "ListenerSet",
+const ORDER: [Kind; 14] = [
+    Kind::Gateway,
+    Kind::ReferenceGrant,
+    Kind::XBackend,
+    Kind::BackendTlsPolicy,
+    Kind::BackendPolicy,
+    Kind::OwnFilter,
+    Kind::AccessPolicy,
+    Kind::RateLimitPolicy,
+    Kind::TrafficPolicy,
+    Kind::HttpRoute,
+    Kind::TlsRoute,
+    Kind::TcpRoute,
+    Kind::UdpRoute,
+    Kind::ListenerSet,
 ];
 
 /// An object of the result.
@@ -72,14 +73,16 @@ pub(super) struct Objects<'a> {
     options: &'a Options,
     all: Vec<Converted>,
     /// The kinds and names that are taken.
-    names: BTreeSet<(&'static str, ObjectKey)>,
+    names: BTreeSet<ObjectRef>,
+    /// The Ingresses whose annotations a route has got.
+    annotated: BTreeSet<ObjectKey>,
     /// The position in `all` of the filters and policies that more rules can use, by Ingress, kind and `spec`.
     shared: BTreeMap<(ObjectKey, &'static str, String), usize>,
     located: Vec<origins::Located>,
     sets: Sets,
     backends: Backends,
     /// Objects with their kinds, each with the kinds and namespaces that refer to it from elsewhere.
-    grants: BTreeMap<(ObjectKey, &'static str), BTreeSet<(String, &'static str)>>,
+    grants: BTreeMap<(ObjectKey, Kind), BTreeSet<(String, Kind)>>,
 }
 
 impl<'a> Objects<'a> {
@@ -87,6 +90,7 @@ impl<'a> Objects<'a> {
         Self {
             options,
             all: Vec::new(),
+            annotated: BTreeSet::new(),
             names: BTreeSet::new(),
             shared: BTreeMap::new(),
             located: Vec::new(),
@@ -113,15 +117,12 @@ impl<'a> Objects<'a> {
                 report.add(ingress, &format!("its {kind}"), crate::Verdict::Unsupported(why));
             }
         }
-        self.all.sort_by_cached_key(|object| {
-            let own = object.value["kind"].as_str();
-            ORDER.iter().position(|kind| own == Some(*kind))
-        });
+        self.all.sort_by_cached_key(|object| ORDER.iter().position(|kind| object.value["kind"] == *kind));
         self.all
     }
 
     /// Adds an object, and returns its position.
-    fn push(&mut self, ingress: Option<&ObjectKey>, kind: &str, key: &ObjectKey, spec: Value) -> usize {
+    fn push(&mut self, ingress: Option<&ObjectKey>, kind: Kind, key: &ObjectKey, spec: Value) -> usize {
         let value = object(kind, key, spec);
         self.all.push(Converted {
             ingress: ingress.cloned(),
@@ -134,7 +135,7 @@ impl<'a> Objects<'a> {
     }
 
     /// Lets objects of a kind in a namespace refer to an object, if that is in another one.
-    fn grant(&mut self, from: &'static str, namespace: &str, kind: &'static str, to: &ObjectKey) {
+    fn grant(&mut self, from: Kind, namespace: &str, kind: Kind, to: &ObjectKey) {
         if to.namespace != namespace {
             self.grants.entry((to.clone(), kind)).or_default().insert((namespace.into(), from));
         }
@@ -145,11 +146,14 @@ impl<'a> Objects<'a> {
             for namespace in all.iter().map(|(namespace, _)| namespace).collect::<BTreeSet<_>>() {
                 let kinds = all.iter().filter(|(other, _)| other == namespace);
                 let from = kinds
-                    .map(|(_, from)| json!({ "group": group(from), "kind": from, "namespace": namespace }));
+                    .map(|(_, from)| json!({ "group": from.group(), "kind": from, "namespace": namespace }));
                 let spec = json!({ "from": Vec::from_iter(from), "to": [{ "group": "", "kind": kind, "name": to.name }] });
-                let key =
-                    self.free_name("ReferenceGrant", &to.namespace, &format!("{}-for-{namespace}", to.name));
-                let index = self.push(None, "ReferenceGrant", &key, spec);
+                let key = self.free_name(
+                    Kind::ReferenceGrant,
+                    &to.namespace,
+                    &format!("{}-for-{namespace}", to.name),
+                );
+                let index = self.push(None, Kind::ReferenceGrant, &key, spec);
                 self.all[index]
                     .comments
                     .push(format!("Check that namespace {namespace} may use {kind} {to}."));

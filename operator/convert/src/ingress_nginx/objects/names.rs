@@ -1,5 +1,6 @@
 //! Names the objects and listeners.
 
+use postern_api::kinds::Kind;
 use postern_api::names::short;
 use postern_config::{ConvertedObject, ObjectKey};
 
@@ -33,7 +34,7 @@ impl Objects<'_> {
     /// Returns the name of a route of an Ingress. The suffix may be empty.
     pub(super) fn route_name(
         &mut self,
-        kind: &'static str,
+        kind: Kind,
         ingress: &ObjectKey,
         server: &Server<'_>,
         suffix: &str,
@@ -51,7 +52,7 @@ impl Objects<'_> {
     }
 
     /// Returns a name that no other object of a kind has: that of `web.a` for `example` would be that of `web` for `a.example`.
-    pub(super) fn free_name(&mut self, kind: &'static str, namespace: &str, wanted: &str) -> ObjectKey {
+    pub(super) fn free_name(&mut self, kind: Kind, namespace: &str, wanted: &str) -> ObjectKey {
         let (longest, separator) =
             if !self.options.mode.writes_manifests { (usize::MAX, ':') } else { (MAX_NAME, '-') };
         let (mut key, mut number) = (ObjectKey::new(namespace, short(wanted, longest)), 1_usize);

@@ -1,5 +1,6 @@
 //! Makes the HTTPRoutes and TLSRoutes of a host, with the filters and policies of their rules.
 
+use postern_api::kinds::Kind;
 use postern_api::manifest::{self, FieldError};
 use postern_api::types::{GROUP, OWN_GROUP};
 use postern_config::{ObjectKey, PathMatch};
@@ -41,18 +42,21 @@ impl Objects<'_> {
     ) -> Result<Vec<String>, String> {
         let Options { check_settings, accepted, .. } = self.options;
         let validate =
-            |kind: &str, spec: &Value| check(kind, spec.clone()).and_then(|()| check_settings(kind, spec));
-        let once = |kind: &str, spec: &Value| {
-            Check { accepted, name: kind, exempts_converted: false }.once(spec, || validate(kind, spec))
+            |kind: Kind, spec: &Value| check(kind, spec.clone()).and_then(|()| check_settings(kind, spec));
+        let once = |kind: Kind, spec: &Value| {
+            Check { accepted, name: kind.as_str(), exempts_converted: false }
+                .once(spec, || validate(kind, spec))
         };
         let mut checked = None;
         for action in actions {
             let filters = action.filters.iter().map(|filter| match filter {
                 Filter::Standard(filter) => Ok(filter.clone()),
-                Filter::Own(_, spec) => once("HTTPFilter", spec).map(|()| reference("HTTPFilter", "filter")),
+                Filter::Own(_, spec) => {
+                    once(Kind::OwnFilter, spec).map(|()| reference(Kind::OwnFilter, "filter"))
+                }
             });
             let rule = rule(matches, action, filters.collect::<Result<_, String>>()?, None);
-            once("HTTPRoute", &Value::from_iter([("rules", vec![rule])]))?;
+            once(Kind::HttpRoute, &Value::from_iter([("rules", vec![rule])]))?;
             if checked.replace(&action.policies) == Some(&action.policies) {
                 continue;
             }
@@ -101,11 +105,11 @@ impl Objects<'_> {
             Some(backend) => {
                 let parent = self.parent(server, "https", &source.key.namespace);
                 let spec = json!({ "parentRefs": [parent], "hostnames": [server.host], "rules": [{ "backendRefs": [backend] }] });
-                let key = self.route_name("TLSRoute", &source.key, server, "tls");
-                self.push(Some(&source.key), "TLSRoute", &key, spec);
+                let key = self.route_name(Kind::TlsRoute, &source.key, server, "tls");
+                self.push(Some(&source.key), Kind::TlsRoute, &key, spec);
                 if let Some(namespace) = backend["namespace"].as_str() {
                     let to = ObjectKey::new(namespace, backend["name"].as_str().unwrap_or_default());
-                    self.grant("TLSRoute", &source.key.namespace, "Service", &to);
+                    self.grant(Kind::TlsRoute, &source.key.namespace, Kind::Service, &to);
                 }
                 Verdict::Kept
             }
@@ -144,11 +148,11 @@ impl Objects<'_> {
 
     fn add_route(&mut self, server: &Server<'_>, listeners: &[&str], suffix: &str, rules: &[&Rule<'_>]) {
         let Rule { source, action: Action { policies: wanted, .. }, .. } = rules[0];
-        let key = self.route_name("HTTPRoute", &source.key, server, suffix);
+        let key = self.route_name(Kind::HttpRoute, &source.key, server, suffix);
         let mut required = Vec::new();
         for (kind, suffix, spec) in policies(wanted, self.options) {
             let name = self.share(&source.key, kind, suffix, spec, Some(&key.name));
-            required.extend((kind == "AccessPolicy").then(|| reference(kind, &name)));
+            required.extend((kind == Kind::AccessPolicy).then(|| reference(kind, &name)));
         }
         // In ingress-nginx, a wildcard stands for one label.
         let domain =
@@ -162,8 +166,8 @@ impl Objects<'_> {
             filters.extend(action.filters.iter().map(|filter| match filter {
                 Filter::Standard(filter) => filter.clone(),
                 Filter::Own(suffix, spec) => reference(
-                    "HTTPFilter",
-                    &self.share(&source.key, "HTTPFilter", suffix, fields(spec), None),
+                    Kind::OwnFilter,
+                    &self.share(&source.key, Kind::OwnFilter, suffix, fields(spec), None),
                 ),
             }));
             let path = paths.last().map_or("/", |path| path_parts(path).1);
@@ -184,7 +188,7 @@ impl Objects<'_> {
         if !server.host.is_empty() {
             spec["hostnames"] = json!([server.host]);
         }
-        let index = self.push(Some(&source.key), "HTTPRoute", &key, spec);
+        let index = self.push(Some(&source.key), Kind::HttpRoute, &key, spec);
         self.all[index].origin = self.origin(server, rules);
         let route = &mut self.all[index];
         route.comments = comments;
@@ -194,7 +198,7 @@ impl Objects<'_> {
         if self.options.mode.writes_manifests {
             annotate(&mut route.value, source.others_for(Place::DnsOfRoutes));
             // A dashboard would list the application once for each route that has its annotations.
-            if self.names.insert(("annotated", source.key.clone())) {
+            if self.annotated.insert(source.key.clone()) {
                 annotate(&mut route.value, source.others_for(Place::Routes));
             }
         }
@@ -204,13 +208,13 @@ impl Objects<'_> {
     fn share(
         &mut self,
         ingress: &ObjectKey,
-        kind: &'static str,
+        kind: Kind,
         suffix: &'static str,
         spec: Fields<'_>,
         route: Option<&str>,
     ) -> String {
         let text = serde_json::to_string(&spec).unwrap_or_default();
-        let id = (ingress.clone(), if suffix == DEFAULT_BACKEND { suffix } else { kind }, text);
+        let id = (ingress.clone(), if suffix == DEFAULT_BACKEND { suffix } else { kind.as_str() }, text);
         let has_room = |index: &usize| {
             self.all[*index].value["spec"]["targetRefs"].as_array().map_or(0, Vec::len) < MAX_TARGETS
         };
@@ -237,9 +241,9 @@ impl Objects<'_> {
 fn policies<'p>(
     policies: &'p Policies,
     options: &Options,
-) -> impl Iterator<Item = (&'static str, &'static str, Fields<'p>)> + use<'p> {
-    let access = policies.access.iter().map(|spec| ("AccessPolicy", "access", fields(spec)));
-    let limits = policies.limits.iter().map(|spec| ("RateLimitPolicy", "limits", fields(spec)));
+) -> impl Iterator<Item = (Kind, &'static str, Fields<'p>)> + use<'p> {
+    let access = policies.access.iter().map(|spec| (Kind::AccessPolicy, "access", fields(spec)));
+    let limits = policies.limits.iter().map(|spec| (Kind::RateLimitPolicy, "limits", fields(spec)));
     let (apart, rest): (Fields<'_>, Fields<'_>) = policies
         .traffic
         .iter()
@@ -248,7 +252,7 @@ fn policies<'p>(
         [("traffic", rest), ("body", apart), (DEFAULT_BACKEND, policies.default_backend.iter().collect())]
             .into_iter()
             .filter(|(_, spec)| !spec.is_empty());
-    access.chain(limits).chain(traffic.map(|(suffix, spec)| ("TrafficPolicy", suffix, spec)))
+    access.chain(limits).chain(traffic.map(|(suffix, spec)| (Kind::TrafficPolicy, suffix, spec)))
 }
 
 fn fields(spec: &Value) -> Fields<'_> {
@@ -272,7 +276,7 @@ fn target(route: &str) -> Value {
     json!({ "group": GROUP, "kind": "HTTPRoute", "name": route })
 }
 
-fn reference(kind: &str, name: &str) -> Value {
+fn reference(kind: Kind, name: &str) -> Value {
     json!({ "type": "ExtensionRef", "extensionRef": { "group": OWN_GROUP, "kind": kind, "name": name } })
 }
 
@@ -323,7 +327,7 @@ fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<
 }
 
 /// Fails with the reason if the API server would reject an object.
-pub(super) fn check(kind: &str, spec: Value) -> Result<(), String> {
+pub(super) fn check(kind: Kind, spec: Value) -> Result<(), String> {
     let errors = manifest::validate(&object(kind, &ObjectKey::new("default", "object"), spec));
     let Some(FieldError { path, message, hint }) = errors.into_iter().next() else { return Ok(()) };
     let hint = hint.map(|hint| format!(" ({hint})")).unwrap_or_default();

@@ -2,8 +2,9 @@
 
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use postern_api::kinds::Kind;
 use postern_api::types::{
-    ExternalHostnameBackend, Kind, ObjectReference, PortProtocol, UnknownFields, XBackendPort, XBackendSpec,
+    ExternalHostnameBackend, ObjectReference, PortProtocol, UnknownFields, XBackendPort, XBackendSpec,
     XBackendType,
 };
 use postern_config::ObjectKey;
@@ -39,15 +40,15 @@ impl Stream {
         let Some(name) = x_backend else {
             return ObjectReference {
                 group: String::new(),
-                kind: "Service".into(),
+                kind: Kind::Service.into(),
                 name: self.service.name.clone(),
                 namespace: Some(self.service.namespace.clone()),
                 port: Some(self.target),
             };
         };
         ObjectReference {
-            group: XBackendSpec::GROUP.into(),
-            kind: XBackendSpec::KIND.into(),
+            group: Kind::XBackend.group().into(),
+            kind: Kind::XBackend.into(),
             name,
             namespace: None,
             port: None,
@@ -82,8 +83,8 @@ impl Objects<'_> {
     pub(super) fn add_streams(&mut self, cluster: &dyn Cluster, report: &mut Report) {
         let options = self.options;
         for (key, protocol, kind) in [
-            (&options.tcp_services, PortProtocol::Tcp, "TCPRoute"),
-            (&options.udp_services, PortProtocol::Udp, "UDPRoute"),
+            (&options.tcp_services, PortProtocol::Tcp, Kind::TcpRoute),
+            (&options.udp_services, PortProtocol::Udp, Kind::UdpRoute),
         ] {
             let Some(key) = key else { continue };
             for (subject, stream) in streams(key, protocol, cluster) {

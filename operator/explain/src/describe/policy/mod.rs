@@ -16,8 +16,7 @@ use postern_config::{
     BackendKey, Config, DefaultRetry, DefaultTimeouts, ObjectKey, PolicyName, RouteName, RouteRule,
     RuleAction, TrafficField, TrafficPolicy, inherit,
 };
-use postern_translate::api::{BackendPolicySpec, Kind, TrafficPolicySpec};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use serde::Serialize;
 
 use self::access::Checked;
@@ -70,12 +69,12 @@ pub enum Level {
 
 impl Setting {
     /// Returns the kind of the policies that have this setting.
-    pub fn kind(&self) -> &'static str {
-        if BACKEND_SETTINGS.contains(&self.name) { BackendPolicySpec::KIND } else { TrafficPolicySpec::KIND }
+    pub fn kind(&self) -> Kind {
+        if BACKEND_SETTINGS.contains(&self.name) { Kind::BackendPolicy } else { Kind::TrafficPolicy }
     }
 
     /// Returns whether a policy decides it, or would without another one.
-    pub(crate) fn involves(&self, kind: &str, policy: &str) -> bool {
+    pub(crate) fn involves(&self, kind: Kind, policy: &str) -> bool {
         self.kind() == kind && (self.policy.as_deref() == Some(policy) || self.overrides.contains(policy))
     }
 

@@ -6,10 +6,8 @@ use postern_config::{
     BackendKey, BackendKind, ListenerParts, ObjectKey, PolicyLevel, PolicyName, RouteKind, RouteName,
     Transport,
 };
-use postern_translate::api::{
-    BackendPolicySpec, GatewaySpec, HttpFilter, Kind, ListenerSetSpec, OwnFilterSpec, PolicyTargetReference,
-    TargetSelector, TrafficPolicySpec,
-};
+use postern_translate::api::{HttpFilter, PolicyTargetReference, TargetSelector};
+use postern_translate::kinds::Kind;
 use postern_translate::{listener_set_of, selects};
 use serde_json::{Value, json};
 
@@ -23,20 +21,20 @@ pub(super) struct Covering {
 }
 
 /// An object, or a section of it.
-type Target<'t> = (&'t str, &'t ObjectKey, Option<&'t str>);
+type Target<'t> = (Kind, &'t ObjectKey, Option<&'t str>);
 
 impl Policies<'_> {
     /// Returns the level of each entry that a listener has in `Config::listener_policies`, where empty levels are left out.
     pub(super) fn listener_levels(&self, listener: &str) -> Vec<Level> {
         let Some(levels) = self.config.listener_policies.get(listener) else { return Vec::new() };
         let (set, _) = parent_of(listener);
-        let mut possible = vec![(Level::Gateway, (GatewaySpec::KIND, self.gateway, None))];
-        possible.extend(set.iter().map(|set| (Level::ListenerSet, (ListenerSetSpec::KIND, set, None))));
+        let mut possible = vec![(Level::Gateway, (Kind::Gateway, self.gateway, None))];
+        possible.extend(set.iter().map(|set| (Level::ListenerSet, (Kind::ListenerSet, set, None))));
         let mut possible = possible.into_iter();
         let level = |names: &PolicyLevel| {
             let is_targeted = |target| {
                 let mut keys = names.iter().filter_map(|name| name.parse().ok());
-                keys.all(|key| self.targets(TrafficPolicySpec::KIND, &key, target))
+                keys.all(|key| self.targets(Kind::TrafficPolicy, &key, target))
             };
             possible.find(|(_, target)| is_targeted(*target)).map_or(Level::Listener, |(level, _)| level)
         };
@@ -45,11 +43,11 @@ impl Policies<'_> {
 
     /// Returns the BackendPolicies that target a backend or its port.
     pub(super) fn backend_policies(&self, backend: &BackendKey) -> Vec<Covering> {
-        let (kind, object, port) = (backend.kind.as_str(), &backend.object, self.port_sections(backend));
+        let (kind, object, port) = (Kind::from(backend.kind), &backend.object, self.port_sections(backend));
         let policies =
             self.objects.backend_policies.iter().filter(|(key, _)| key.namespace == object.namespace);
         let covering = policies.filter_map(|(key, policy)| {
-            let targets = |section| self.targets(BackendPolicySpec::KIND, key, (kind, object, section));
+            let targets = |section| self.targets(Kind::BackendPolicy, key, (kind, object, section));
             let of_port = port.iter().any(|it| targets(Some(it.as_str()))).then_some(Level::Port);
             let level = of_port.or_else(|| targets(None).then_some(Level::Backend))?;
             Some(Covering { name: key.to_string(), level, spec: json!(policy.spec) })
@@ -86,7 +84,7 @@ impl Policies<'_> {
     }
 
     /// Returns whether a policy names or selects exactly this target.
-    fn targets(&self, policy_kind: &str, policy: &ObjectKey, (kind, key, section): Target<'_>) -> bool {
+    fn targets(&self, policy_kind: Kind, policy: &ObjectKey, (kind, key, section): Target<'_>) -> bool {
         let Some(found) = self.objects.descendant(policy_kind, policy) else { return false };
         let names =
             |it: &PolicyTargetReference| it.kind == kind && it.name == key.name && it.section() == section;
@@ -126,6 +124,6 @@ fn parent_of(listener: &str) -> (Option<ObjectKey>, &str) {
 /// Returns the HTTPFilter that a filter in this namespace refers to.
 fn own_filter(namespace: &str, filter: &HttpFilter) -> Option<String> {
     let reference = json!(filter.extension_ref.as_ref()?);
-    let is_ours = reference["group"] == OwnFilterSpec::GROUP && reference["kind"] == OwnFilterSpec::KIND;
+    let is_ours = reference["group"] == Kind::OwnFilter.group() && reference["kind"] == Kind::OwnFilter;
     Some(format!("{namespace}/{}", reference["name"].as_str().filter(|_| is_ours)?))
 }

@@ -1,6 +1,7 @@
 //! Finds the hosts that lose their certificate between two listeners. A renewal, or another Secret for the host, is no loss.
 
 use postern_config::{Hostname, ListenerParts, ObjectKey};
+use postern_translate::kinds::Kind;
 
 use super::Taker;
 use crate::certificates::{SUPPLIED_CERTIFICATE, leaf};
@@ -81,7 +82,8 @@ fn offered(taker @ Taker { place, .. }: &Taker<'_>) -> Vec<Offered> {
         for secret in secrets.iter().filter(|secret| {
             ![SUPPLIED_CERTIFICATE, postern_config::SELF_SIGNED].contains(&secret.name.as_str())
         }) {
-            let read = place.config.certificates.get(secret).filter(|_| !taker.is_unread("Secret", secret));
+            let read =
+                place.config.certificates.get(secret).filter(|_| !taker.is_unread(Kind::Secret, secret));
             let names = read.and_then(|certificate| Some(leaf(certificate.chain.as_bytes()).ok()?.names()));
             all.push(Offered { secret: secret.clone(), hostname: hostname.clone(), names });
         }

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use postern_compare::protection::is_check;
 use postern_config::{BackendKey, BackendRef, Filter};
+use postern_translate::kinds::Kind;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -123,7 +124,7 @@ impl<'t> Facts<'t> {
             .split_once('/')
             .and_then(|(kind, key)| Some((kind, key.parse().ok()?)));
         if let Some((kind, key)) = object {
-            let kind = if kind == "Secret" { "Secret" } else { "ConfigMap" };
+            let kind = if kind == Kind::Secret { Kind::Secret } else { Kind::ConfigMap };
             if self.own.is_unread(kind, &key) || self.other.is_unread(kind, &key) {
                 return None;
             }
@@ -152,7 +153,7 @@ impl<'t> Facts<'t> {
     /// Returns as much of a destination as both versions know.
     fn destination(&self, key: &BackendKey) -> Value {
         let (takers, service) = ([self.own, self.other], service_of(key));
-        if takers.iter().any(|taker| taker.is_unread("Service", &key.object)) {
+        if takers.iter().any(|taker| taker.is_unread(Kind::Service, &key.object)) {
             return Value::Null;
         }
         let destination = Destination::new(&self.own.input.snapshot.objects, self.own.place.config, key);

@@ -13,6 +13,7 @@ use std::fmt;
 
 use postern_config::{ObjectKey, RouteMatch};
 use postern_translate::Plan;
+use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 pub(crate) use self::certificates::Certificates;
@@ -160,8 +161,8 @@ impl Taker<'_> {
     }
 
     /// Returns whether an object of this kind is a stand-in, whose content says nothing.
-    fn is_unread(&self, kind: &'static str, key: &ObjectKey) -> bool {
-        (kind == "Secret" && self.input.is_live()) || self.input.assumed.contains(&(kind, key.clone()))
+    fn is_unread(&self, kind: Kind, key: &ObjectKey) -> bool {
+        (kind == Kind::Secret && self.input.is_live()) || self.input.assumed.contains(&(kind, key.clone()))
     }
 }
 

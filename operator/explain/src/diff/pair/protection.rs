@@ -2,6 +2,7 @@
 
 use postern_compare::protection::Check;
 use postern_config::AccessPolicy;
+use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 use super::facts::Facts;
@@ -46,9 +47,9 @@ fn side<'t>(Taker { place, matched, .. }: &Taker<'t>) -> Side<'t> {
 /// Returns whether the policies are equal but for the generated names of backends, and for credentials that were not read. A
 /// request whose credentials are checked is undecided in any case.
 fn differ_only_in_stand_ins(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> bool {
-    let lacks_secrets = takers
-        .iter()
-        .any(|taker| taker.input.is_live() || taker.input.assumed.iter().any(|(kind, _)| *kind == "Secret"));
+    let lacks_secrets = takers.iter().any(|taker| {
+        taker.input.is_live() || taker.input.assumed.iter().any(|(kind, _)| *kind == Kind::Secret)
+    });
     let [before, after] = [0, 1].map(|side| {
         Vec::from_iter(takers[side].place.enforced().map(|guard| {
             let mut rest = AccessPolicy::clone(guard.policy);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::ObjectSet;
+use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::relations::Reference;
 
 use super::Gap;
@@ -26,34 +26,34 @@ impl Edits {
         let (mut edits, sets) = (Self::default(), inputs.map(|input| &input.snapshot.objects));
         let written = inputs.iter().flat_map(|input| input.origins.keys());
         for (kind, key) in BTreeSet::from_iter(written) {
-            let versions = sets.map(|objects| objects.get(kind, key));
+            let versions = sets.map(|objects| objects.get(*kind, key));
             if versions[0] == versions[1] {
                 continue;
             }
             for (object, objects) in versions.iter().zip(sets) {
-                if object.is_some() && (*kind != "Namespace" || selects_namespaces(objects)) {
-                    edits.add(kind, key, objects);
+                if object.is_some() && (*kind != Kind::Namespace || selects_namespaces(objects)) {
+                    edits.add(*kind, key, objects);
                 }
             }
         }
         edits
     }
 
-    fn add(&mut self, kind: &str, key: &ObjectKey, objects: &ObjectSet) {
+    fn add(&mut self, kind: Kind, key: &ObjectKey, objects: &ObjectSet) {
         let relations = objects.relations(kind, key);
         let (parents, targets) = (&relations.parents, &relations.targets);
         self.subjects.insert(key.name.clone());
         self.subjects.extend(words::hosts(&relations).into_iter().chain(words::of_references(targets)));
-        if !["ConfigMap", "EndpointSlice", "Secret", "Service"].contains(&kind) {
+        if ![Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Kind::Service].contains(&kind) {
             self.references.insert(words::of_namespace(&key.namespace));
             self.references.extend(words::of_references(relations.used().chain(parents).chain(targets)));
         }
-        let is_parent = |kind: &str| ["Gateway", "ListenerSet"].contains(&kind);
+        let is_parent = |kind: Kind| [Kind::Gateway, Kind::ListenerSet].contains(&kind);
         let is_missing = |it: &Reference| objects.get(it.kind, &it.key).is_none();
         self.is_wide |= is_parent(kind)
             || words::is_wide(kind, &relations)
             || targets.iter().any(|it| is_parent(it.kind) || is_missing(it))
-            || kind.ends_with("Route") && parents.iter().any(is_missing);
+            || kind.as_str().ends_with("Route") && parents.iter().any(is_missing);
     }
 
     pub fn touch(&self, gap: &Gap) -> bool {
@@ -66,7 +66,7 @@ impl Edits {
 }
 
 fn selects_namespaces(objects: &ObjectSet) -> bool {
-    let gateways = objects.gateways.keys().map(|key| ("Gateway", key));
-    let mut parents = gateways.chain(objects.listener_sets.keys().map(|key| ("ListenerSet", key)));
+    let gateways = objects.gateways.keys().map(|key| (Kind::Gateway, key));
+    let mut parents = gateways.chain(objects.listener_sets.keys().map(|key| (Kind::ListenerSet, key)));
     parents.any(|(kind, key)| !objects.relations(kind, key).labels.is_empty())
 }

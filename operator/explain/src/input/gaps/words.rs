@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use postern_translate::kinds::Kind;
 use postern_translate::relations::{Reference, Relations};
 use serde_json::{Value, json};
 
@@ -58,7 +59,8 @@ pub fn hosts(relations: &Relations) -> Words {
 }
 
 /// Returns whether an object applies to others that neither name it nor are named by it.
-pub fn is_wide(kind: &str, relations: &Relations) -> bool {
-    ["GatewayClass", "IngressClass", "Namespace", "PosternParameters", "ReferenceGrant"].contains(&kind)
+pub fn is_wide(kind: Kind, relations: &Relations) -> bool {
+    [Kind::GatewayClass, Kind::IngressClass, Kind::Namespace, Kind::Parameters, Kind::ReferenceGrant]
+        .contains(&kind)
         || !relations.selected_kinds.is_empty()
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::{AccessPolicy, ExternalCheck, Guard, ObjectKey, Obstacle};
-use postern_translate::api::{AccessPolicySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use crate::describe::access::Place;
 use crate::describe::first_few;
@@ -77,7 +77,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
                 "to keep the login, set `additive: true` in the other policy, or remove `replaceable`",
             ),
         };
-        let finding = linted.finding(about, AccessPolicySpec::KIND, &name.parse().ok()?, path, fact, hint);
+        let finding = linted.finding(about, Kind::AccessPolicy, &name.parse().ok()?, path, fact, hint);
         Some((finding, matches!(about, FindingKind::UnwrittenHeader | FindingKind::AuditedHeader | FindingKind::DeniedIdentity)))
     }))
 }

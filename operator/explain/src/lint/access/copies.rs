@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use postern_translate::kinds::{AnyObject, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectSet};
 use postern_translate::manifest::Duplicate;
 use postern_translate::relations::GUARD_KINDS;
 use postern_translate::selects;
@@ -25,7 +25,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
             );
             let finding = linted.finding(
                 FindingKind::SecondDefinition,
-                kind,
+                *kind,
                 key,
                 "metadata.name",
                 fact,
@@ -41,7 +41,7 @@ fn is_protected_route(linted: &Linted, object: &AnyObject) -> bool {
     let mut alone = ObjectSet::default();
     alone.insert(object.clone());
     let Some(route) = alone.routes().next() else { return is_protected_ingress(&alone, &object.key()) };
-    let (kind, policies) = (route.kind.as_str(), linted.input.snapshot.objects.descendants());
+    let (kind, policies) = (Kind::from(route.kind), linted.input.snapshot.objects.descendants());
     let mut guards = policies
         .filter(|policy| GUARD_KINDS.contains(&policy.kind) && policy.key.namespace == route.key.namespace);
     has_own_guard(&route)

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::{Config, ObjectKey};
-use postern_translate::api::{GatewaySpec, Kind};
+use postern_translate::kinds::Kind;
 use postern_translate::{Plan, client_address};
 
 use crate::describe::access::Place;
@@ -23,7 +23,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
             connection_rules(&plan.config),
         ];
         warnings.extend(found.into_iter().flatten().map(|(path, fact, hint)| {
-            linted.finding(FindingKind::DecidingDefault, GatewaySpec::KIND, gateway, path, fact, hint)
+            linted.finding(FindingKind::DecidingDefault, Kind::Gateway, gateway, path, fact, hint)
         }));
         for (route, entries) in &plan.config.identity_headers {
             removals.extend(entries.iter().map(|entry| (route, entry.rule, &entry.names)));
@@ -34,7 +34,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
         let fact = format!("a client's own {names} is removed, because the backend gets that header from a guard of another rule");
         let hint = "if callers have to send the header, route them to a second Service for the same pods";
         match route.key.ingress() {
-            Some(ingress) => linted.finding(FindingKind::RemovedIdentity, "Ingress", &ingress, "spec.rules", fact, hint),
+            Some(ingress) => linted.finding(FindingKind::RemovedIdentity, Kind::Ingress, &ingress, "spec.rules", fact, hint),
             None => linted.of_rule(FindingKind::RemovedIdentity, route, rule, fact, hint),
         }
     }));

@@ -8,7 +8,7 @@ use postern_config::{
     RouteRule,
 };
 use postern_dataplane::explain::Verdict;
-use postern_translate::api::{AccessPolicySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use super::visits::{Landing, Site, Visitor, host_of, resolve, scheme};
 use crate::describe::access::{Place, hosts};
@@ -71,7 +71,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
             (
                 linted.finding(
                     FindingKind::BrokenLogin,
-                    AccessPolicySpec::KIND,
+                    Kind::AccessPolicy,
                     &key,
                     problem.field,
                     fact,

@@ -16,7 +16,7 @@ use postern_config::routing::Request;
 use postern_config::{
     AccessPolicy, Authentication, Exemption, Method, PathMatch, Protocol, RouteMatch, Unmet,
 };
-use postern_translate::api::{AccessPolicySpec, Kind};
+use postern_translate::kinds::Kind;
 
 use super::conditions::Reported;
 use super::{FindingKind, Linted};
@@ -68,8 +68,7 @@ pub(super) fn check(linted: &Linted) -> Reported {
         let Ok(key) = name.parse() else { continue };
         let mut add = |about: FindingKind, path: &str, fact: String, hint: &str| {
             let is_certain = about != FindingKind::CleartextCredentials || exposed.contains(name);
-            findings
-                .push((linted.finding(about, AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
+            findings.push((linted.finding(about, Kind::AccessPolicy, &key, path, fact, hint), is_certain));
         };
         for (index, (fact, hint)) in
             policy.exempt.iter().enumerate().filter_map(|(i, it)| Some((i, too_wide(it)?)))

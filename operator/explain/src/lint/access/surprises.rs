@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use postern_config::access::Checks;
 use postern_config::routing::{Candidate, ListenerTable, Request};
 use postern_config::{AccessPolicy, AddressList, ExternalCheck, ObjectKey, PathMatch, RouteMatch};
-use postern_translate::api::{AccessPolicySpec, Kind};
+use postern_translate::kinds::Kind;
 use postern_translate::nearest::is_within;
 
 use super::combined::is_login;
@@ -31,8 +31,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
         for ((about, path, fact, hint), is_certain) in
             exempt_wider_routes(linted, name, policy).into_iter().chain(warnings)
         {
-            reported
-                .push((linted.finding(about, AccessPolicySpec::KIND, &key, path, fact, hint), is_certain));
+            reported.push((linted.finding(about, Kind::AccessPolicy, &key, path, fact, hint), is_certain));
         }
     }
     reported

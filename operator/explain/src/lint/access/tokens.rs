@@ -1,6 +1,7 @@
 //! Settings for tokens that name no audience, and so refuse most tokens or accept those of other applications.
 
-use postern_translate::api::{AccessPolicySpec, JwtSettings, Kind, OwnFilterSpec};
+use postern_translate::api::{AccessPolicySpec, JwtSettings};
+use postern_translate::kinds::Kind;
 
 use crate::lint::conditions::Reported;
 use crate::lint::{FindingKind, Linted};
@@ -37,10 +38,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     for (key, policy) in &objects.access_policies {
         for (index, method) in policy.spec.authentication.iter().flat_map(|it| &it.any_of).enumerate() {
             let path = format!("spec.authentication.anyOf[{index}].jwt");
-            method
-                .jwt
-                .iter()
-                .for_each(|jwt| check(AccessPolicySpec::KIND, key, &path, jwt, Some(&policy.spec)));
+            method.jwt.iter().for_each(|jwt| check(Kind::AccessPolicy, key, &path, jwt, Some(&policy.spec)));
         }
     }
     for (key, filter) in &objects.own_filters {
@@ -48,7 +46,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
             .spec
             .claims
             .iter()
-            .for_each(|it| check(OwnFilterSpec::KIND, key, "spec.claims.jwt", &it.jwt, None));
+            .for_each(|it| check(Kind::OwnFilter, key, "spec.claims.jwt", &it.jwt, None));
     }
     problems
 }

@@ -5,8 +5,7 @@ use std::collections::BTreeSet;
 use k8s_openapi::api::apps::v1::{DaemonSet, Deployment};
 use kube::ResourceExt;
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewaySpec, Kind};
-use postern_translate::kinds::key;
+use postern_translate::kinds::{Kind, key};
 use postern_translate::minor_version;
 
 use super::{Balancer, Review};
@@ -17,7 +16,7 @@ const POD_SECURITY: &str = "pod-security.kubernetes.io/enforce";
 
 impl Review<'_> {
     pub(super) fn openshift(&mut self) {
-        let release = self.input.snapshot.settings.crds.as_ref().and_then(|crds| crds.get(GatewaySpec::KIND));
+        let release = self.input.snapshot.settings.crds.as_ref().and_then(|crds| crds.get(&Kind::Gateway));
         if let Some(release) = release.filter(|it| minor_version(it).is_some_and(|minor| minor < 3)) {
             let message = format!(
                 "its Gateway API {release} is too old, and OpenShift does not let you replace its CRDs: upgrade to OpenShift 4.21 or newer"

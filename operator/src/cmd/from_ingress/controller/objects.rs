@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
 use postern_translate::api::{
-    FilterType, GatewayClassSpec, GatewaySpec, HttpFilter, HttpRouteRule, HttpRouteSpec, Kind, Listener,
-    ListenerTls, OWN_GROUP, Object, ParametersReference, ParentReference, PosternParameters, ProtocolType,
-    RequestRedirectFilter, SecretObjectReference, UnknownFields,
+    FilterType, GatewayClassSpec, GatewaySpec, HttpFilter, HttpRouteRule, HttpRouteSpec, Listener,
+    ListenerTls, OWN_GROUP, Object, ObjectSpec, ParametersReference, ParentReference, PosternParameters,
+    ProtocolType, RequestRedirectFilter, SecretObjectReference, UnknownFields,
 };
 use postern_translate::snapshot::CONTROLLER_NAME;
 use serde_json::Value;
@@ -50,7 +50,7 @@ pub(super) fn metadata(key: &ObjectKey) -> ObjectMeta {
     ObjectMeta { namespace, name: Some(key.name.clone()), annotations, ..ObjectMeta::default() }
 }
 
-fn object<S: Kind>(key: &ObjectKey, spec: S) -> serde_json::Result<Value> {
+fn object<S: ObjectSpec>(key: &ObjectKey, spec: S) -> serde_json::Result<Value> {
     serde_json::to_value(Object { metadata: metadata(key), spec, status: None })
 }
 

@@ -7,7 +7,7 @@ use postern_explain::describe::sample::Sample;
 use postern_explain::describe::{self, ListenerFacts, Share};
 use postern_translate::Part;
 use postern_translate::api::Condition;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use serde::{Deserialize, Serialize};
 
 use super::{example, object_name};
@@ -90,8 +90,7 @@ impl<'a> Details<'a> {
     fn add_object(&mut self, input: &'a Input, Selection { object, listener, route, .. }: &Selection) {
         let Some((kind, name)) = object.split_once(' ') else { return };
         let (namespace, name) = name.split_once('/').unwrap_or(("", name));
-        self.origin =
-            KindInfo::find(kind).and_then(|info| input.origin(info.kind, &ObjectKey::new(namespace, name)));
+        self.origin = Kind::find(kind).and_then(|kind| input.origin(kind, &ObjectKey::new(namespace, name)));
         let errors = input.errors.iter().filter(|error| error.object.as_ref() == Some(object));
         self.errors = errors.map(|it| format!("{}:{}: {}", it.source, it.line, messages::fact(it))).collect();
         // The name of a ListenerSet's listener begins with that of the set.

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::{ObjectKey, RouteKind, RouteName};
+use postern_config::{ObjectKey, RouteName};
 use postern_explain::certificates::Certificates;
 use postern_explain::lint::{Examined, Linted};
-use postern_translate::api::{GatewaySpec, Kind, ParentReference};
-use postern_translate::kinds::AnyRoute;
+use postern_translate::api::ParentReference;
+use postern_translate::kinds::{AnyRoute, Kind};
 use serde::Serialize;
 
 use super::{object_name, route_object};
@@ -57,7 +57,7 @@ pub fn of_conditions(model: &Model, attached: &BTreeSet<&RouteName>) -> Vec<Prob
     let warnings = warnings.chain(differences.iter().map(Finding::out_of_date));
     let is_attached = |Finding { kind, namespace, name, .. }: &Finding| {
         let route = |kind| RouteName { key: ObjectKey::new(namespace, name), kind };
-        kind.parse().is_ok_and(|kind| attached.contains(&route(kind)))
+        kind.as_route().is_some_and(|kind| attached.contains(&route(kind)))
     };
     let all = errors.chain(warnings.map(|it| (Severity::Warning, it)));
     all.filter(|(_, it)| model.shows(&it.namespace) || is_attached(it))
@@ -79,9 +79,10 @@ pub fn unattached(model: &Model, attached: &BTreeSet<&RouteName>) -> Vec<Unattac
         let (object, namespace) = (route_object(&route.name()), route.key.namespace.clone());
         Some(Unattached { severity, object, namespace, hostnames: route.hostnames.to_vec(), reason, message })
     });
-    let invalid = objects.invalid.iter().filter(|((kind, key), _)| {
-        (*kind == "Ingress" || kind.parse::<RouteKind>().is_ok()) && objects.get(kind, key).is_none()
-    });
+    let invalid = objects
+        .invalid
+        .iter()
+        .filter(|((kind, key), _)| kind.is_route() && objects.get(*kind, key).is_none());
     let invalid = invalid.map(|((kind, key), why)| Unattached {
         severity: Severity::Error,
         object: format!("{kind} {key}"),
@@ -111,7 +112,7 @@ fn reason(input: &Input, route: &AnyRoute<'_>) -> Option<(Severity, String, Stri
     };
     let is_missing = |parent: &&ParentReference| {
         let key = parent.key(&route.key.namespace);
-        parent.kind == GatewaySpec::KIND && !input.snapshot.objects.gateways.contains_key(&key)
+        parent.kind == Kind::Gateway && !input.snapshot.objects.gateways.contains_key(&key)
     };
     let name = |parent| parent_name(parent, &route.key.namespace);
     match route.parent_refs.iter().find(is_missing) {

@@ -7,7 +7,7 @@ use postern_explain::describe::access::Protection;
 use postern_explain::describe::sample::Sample;
 use postern_explain::describe::{self, Answer, ListenerFacts, Share};
 use postern_explain::table::{self, ConnectionEntry, Entry, Table};
-use postern_translate::api::{Kind, RateLimitPolicySpec};
+use postern_translate::kinds::Kind;
 use postern_translate::listener_set_of;
 use serde::Serialize;
 
@@ -212,7 +212,7 @@ fn rule(config: &Config, entry: Entry, backends: &mut Backends) -> Rule {
         filters: entry.filters.iter().map(kind).collect(),
         protection: entry.protection,
         is_generated,
-        is_limited: entry.policies.iter().any(|policy| policy.starts_with(RateLimitPolicySpec::KIND)),
+        is_limited: entry.policies.iter().any(|policy| policy.starts_with(Kind::RateLimitPolicy.as_str())),
         backends: backends.add(entry.backends),
         reply: entry.answer.map(|answer| Reply::new(answer, &entry.filters)),
     }

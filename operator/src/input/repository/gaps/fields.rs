@@ -2,6 +2,7 @@
 
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Reach, words};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Source};
 use serde_json::{Value, json};
 
@@ -41,8 +42,8 @@ impl Step<'_> {
             "labels" if entry.get("fields").is_none() => {
                 self.labels(&entry["pairs"], entry["includeSelectors"] == true)
             }
-            "configMapGenerator" => self.generator("ConfigMap", entry),
-            "secretGenerator" => self.generator("Secret", entry),
+            "configMapGenerator" => self.generator(Kind::ConfigMap, entry),
+            "secretGenerator" => self.generator(Kind::Secret, entry),
             "generators" => self.generators(entry),
             "transformers" => self.transformers(entry),
             "configurations" | "crds" | "openapi" => self.schema(entry),
@@ -131,7 +132,7 @@ impl Step<'_> {
     }
 
     /// A generated object is assumed to exist under its plain name.
-    fn generator(&mut self, kind: &'static str, entry: &Value) {
+    fn generator(&mut self, kind: Kind, entry: &Value) {
         if !self.search.used().has(kind, text(&entry["name"])) {
             return self
                 .note_if_unread(&self.search.with_files(&self.layer.file, entry), text(&entry["name"]));
@@ -139,16 +140,16 @@ impl Step<'_> {
         let options = [&entry["options"], &self.layer.settings["generatorOptions"]];
         let is_as_assumed = options.iter().any(|options| options["disableNameSuffixHash"] == true)
             && ["", "create"].contains(&text(&entry["behavior"]))
-            && (kind == "Secret" || !self.search.options.ingresses.ingress);
+            && (kind == Kind::Secret || !self.search.options.ingresses.ingress);
         // The content of Secrets is not compared.
-        let content = if kind == "Secret" {
+        let content = if kind == Kind::Secret {
             entry["name"].clone()
         } else {
             self.search.with_files(&self.layer.file, entry)
         };
         if !is_as_assumed {
             self.note(Reach::Changes, &if_known(content));
-        } else if kind == "ConfigMap" {
+        } else if kind == Kind::ConfigMap {
             self.note(Reach::Details, &content);
         }
     }
@@ -167,8 +168,8 @@ impl Step<'_> {
             let mut inline = generator.clone();
             inline["name"] = generator["metadata"]["name"].clone();
             match text(&generator["kind"]) {
-                "ConfigMapGenerator" => self.generator("ConfigMap", &inline),
-                "SecretGenerator" => self.generator("Secret", &inline),
+                "ConfigMapGenerator" => self.generator(Kind::ConfigMap, &inline),
+                "SecretGenerator" => self.generator(Kind::Secret, &inline),
                 "ksops" if items(&generator["files"]).iter().all(has_secrets) => {}
                 _ => self.note_missing(&self.search.with_files(&self.layer.file, &generator)),
             }

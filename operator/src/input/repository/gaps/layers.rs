@@ -7,12 +7,13 @@ use std::path::{Path, PathBuf};
 use postern_config::Hostname;
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Gap, Reach, words};
+use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{Placement, object_name};
 use serde_json::{Value, json};
 
 use super::charts::is_key_of_routes;
 use super::patches::Patch;
-use super::used::{self, Name, is_routing};
+use super::used::{self, is_routing};
 use super::{RENDER, Search, digest, without_pods};
 use crate::input::repository::tree::is_kustomization;
 
@@ -71,8 +72,9 @@ struct Scope<'a> {
 
 impl Scope<'_> {
     /// Leaves out the copies of a file's objects that other overlays put into other namespaces.
-    fn own<'n>(&self, objects: &'n [Name]) -> impl Iterator<Item = &'n Name> {
-        let place = |(kind, key): &'n Name| if *kind == "Namespace" { &key.name } else { &key.namespace };
+    fn own<'n>(&self, objects: &'n [ObjectRef]) -> impl Iterator<Item = &'n ObjectRef> {
+        let place =
+            |(kind, key): &'n ObjectRef| if *kind == Kind::Namespace { &key.name } else { &key.namespace };
         let own =
             self.placement.namespace.as_ref().filter(|own| objects.iter().any(|name| place(name) == *own));
         objects.iter().filter(move |name| place(name).is_empty() || own.is_none_or(|own| own == place(name)))
@@ -138,20 +140,20 @@ fn closure<'a>(
 }
 
 impl<'a> Step<'a> {
-    pub fn object(&self, (kind, key): &Name) -> Value {
+    pub fn object(&self, (kind, key): &ObjectRef) -> Value {
         self.scope.admits(LOOKS_OF_OBJECT);
-        json!(self.search.reading.loaded.objects.get(kind, key))
+        json!(self.search.reading.loaded.objects.get(*kind, key))
     }
 
     /// Returns the objects in which a patch can change something that a Gateway depends on.
-    pub fn reached(&self, patch: &Patch) -> Vec<&'a Name> {
+    pub fn reached(&self, patch: &Patch) -> Vec<&'a ObjectRef> {
         if !self.scope.admits(self.scope.files.len()) {
             return Vec::new();
         }
         let used = self.search.used();
         let affix = |field: &str| text(&self.layer.settings[field]);
         let renames = ["namePrefix", "nameSuffix"].contains(&self.field);
-        let is_used = |kind: &'static str, name: &str| {
+        let is_used = |kind: Kind, name: &str| {
             used.has(kind, name) || used.has(kind, &[affix("namePrefix"), name, affix("nameSuffix")].concat())
         };
         let objects = self
@@ -162,15 +164,15 @@ impl<'a> Step<'a> {
             .flat_map(|all| self.scope.own(all));
         let reached = objects.filter(|(kind, key)| {
             self.scope.admits(1)
-                && patch.may_select(kind, &key.name)
-                && is_used(kind, &key.name)
-                && !(renames && *kind == "Namespace")
-                && patch.paths.iter().any(|path| used.reads(kind, path))
+                && patch.may_select(kind.as_str(), &key.name)
+                && is_used(*kind, &key.name)
+                && !(renames && *kind == Kind::Namespace)
+                && patch.paths.iter().any(|path| used.reads(*kind, path))
         });
         Vec::from_iter(BTreeSet::from_iter(reached))
     }
 
-    pub fn objects_with(&self, has: fn(&Value) -> bool) -> Vec<&'a Name> {
+    pub fn objects_with(&self, has: fn(&Value) -> bool) -> Vec<&'a ObjectRef> {
         let all = self.reached(&Patch::of_all(Value::Null));
         all.into_iter().filter(|name| has(&self.object(name))).collect()
     }
@@ -186,7 +188,7 @@ impl<'a> Step<'a> {
     }
 
     /// Records that a patch changes objects.
-    pub fn change(&mut self, patch: &Patch, reached: &[&Name]) {
+    pub fn change(&mut self, patch: &Patch, reached: &[&ObjectRef]) {
         let Some((kind, key)) = reached.first() else { return };
         let mut gap = self.gap(Reach::Changes, &patch.content);
         gap.fact += &format!(", and can change {kind} {}", object_name(key));
@@ -203,7 +205,7 @@ impl<'a> Step<'a> {
     }
 
     /// Does the same for a patch that copies from the object that `source` selects.
-    pub fn change_from(&mut self, source: &Value, patch: Patch, reached: &[&Name]) {
+    pub fn change_from(&mut self, source: &Value, patch: Patch, reached: &[&ObjectRef]) {
         if reached.is_empty() {
             return;
         }
@@ -232,7 +234,7 @@ impl<'a> Step<'a> {
         };
         let changes_ingress = || {
             patch.may_select_kind("Ingress")
-                && patch.paths.iter().any(|path| self.search.used().reads("Ingress", path))
+                && patch.paths.iter().any(|path| self.search.used().reads(Kind::Ingress, path))
         };
         if is_of_deployer && patch.writes(&DEPLOYING)
             || (is_of_deployer || names(&"HelmRelease")) && has_routing()

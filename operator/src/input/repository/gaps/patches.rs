@@ -1,7 +1,7 @@
 //! Reads which objects and fields the patches and replacements of a kustomization can change.
 
 use postern_convert::json::{items, text};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use serde_json::{Value, json};
 
 /// The keys that lead to a field. Without any, it is the whole object.
@@ -76,7 +76,7 @@ impl Patch {
 
     pub fn may_select_kind(&self, kind: &str) -> bool {
         may_match(&self.target["kind"], kind)
-            && KindInfo::find(kind).is_none_or(|info| may_match(&self.target["group"], info.group))
+            && Kind::find(kind).is_none_or(|kind| may_match(&self.target["group"], kind.group()))
     }
 
     pub fn may_select(&self, kind: &str, name: &str) -> bool {

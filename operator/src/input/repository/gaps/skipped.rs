@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use postern_explain::gaps::{Gap, Reach};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Duplicate, ManifestError, Skip, Skipped};
 use serde_json::{Value, json};
 
@@ -122,7 +122,7 @@ pub(super) fn others(search: &Search<'_>) -> Vec<Gap> {
 fn is_unrelated(search: &Search<'_>, error: &ManifestError) -> bool {
     let object = || {
         let (kind, key) = error.object.as_ref()?.split_once(' ')?;
-        Some((KindInfo::find(kind)?.kind, key.rsplit('/').next()?))
+        Some((Kind::find(kind)?, key.rsplit('/').next()?))
     };
     // An error outside of these fields may hide what the document is.
     ["data", "spec.ports", "spec.selector", "stringData"].iter().any(|field| error.path.starts_with(field))
@@ -152,7 +152,7 @@ fn of_file(search: &Search<'_>, skipped: &Skipped) -> Option<Gap> {
 }
 
 fn of_duplicate(Duplicate { kind, key, lost, .. }: &Duplicate) -> Option<Gap> {
-    (is_routing(kind) && *kind != "GatewayClass").then(|| {
+    (is_routing(kind.as_str()) && *kind != Kind::GatewayClass).then(|| {
         let reach = if lost.is_some() { Reach::Unknown } else { Reach::Doubt };
         let fact = format!("{kind} {key} is defined more than once");
         Gap {

@@ -3,12 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use postern_config::ObjectKey;
 use postern_explain::gaps::Gap;
 use postern_explain::gaps::words::{self, Words};
 use postern_translate::Referred;
 use postern_translate::api::OWN_GROUP;
-use postern_translate::kinds::{KindInfo, ObjectSet};
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::manifest::Loaded;
 use postern_translate::relations::{Relations, services_of};
 use postern_translate::snapshot::Settings;
@@ -17,12 +16,10 @@ use crate::input::options::Options;
 use crate::input::repository::location;
 
 /// The kinds that most repositories have for other purposes.
-const SHARED: [&str; 5] = ["ConfigMap", "EndpointSlice", "Namespace", "Secret", "Service"];
+const SHARED: [Kind; 5] =
+    [Kind::ConfigMap, Kind::EndpointSlice, Kind::Namespace, Kind::Secret, Kind::Service];
 /// Kustomize leaves out an object with this annotation.
 pub(super) const LOCAL: &str = "config.kubernetes.io/local-config";
-
-/// An object by kind and name.
-pub(super) type Name = (&'static str, ObjectKey);
 
 /// What the routing objects refer to.
 #[derive(Default)]
@@ -30,11 +27,11 @@ pub(super) struct Used {
     /// The names that may be those of Services.
     backends: Words,
     /// Secrets, ConfigMaps and EndpointSlices, by kind and name.
-    data: BTreeSet<(&'static str, String)>,
+    data: BTreeSet<(Kind, String)>,
     /// The labels that selectors read.
     labels: Words,
     /// All loaded objects by their files.
-    pub files: BTreeMap<PathBuf, Vec<Name>>,
+    pub files: BTreeMap<PathBuf, Vec<ObjectRef>>,
 }
 
 impl Used {
@@ -42,8 +39,8 @@ impl Used {
         let mut used = Self::default();
         for (name @ (kind, key), origin) in &loaded.origins {
             used.files.entry(location(Path::new(&origin.source))).or_default().push(name.clone());
-            if is_routing(kind) {
-                used.add(loaded.objects.relations(kind, key));
+            if !SHARED.contains(kind) {
+                used.add(loaded.objects.relations(*kind, key));
             }
         }
         let (mut settings, mut objects) = (Settings::default(), loaded.objects.clone());
@@ -52,14 +49,14 @@ impl Used {
         ingresses.apply(&mut settings, &mut objects);
         for (kind, key) in Referred::new(&settings).refresh(&objects) {
             // The ConfigMaps of ingress-nginx name the Services of TCP and UDP ports.
-            if kind == "ConfigMap" {
+            if kind == Kind::ConfigMap {
                 used.add(objects.relations(kind, &key));
             }
             used.data.insert((kind, key.name.clone()));
         }
         for (key, slice) in &objects.endpoint_slices {
             if services_of(slice).any(|(.., name)| used.backends.contains(name)) {
-                used.data.insert(("EndpointSlice", key.name.clone()));
+                used.data.insert((Kind::EndpointSlice, key.name.clone()));
             }
         }
         used
@@ -71,22 +68,22 @@ impl Used {
     }
 
     /// Returns whether a Gateway can depend on an object of a kind that we read.
-    pub fn has(&self, kind: &'static str, name: &str) -> bool {
+    pub fn has(&self, kind: Kind, name: &str) -> bool {
         match kind {
-            "Service" => self.backends.contains(name),
-            "Namespace" => !self.labels.is_empty(),
-            _ => is_routing(kind) || self.data.contains(&(kind, name.to_owned())),
+            Kind::Service => self.backends.contains(name),
+            Kind::Namespace => !self.labels.is_empty(),
+            _ => !SHARED.contains(&kind) || self.data.contains(&(kind, name.to_owned())),
         }
     }
 
     /// Returns whether a Gateway can depend on a field of such an object.
-    pub fn reads(&self, kind: &str, path: &[String]) -> bool {
+    pub fn reads(&self, kind: Kind, path: &[String]) -> bool {
         match Vec::from_iter(path.iter().map(String::as_str))[..] {
             ["metadata", _, key, ..] if key.contains(OWN_GROUP) || key.starts_with('$') || key == LOCAL => {
                 true
             }
             ["metadata", "labels", key, ..] => self.labels.contains(key) || key.ends_with("/service-name"),
-            ["metadata", "annotations", key, ..] => kind.starts_with("Ingress") && key.contains("ingress"),
+            ["metadata", "annotations", key, ..] => kind.is_of_ingresses() && key.contains("ingress"),
             _ => true,
         }
     }
@@ -94,20 +91,20 @@ impl Used {
 
 /// Returns whether we read a kind, and its objects have no other purpose.
 pub(super) fn is_routing(kind: &str) -> bool {
-    KindInfo::find(kind).is_some() && !SHARED.contains(&kind)
+    Kind::find(kind).is_some_and(|kind| !SHARED.contains(&kind))
 }
 
 /// Records that a gap changes an object.
-pub(super) fn add_to(gap: &mut Gap, (kind, key): &Name, objects: &ObjectSet) {
-    if *kind == "Namespace" {
+pub(super) fn add_to(gap: &mut Gap, (kind, key): &ObjectRef, objects: &ObjectSet) {
+    if *kind == Kind::Namespace {
         gap.objects.insert(words::of_namespace(&key.name));
         return;
     }
-    let relations = objects.relations(kind, key);
+    let relations = objects.relations(*kind, key);
     gap.objects.insert(key.name.clone());
     gap.objects.extend(words::of_references(&relations.targets));
     // Its parents are left out, since it shares them with unrelated routes.
     gap.words.extend(words::of_references(relations.used().chain(&relations.targets)));
     gap.words.extend(words::hosts(&relations));
-    gap.is_wide |= words::is_wide(kind, &relations);
+    gap.is_wide |= words::is_wide(*kind, &relations);
 }

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use postern_config::ObjectKey;
 use postern_explain::gaps::{Gap, Reach};
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{Origin, object_name};
 use serde_json::json;
 
@@ -22,20 +23,20 @@ pub fn too_much() -> Gap {
 /// Returns the gaps of `written`. Moving all objects of a namespace to another one changes only names, unless it `breaks` some.
 pub fn gaps(written: &Reading, deployed: &Reading, breaks: bool, options: &Options) -> Vec<Gap> {
     let used = Used::new(&written.loaded, options);
-    let mut copies: BTreeMap<(&str, &Origin, &str), Vec<&ObjectKey>> = BTreeMap::new();
+    let mut copies: BTreeMap<(Kind, &Origin, &str), Vec<&ObjectKey>> = BTreeMap::new();
     for ((kind, key), origin) in &deployed.loaded.origins {
-        copies.entry((kind, origin, &key.name)).or_default().push(key);
+        copies.entry((*kind, origin, &key.name)).or_default().push(key);
     }
     let (mut moves, mut sources) = (BTreeMap::new(), BTreeMap::new());
     let mut gaps = deployed.gaps.clone();
     for (name @ (kind, key), origin) in
-        written.loaded.origins.iter().filter(|((kind, key), _)| used.has(kind, &key.name))
+        written.loaded.origins.iter().filter(|((kind, key), _)| used.has(*kind, &key.name))
     {
         let copies = copies.get(&(*kind, origin, &*key.name)).map_or(&[][..], Vec::as_slice);
         let namespaces = BTreeSet::from_iter(copies.iter().map(|copy| &copy.namespace));
-        let object = json!(written.loaded.objects.get(kind, key));
+        let object = json!(written.loaded.objects.get(*kind, key));
         let specs = Vec::from_iter(
-            copies.iter().map(|copy| json!(deployed.loaded.objects.get(kind, copy))["spec"].clone()),
+            copies.iter().map(|copy| json!(deployed.loaded.objects.get(*kind, copy))["spec"].clone()),
         );
         let is_alike = !copies.is_empty()
             && *moves.entry(&key.namespace).or_insert_with(|| namespaces.clone()) == namespaces

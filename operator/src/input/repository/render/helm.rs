@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use postern_translate::api::GROUP;
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 
 use super::scratch::Scratch;
 use super::{Overlay, Unrendered};
@@ -113,8 +113,7 @@ impl Release {
 }
 
 fn api_versions() -> String {
-    let kinds =
-        KINDS.iter().filter(|info| info.group == GROUP).map(|info| format!("{GROUP}/v1/{}", info.kind));
+    let kinds = Kind::all().filter(|kind| kind.group() == GROUP).map(|kind| format!("{GROUP}/v1/{}", kind));
     let others = [format!("{GROUP}/v1"), "networking.k8s.io/v1/Ingress".into()];
     Vec::from_iter(kinds.chain(others).chain(APIS.map(String::from))).join(",")
 }

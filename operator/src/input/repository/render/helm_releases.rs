@@ -1,6 +1,7 @@
 //! Reads the chart and the values of a Flux HelmRelease.
 
 use postern_convert::json::{items, text};
+use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 use super::helm::{Chart, Release};
@@ -40,7 +41,7 @@ fn read(surroundings: &Surroundings<'_>, document: &Document) -> Result<Release,
         let (name, key) =
             (text(&reference["name"]), reference["valuesKey"].as_str().unwrap_or("values.yaml"));
         let values = match find(surroundings, document, reference) {
-            _ if reference["kind"] == "Secret" => {
+            _ if reference["kind"] == Kind::Secret => {
                 release.secrets.push(name.into());
                 continue;
             }

@@ -1,14 +1,13 @@
 //! Translates HTTPFilters of the type Backend. Data planes do not get them as filters: they change what a backendRef leads to.
 
-use postern_api::types::{
-    BackendFilterSettings, BackendFilterTls, BackendHttpVersion, HttpFilter, Kind, OwnFilterSpec, Secret,
-};
+use postern_api::types::{BackendFilterSettings, BackendFilterTls, BackendHttpVersion, HttpFilter, Secret};
 use postern_config::{AppProtocol, BackendRef, CertificateKey, Hostname, ObjectKey, RouteKind, Target};
 
 use super::{OwnFilters, check_fields, named};
 use crate::filters::{known, paired};
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SECRET};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, invalid};
 use crate::tls::authorities::{self, Found};
 use crate::tls::certificates::{self, Pair};
@@ -105,7 +104,7 @@ fn tls(inputs: &Inputs<'_>, filter: &ObjectKey, wanted: &BackendFilterTls) -> Re
         };
     };
     let key = ObjectKey::new(secret.namespace.as_deref().unwrap_or(namespace), secret.name.as_str());
-    let from = Referrer { kind: OwnFilterSpec::KIND, namespace };
+    let from = Referrer { kind: Kind::OwnFilter, namespace };
     let unresolved = |refusal: Refusal| Reason::ReferenceUnresolved.because(refusal.message);
     if wanted.verify {
         let authorities = authorities::of_secret(inputs, from, &key, false);
@@ -114,7 +113,7 @@ fn tls(inputs: &Inputs<'_>, filter: &ObjectKey, wanted: &BackendFilterTls) -> Re
     }
     // Without the drop-in switch, an Ingress that verifies nothing is served without the client certificate that it cannot get.
     let is_optional = filter.is_converted() && !inputs.settings.mode().separates_backends;
-    let permitted = inputs.permit(from, SECRET, &key);
+    let permitted = inputs.permit(from, Kind::Secret, &key);
     if is_optional && (permitted.is_err() || inputs.object::<Secret>(&key).is_none()) {
         return Ok(tls);
     }

@@ -6,9 +6,9 @@ pub(crate) mod headers;
 mod reference;
 mod response;
 
-use postern_api::kinds::parse;
+use postern_api::kinds::{Kind, parse};
 use postern_api::types::{
-    ClaimsSettings, Kind, OwnFilterSpec, OwnFilterType, RegexRedirectSettings, RegexRewriteSettings,
+    ClaimsSettings, OwnFilterSpec, OwnFilterType, RegexRedirectSettings, RegexRewriteSettings,
 };
 use postern_config::routing::{InvalidRewrite, Redirector, Rewriter};
 use postern_config::{ClaimsFilter, Filter, ObjectKey, RegexRedirect, RegexRewrite, with_secrets_exposed};
@@ -71,9 +71,9 @@ impl TranslatedFilter {
 
 /// Fails with the reason if a converted filter or its computed headers would be refused, so that the verdict of the conversion tells
 /// what requests get.
-pub fn check_settings(kind: &str, spec: &Value) -> Result<(), String> {
+pub fn check_settings(kind: Kind, spec: &Value) -> Result<(), String> {
     let checked = match kind {
-        "HTTPFilter" => parse(spec).ok().map(|filter| check_alone(&filter)),
+        Kind::OwnFilter => parse(spec).ok().map(|filter| check_alone(&filter)),
         _ => (parse::<Vec<_>>(&spec["responseHeaders"]["computed"]).ok())
             .map(|entries| headers::computed_headers("responseHeaders.computed", &entries).map(drop)),
     };
@@ -112,7 +112,7 @@ fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(
             spec.r#type
         ));
     }
-    inputs.admit(OwnFilterSpec::KIND, key, 0).map_err(|refusal| {
+    inputs.admit(Kind::OwnFilter, key, 0).map_err(|refusal| {
         refusal.reason.because(format!(
             "namespace `{}` has more than {} regular expressions in its HTTPFilters, and only the oldest are served: remove \
              some, or ask the Postern administrator to raise the chart value `quotas.expressions`",

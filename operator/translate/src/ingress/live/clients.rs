@@ -8,8 +8,9 @@ use postern_config::{ClientValidation, ObjectKey};
 use postern_convert::ingress_nginx::{annotation, reference, verify_depth};
 
 use crate::gateway::clients;
+use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
-use crate::inputs::{Input, Inputs};
+use crate::kinds::Kind;
 use crate::refusal::Refusal;
 use crate::tls::authorities::Found;
 
@@ -67,7 +68,7 @@ impl ClientCa {
 
     /// Reads the Secret.
     pub(super) fn resolve(&self, inputs: &Inputs<'_>) -> Result<HostClients, Refusal> {
-        let from = Referrer { kind: <Ingress as Input>::KIND, namespace: &self.namespace };
+        let from = Referrer { kind: Kind::Ingress, namespace: &self.namespace };
         let found = clients::of_secret(inputs, from, &self.secret, !self.is_required(), false);
         let validation =
             found.validation.map_err(|refusal| found.authorities.refusal.clone().unwrap_or(refusal))?;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use k8s_openapi::api::networking::v1::{HTTPIngressPath, IngressBackend, IngressServiceBackend};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{
-    HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule, HttpRouteSpec, Ingress, Kind,
-    ListenerSet, ListenerSetSpec, ObjectReference, ParentReference, PathMatchType, Service, UnknownFields,
+    HttpBackendRef, HttpPathMatch, HttpRoute, HttpRouteMatch, HttpRouteRule, HttpRouteSpec, Ingress,
+    ListenerSet, ObjectReference, ParentReference, PathMatchType, Service, UnknownFields,
 };
 use postern_api::{ingress as fields, kinds};
 use postern_config::{ConvertedObject, ObjectKey, PathMatch, acme};
 
 use crate::inputs::Inputs;
-use crate::inputs::grants::SERVICE;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 
 /// The port of HTTP. An Ingress has only this one and [`HTTPS`].
@@ -114,8 +114,8 @@ fn rule(inputs: &Inputs<'_>, key: &ObjectKey, matched: PathMatch, backend: &Ingr
 fn reference(inputs: &Inputs<'_>, key: &ObjectKey, backend: &IngressBackend) -> Option<ObjectReference> {
     if let Some(service) = &backend.service {
         return Some(ObjectReference {
-            group: SERVICE.group.into(),
-            kind: SERVICE.kind.into(),
+            group: Kind::Service.group().into(),
+            kind: Kind::Service.into(),
             name: service.name.clone(),
             namespace: None,
             port: port(inputs, key, service),
@@ -159,7 +159,7 @@ pub(super) fn own_listeners(
     for set in inputs.listener_sets(gateway).iter().filter(|set| set.namespace == namespace) {
         let listeners = inputs.get::<ListenerSet>(set).into_iter().flat_map(|spec| &spec.listeners);
         all.extend(listeners.filter(|it| [HTTP, HTTPS].contains(&it.port)).map(|it| ParentReference {
-            kind: ListenerSetSpec::KIND.into(),
+            kind: Kind::ListenerSet.into(),
             section_name: Some(it.name.clone()),
             ..ParentReference::to_gateway(set)
         }));

@@ -10,6 +10,7 @@ use postern_convert::ingress_nginx::{Demands, MAX_ALIASES, annotation};
 use super::converted::Host;
 use super::paths;
 use crate::inputs::{Input, Inputs};
+use crate::kinds::Kind;
 use crate::refusal::Refusal;
 
 /// Returns whether an annotation of an Ingress may keep clients out.
@@ -24,7 +25,7 @@ pub(super) fn admit(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> 
     let settings = inputs.settings;
     let is_shared = settings.mode().shares_namespaces
         || settings.hosts.cross_namespace_paths && settings.annotations.is_some();
-    match inputs.admit(<Ingress as Input>::KIND, key, 0) {
+    match inputs.admit(Kind::Ingress, key, 0) {
         Err(_) if is_shared && is_guarded(ingress) => Ok(()),
         admitted => admitted,
     }

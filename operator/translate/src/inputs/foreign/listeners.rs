@@ -1,11 +1,12 @@
 //! Finds the listeners that a guard of another implementation is meant to protect.
 
-use postern_api::types::{Gateway, GatewaySpec, Kind, Listener, ListenerSet, ProtocolType};
+use postern_api::types::{Gateway, Listener, ListenerSet, ProtocolType};
 use postern_config::ObjectKey;
 
 use super::ForeignGuard;
 use crate::inputs::Inputs;
 use crate::inputs::parents::ParentKey;
+use crate::kinds::Kind;
 use crate::refusal::Refusal;
 
 /// The guards of a Gateway, or those of a ListenerSet and of its whole Gateway.
@@ -19,8 +20,8 @@ impl<'a> ParentGuards<'a> {
     /// Finds those of a `parent`, which is the `gateway` or one of its ListenerSets.
     pub(crate) fn new(inputs: &Inputs<'a>, parent: &ParentKey, gateway: &ObjectKey) -> Self {
         let object = inputs.object::<Gateway>(gateway);
-        let mut guards = inputs.foreign_guards(GatewaySpec::KIND, gateway, object.map(|it| &it.metadata));
-        if parent.kind == GatewaySpec::KIND {
+        let mut guards = inputs.foreign_guards(Kind::Gateway, gateway, object.map(|it| &it.metadata));
+        if parent.kind == Kind::Gateway {
             return Self { guards, listeners: object.map_or(&[], |it| &it.spec.listeners) };
         }
         guards.retain(|guard| guard.section.is_none());

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::{KindInfo, ObjectSet, Role};
+use postern_api::kinds::{Kind, ObjectSet};
 use postern_api::manifest::{ENVOY_GATEWAY, Foreign};
 use postern_config::{ObjectKey, SharedMap};
 use postern_convert::foreign::IGNORE;
@@ -41,7 +41,7 @@ impl ForeignGuard {
 
 /// The policies that are guards, by the name and the kind of their targets. A policy is in the namespace of its targets.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ForeignGuards(SharedMap<(ObjectKey, &'static str), Arc<[ForeignGuard]>>);
+pub(super) struct ForeignGuards(SharedMap<(ObjectKey, Kind), Arc<[ForeignGuard]>>);
 
 impl ForeignGuards {
     /// Follows the changes between two states of all objects. A target whose guards differ counts as changed.
@@ -53,7 +53,7 @@ impl ForeignGuards {
         let by_policies = Replaced::by(objects.descendants().map(|it| (it.key, it.metadata)));
         for namespace in namespaces {
             let before = self.0.clone();
-            let before = before.range((ObjectKey::new(&namespace, ""), "")..).map(|(name, _)| name);
+            let before = before.range((ObjectKey::new(&namespace, ""), Kind::FIRST)..).map(|(name, _)| name);
             let before = before.take_while(|(key, _)| key.namespace == namespace);
             let mut now = of_namespace(objects, &namespace, &by_policies);
             before.for_each(|name| _ = now.entry(name.clone()).or_default());
@@ -71,7 +71,7 @@ impl Inputs<'_> {
     /// Returns the guards in the annotations of an object, if it exists, and the policies that target it.
     pub(crate) fn foreign_guards(
         &self,
-        kind: &'static str,
+        kind: Kind,
         key: &ObjectKey,
         metadata: Option<&ObjectMeta>,
     ) -> Vec<ForeignGuard> {
@@ -104,12 +104,11 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
     }
     let mut touched = BTreeSet::new();
     for (kind, keys) in changes.by_kind() {
-        let role = KindInfo::find(kind).map(|info| info.role);
         match kind {
             // Some policies cover the Gateways of their vendor's classes.
-            "GatewayClass" => touched.extend(new.foreign.keys().map(|(key, _)| &key.namespace)),
-            "Namespace" => touched.extend(keys.iter().map(|key| &key.name)),
-            _ if kind.starts_with("Service") || role != Some(Role::Support) => {
+            Kind::GatewayClass => touched.extend(new.foreign.keys().map(|(key, _)| &key.namespace)),
+            Kind::Namespace => touched.extend(keys.iter().map(|key| &key.name)),
+            _ if kind.is_service() || kind.has_status() => {
                 touched.extend(keys.iter().map(|key| &key.namespace))
             }
             _ => {}
@@ -126,7 +125,7 @@ fn of_namespace(
     objects: &ObjectSet,
     namespace: &str,
     by_policies: &Replaced,
-) -> BTreeMap<(ObjectKey, &'static str), Vec<ForeignGuard>> {
+) -> BTreeMap<(ObjectKey, Kind), Vec<ForeignGuard>> {
     let mut found = BTreeMap::<_, Vec<_>>::new();
     let is_open =
         |policy: &&Foreign| policies::is_guard(policy) && !policies::is_resolved(policy, by_policies);
@@ -138,7 +137,7 @@ fn of_namespace(
         let all = (Selectable::new(kind).in_namespace)(objects, namespace).into_iter();
         // No other implementation sees the routes that Ingresses are converted into.
         let written = all.filter(|(key, _)| !key.is_converted());
-        written.filter_map(move |(key, metadata)| Some((kind.as_str(), key, metadata?)))
+        written.filter_map(move |(key, metadata)| Some((kind.kind(), key, metadata?)))
     });
     let candidates = Vec::from_iter(candidates);
     let by_targets = Replaced::by(candidates.iter().map(|(_, key, metadata)| (*key, *metadata)));

@@ -2,13 +2,14 @@
 
 use std::time::Duration;
 
-use postern_api::types::{ClaimsSettings, JwtSettings, Kind, OwnFilterSpec, SignatureAlgorithm};
+use postern_api::types::{ClaimsSettings, JwtSettings, SignatureAlgorithm};
 use postern_config::access::ProviderUrl;
 use postern_config::{Audiences, ClaimsFilter, CredentialSource, Jwt, KeySource};
 
 use super::provider::check_url;
 use super::{Draft, authentication, each, headers, provider, secrets};
 use crate::inputs::Inputs;
+use crate::kinds::Kind;
 use crate::policy::backend::values::duration;
 use crate::refusal::{Reason, Refusal, joined};
 
@@ -21,7 +22,7 @@ pub(crate) fn claims_filter(
     wanted: &ClaimsSettings,
 ) -> Result<ClaimsFilter, Refusal> {
     const FIELD: &str = "claims.jwt";
-    let mut draft = Draft::new(inputs, OwnFilterSpec::KIND, namespace);
+    let mut draft = Draft::new(inputs, Kind::OwnFilter, namespace);
     let claim_headers = authentication::claim_headers(&mut draft, FIELD, &wanted.jwt.claims_to_headers);
     let jwt = translate(&mut draft, FIELD, &wanted.jwt);
     if let Some(name) = jwt.as_ref().and_then(|it| headers::written_source(&draft, &it.from)) {

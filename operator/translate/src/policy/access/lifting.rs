@@ -1,13 +1,14 @@
 //! Policies without a check. Such a policy lifts a `replaceable` one, or else it has lost its check to a misspelled field, which an
 //! API server drops.
 
-use postern_api::types::{AccessPolicy, AccessPolicySpec, GatewaySpec, Kind, ListenerSet};
+use postern_api::types::{AccessPolicy, AccessPolicySpec, ListenerSet};
 use postern_config::ObjectKey;
 
 use super::Draft;
 use crate::inputs::Inputs;
 use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
+use crate::kinds::Kind;
 
 /// Refuses a policy that has no check, and no other policy to replace at any of its targets.
 pub(super) fn check(draft: &mut Draft<'_, '_>, key: &ObjectKey, spec: &AccessPolicySpec) {
@@ -42,7 +43,7 @@ fn at_and_above<'a>(inputs: &Inputs<'a>, target: &Target) -> Vec<(Target, Option
             let Some(ParentKey { kind, key }) = ParentKey::named(reference, &route.key.namespace) else {
                 continue;
             };
-            let kind = if kind == GatewaySpec::KIND { ObjectKind::Gateway } else { ObjectKind::ListenerSet };
+            let kind = if kind == Kind::Gateway { ObjectKind::Gateway } else { ObjectKind::ListenerSet };
             all.push((Target { kind, key }, reference.section_name.as_deref()));
         }
     }

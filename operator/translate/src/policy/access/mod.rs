@@ -19,7 +19,7 @@ mod secrets;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use postern_api::types::{AccessPolicy, AccessPolicySpec, ExternalFailure, GuardMode, Kind};
+use postern_api::types::{AccessPolicy, AccessPolicySpec, ExternalFailure, GuardMode};
 use postern_config::access::header_list;
 use postern_config::{self as config, ObjectKey, RouteKind};
 
@@ -30,6 +30,7 @@ use super::backend::values::positive_duration;
 use super::{Merge, Policy, variables};
 use crate::inputs::targets::ObjectKind;
 use crate::inputs::{Inputs, Memo};
+use crate::kinds::Kind;
 use crate::patterns;
 use crate::refusal::{Reason, Refusal, joined};
 use crate::risks::{Risk, RiskKind};
@@ -85,7 +86,7 @@ pub(crate) struct TranslatedAccess {
 struct Draft<'i, 'a> {
     inputs: &'i Inputs<'a>,
     /// The kind of the object, as ReferenceGrants name it.
-    kind: &'static str,
+    kind: Kind,
     namespace: &'i str,
     invalid: Vec<Refusal>,
     unresolved: Vec<Refusal>,
@@ -96,7 +97,7 @@ struct Draft<'i, 'a> {
 }
 
 impl<'i, 'a> Draft<'i, 'a> {
-    fn new(inputs: &'i Inputs<'a>, kind: &'static str, namespace: &'i str) -> Self {
+    fn new(inputs: &'i Inputs<'a>, kind: Kind, namespace: &'i str) -> Self {
         let (invalid, unresolved, warnings, risks, written) = Default::default();
         Self { inputs, kind, namespace, invalid, unresolved, warnings, risks, written }
     }
@@ -127,7 +128,7 @@ pub(super) fn each<W, T>(
 }
 
 fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> TranslatedAccess {
-    let mut draft = Draft::new(inputs, AccessPolicySpec::KIND, &key.namespace);
+    let mut draft = Draft::new(inputs, Kind::AccessPolicy, &key.namespace);
     if let Some(why) = &spec.unreadable {
         draft.refuse(format!("the policy cannot be read: {why}"));
     }
@@ -212,7 +213,8 @@ fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
     let named = spec.target_refs.iter().map(|it| it.kind.as_str());
     let mut kinds = named.chain(spec.target_selectors.iter().map(|it| it.kind.as_str()));
     if let Some(check) = http_checks(spec).next()
-        && let Some(kind) = kinds.find(|kind| ["TCPRoute", "TLSRoute", "UDPRoute"].contains(kind))
+        && let Some(kind) = kinds
+            .find(|kind| matches!(Kind::find(kind), Some(Kind::TcpRoute | Kind::TlsRoute | Kind::UdpRoute)))
     {
         draft.refuse(format!(
             "`{check}` cannot protect a {kind}, which carries no HTTP requests: target it with a policy that has only `addresses`"

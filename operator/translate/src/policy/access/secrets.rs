@@ -14,7 +14,8 @@ use sha2::{Digest, Sha256};
 use super::Draft;
 use crate::credential::{MAX_CREDENTIAL, opaque};
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SECRET};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::policy::variables::{self, FACT, HINT};
 use crate::refusal::{Reason, one_of};
 
@@ -36,7 +37,7 @@ pub(super) fn users(
         draft.refuse(format!("`{field}.key` is not for `entryPerUser`, which reads all keys: remove it"));
     }
     let from = Referrer { kind: draft.kind, namespace: draft.namespace };
-    if let Err(refusal) = draft.inputs.permit(from, SECRET, &secret) {
+    if let Err(refusal) = draft.inputs.permit(from, Kind::Secret, &secret) {
         draft.unresolved.push(refusal.reason.because(format!("`{field}`: {}", refusal.message)));
         return None;
     }

@@ -11,7 +11,7 @@ pub(super) mod values;
 use std::collections::BTreeMap;
 
 use postern_api::types::{
-    BackendHttpVersion, BackendPolicy, BackendPolicySpec, BackendSetting, Kind, ObjectReference,
+    BackendHttpVersion, BackendPolicy, BackendPolicySpec, BackendSetting, ObjectReference,
     UnverifiedTlsSettings,
 };
 use postern_config::{
@@ -24,6 +24,7 @@ use crate::filters::own::backend::FilterTls;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 use crate::inputs::targets::ObjectKind;
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 
 impl Policy for BackendPolicy {
@@ -111,7 +112,7 @@ pub(crate) fn fallback_policy<'i>(inputs: &'i Inputs<'_>, key: &BackendKey) -> O
 /// Follows the `fallback` of a policy, if it has one. The policy is the referrer, so no grant for routes permits the reference.
 pub(crate) fn fallback(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Result<Fallback, Refusal>> {
     let reference = inputs.get::<BackendPolicy>(policy)?.fallback.as_ref()?;
-    let from = Referrer { kind: BackendPolicySpec::KIND, namespace: &policy.namespace };
+    let from = Referrer { kind: Kind::BackendPolicy, namespace: &policy.namespace };
     let reference: ObjectReference = reference.into();
     let found =
         match resolve(inputs, from, &reference) {

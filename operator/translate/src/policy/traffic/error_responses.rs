@@ -2,8 +2,7 @@
 
 use http::uri::PathAndQuery;
 use postern_api::types::{
-    ErrorOrigin, ErrorPageService, ErrorRedirect, ErrorResponseRule, Kind, ObjectReference, StatusCodes,
-    TrafficPolicySpec,
+    ErrorOrigin, ErrorPageService, ErrorRedirect, ErrorResponseRule, ObjectReference, StatusCodes,
 };
 use postern_config::{ErrorAction, ErrorResponse, ErrorSource, HeaderValue, StatusRange};
 
@@ -11,7 +10,8 @@ use super::bounded;
 use crate::bodies::{self, Bodies};
 use crate::filters::own::headers;
 use crate::inputs::Inputs;
-use crate::inputs::grants::{Referrer, SERVICE};
+use crate::inputs::grants::Referrer;
+use crate::kinds::Kind;
 use crate::policy::backend;
 use crate::policy::backend::values::{is_http_url, is_visible};
 use crate::refusal::{Reason, Refusal};
@@ -121,13 +121,13 @@ fn service(
     }
     let headers = service_headers(&format!("{field}.backendRef.headers"), wanted)?;
     let reference = ObjectReference {
-        group: SERVICE.group.into(),
-        kind: SERVICE.kind.into(),
+        group: Kind::Service.group().into(),
+        kind: Kind::Service.into(),
         name: wanted.name.clone(),
         namespace: wanted.namespace.clone(),
         port: Some(wanted.port),
     };
-    let from = Referrer { kind: TrafficPolicySpec::KIND, namespace };
+    let from = Referrer { kind: Kind::TrafficPolicy, namespace };
     let (backend, protocol) = backend::resolve(inputs, from, &reference)?;
     Ok(ErrorAction::Service {
         backend,

@@ -19,7 +19,7 @@ pub(super) fn translate(
     rules: &[Layer4RouteRule],
     unknown: &UnknownFields,
 ) -> Rules {
-    let from = Referrer { kind: route.kind.as_str(), namespace: &route.key.namespace };
+    let from = Referrer { kind: route.kind.into(), namespace: &route.key.namespace };
     let transport = if route.kind == RouteKind::Udp { Transport::Udp } else { Transport::Tcp };
     let (mut refusals, mut unresolved, mut backends) = (Vec::new(), Vec::new(), Vec::new());
     http::unknown(&mut refusals, unknown);

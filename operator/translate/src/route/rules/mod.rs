@@ -8,7 +8,7 @@ mod precedence;
 
 use std::sync::Arc;
 
-use postern_api::kinds::{AnyRoute, RouteObject};
+use postern_api::kinds::{AnyRoute, Kind, RouteObject};
 use postern_api::types::{HttpBackendRef, HttpFilter, ObjectReference, SessionPersistence};
 use postern_config::{
     self as config, AppProtocol, Attachment, BackendKey, BackendRef, Fault, Filter, Guards, Layer4Route,
@@ -180,7 +180,7 @@ pub(crate) fn translate(inputs: &Inputs<'_>, own_filters: &OwnFilters, route: &A
 /// Returns rules that fail the requests of a route. Beyond the quota of regular expressions, each expression is replaced by its
 /// literal beginning, which matches more but costs no more than its text.
 pub(super) fn failing(inputs: &Inputs<'_>, route: &AnyRoute<'_>, refusal: &Refusal) -> ServedRules {
-    let is_beyond = inputs.exceeds_expressions(route.kind.as_str(), route.key);
+    let is_beyond = inputs.exceeds_expressions(route.kind.into(), route.key);
     let check = |pattern: &str| if is_beyond { Err(String::new()) } else { inputs.check_regex(pattern) };
     let drafts = match route.object {
         RouteObject::GrpcRoute(route) => grpc::drafts(&check, &route.spec),
@@ -333,7 +333,9 @@ fn unresolved_target(
     let is_annotated = inputs.settings.annotations.is_some() && route.key.is_converted();
     match reference.port {
         Some(port)
-            if is_annotated && refusal.reason == Reason::BackendNotFound && reference.kind == "Service" =>
+            if is_annotated
+                && refusal.reason == Reason::BackendNotFound
+                && reference.kind == Kind::Service =>
         {
             let namespace = reference.namespace.as_deref().unwrap_or(&route.key.namespace);
             Target::Backend(BackendKey::of_service(ObjectKey::new(namespace, reference.name.as_str()), port))
@@ -363,7 +365,7 @@ fn backend(
     reference: &ObjectReference,
     filter: Option<&BackendFilter>,
 ) -> Result<(BackendKey, AppProtocol), Refusal> {
-    let from = Referrer { kind: route.kind.as_str(), namespace: &route.key.namespace };
+    let from = Referrer { kind: route.kind.into(), namespace: &route.key.namespace };
     let (key, protocol) = policy::backend::resolve_filtered(
         inputs,
         from,

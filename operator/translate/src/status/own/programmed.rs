@@ -3,27 +3,24 @@
 use std::collections::BTreeSet;
 
 use postern_api::types::{
-    AncestorStatus, Condition, ConditionStatus, Gateway, GatewayClassSpec, Kind, MAX_ANCESTORS,
-    ParentReference,
+    AncestorStatus, Condition, ConditionStatus, Gateway, MAX_ANCESTORS, ParentReference,
 };
 use postern_config::{ObjectKey, ResourceKey};
 
 use crate::conditions::ConditionType;
 use crate::inputs::Inputs;
+use crate::kinds::{Kind, ObjectRef};
 use crate::refusal::{Reason, Refusal, sentence};
 use crate::snapshot::{Observed, ObservedGateway};
 use crate::stage::Context;
 use crate::translation::Translation;
-
-/// An object by kind and name.
-type Name = (&'static str, ObjectKey);
 
 /// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the resources that bring it
 /// to them. The objects that Ingresses are converted into are not followed, since nobody sees their statuses.
 pub(in crate::status) fn reconciling(
     observed: &Observed,
     gateway: &ObjectKey,
-    name: &Name,
+    name: &ObjectRef,
     generation: i64,
     carriers: impl FnOnce() -> Vec<ResourceKey>,
 ) -> Option<Refusal> {
@@ -45,7 +42,7 @@ pub(in crate::status) fn reconciling(
 /// Returns the objects of a kind for which [`reconciling`] may return something else than it did with the observations `before`.
 pub(in crate::status) fn concerned(
     context: &Context<'_>,
-    kind: &str,
+    kind: Kind,
     before: &Observed,
 ) -> BTreeSet<ObjectKey> {
     let reached = &context.translation.policy_generations;
@@ -54,7 +51,7 @@ pub(in crate::status) fn concerned(
         (Observed::Known(before), Observed::Known(now)) => before.changed_keys(now).collect(),
         _ => reached.keys().collect(),
     };
-    let mut names: Vec<&Name> = Vec::new();
+    let mut names: Vec<&ObjectRef> = Vec::new();
     for (gateway, all) in gateways.into_iter().filter_map(|key| reached.get_key_value(key)) {
         let [old, new] = [before, context.observed].map(|it| {
             it.of(gateway).map(|it| ((&it.refused, &it.lagging_pods), it.acknowledged_policies.as_ref()))
@@ -73,7 +70,7 @@ pub(in crate::status) fn concerned(
 /// Records which generation of an object the configurations of some Gateways are made of; `None` if it does not reach them any more.
 pub(in crate::status) fn set_generation(
     translation: &mut Translation,
-    name: &Name,
+    name: &ObjectRef,
     gateways: &[ObjectKey],
     generation: Option<i64>,
 ) {
@@ -124,7 +121,7 @@ pub(in crate::status) fn within_bounds(
     let first = rest[0].clone();
     let class = inputs.get::<Gateway>(&gateway(&first)).map(|spec| spec.gateway_class_name.clone());
     let ancestor_ref = ParentReference {
-        kind: GatewayClassSpec::KIND.into(),
+        kind: Kind::GatewayClass.into(),
         namespace: None,
         name: class.unwrap_or_default(),
         ..first.ancestor_ref

@@ -66,7 +66,7 @@ pub(super) fn risks(route: &Ways, others: &[&Ways]) -> Vec<ObjectRisk> {
     let name = &route.name;
     found
         .into_iter()
-        .map(|((gateway, ..), risk)| assign(name.kind.as_str(), &name.key, &gateway, risk))
+        .map(|((gateway, ..), risk)| assign(name.kind.into(), &name.key, &gateway, risk))
         .collect()
 }
 

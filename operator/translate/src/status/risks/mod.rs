@@ -19,6 +19,7 @@ use self::ways::{Ways, changes_risks};
 use super::marked::Marked;
 use crate::conditions::add_warning;
 use crate::inputs::{Changes, Inputs};
+use crate::kinds::Kind;
 use crate::plan::changed_routes;
 use crate::refusal::{Reason, sentence};
 use crate::risks::{ObjectRisk, Risk, Risks};
@@ -29,7 +30,6 @@ use crate::translation::{IngressOutcome, Plan, Warning, WarningOrigin};
 
 /// The most risks that the status of an object names for one Gateway.
 const FEW: usize = 4;
-const INGRESS: &str = "Ingress";
 
 /// The risks of all routes.
 #[derive(Debug, Default)]
@@ -103,11 +103,11 @@ impl RouteRisks {
             (self.routes, self.ingresses) = Default::default();
             return;
         }
-        let routes = risks.changed_since(&before).filter_map(|found| {
-            Some(RouteName { kind: found.kind.parse().ok()?, key: found.object.clone() })
-        });
+        let routes = risks
+            .changed_since(&before)
+            .filter_map(|found| Some(RouteName { kind: found.kind.as_route()?, key: found.object.clone() }));
         self.routes.refresh(&mut statuses.routes, routes, |name, status| {
-            let own = risks.of(name.kind.as_str(), &name.key);
+            let own = risks.of(name.kind.into(), &name.key);
             let mut status = (!own.is_empty()).then(|| status.clone())?;
             for parent in &mut status.parents {
                 let gateway = gateway_of(inputs, name, parent);
@@ -117,12 +117,12 @@ impl RouteRisks {
             }
             Some(status)
         });
-        let ingresses = risks.changed_since(&before).filter(|found| found.kind == INGRESS);
+        let ingresses = risks.changed_since(&before).filter(|found| found.kind == Kind::Ingress);
         self.ingresses.refresh(
             &mut statuses.ingresses,
             ingresses.map(|found| found.object.clone()),
             |key, outcome| {
-                let own = risks.of(INGRESS, key);
+                let own = risks.of(Kind::Ingress, key);
                 let mut outcome = (!own.is_empty()).then(|| outcome.clone())?;
                 outcome.warnings.extend(own.iter().take(FEW).map(|found| Warning {
                     reason: Reason::WeakProtection.as_str().into(),
@@ -136,11 +136,11 @@ impl RouteRisks {
 }
 
 /// Assigns a risk to an object, or to the Ingress that the object is converted from.
-pub(super) fn assign(kind: &'static str, key: &ObjectKey, gateway: &ObjectKey, risk: Risk) -> ObjectRisk {
+pub(super) fn assign(kind: Kind, key: &ObjectKey, gateway: &ObjectKey, risk: Risk) -> ObjectRisk {
     let gateway = gateway.clone();
     match key.ingress() {
         Some(object) => ObjectRisk {
-            kind: INGRESS,
+            kind: Kind::Ingress,
             object,
             gateway,
             risk: Risk { path: "metadata.annotations".into(), ..risk },

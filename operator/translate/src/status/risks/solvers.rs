@@ -74,7 +74,7 @@ let stops = if acme::is_plain_solver(route) { blocks } else { guards_challenges 
             hint: "set `exemptACMESolvers: true` in the policy, and use no filters in the solver",
             kind: RiskKind::BlockedChallenges,
         };
-        Some(assign(name.kind.as_str(), &name.key, gateway, risk))
+        Some(assign(name.kind.into(), &name.key, gateway, risk))
     });
     risks.collect()
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use postern_config::ObjectKey;
 use postern_translate::api::GatewayStatusAddress;
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Source};
 use postern_translate::snapshot::{
     Absence, Annotations, Claim, ClassSettings, Hosts, Infrastructure, Observed, ObservedGateway, Quotas,
@@ -89,8 +89,8 @@ pub fn snapshot(yaml: &str) -> Snapshot {
 pub fn snapshot_with_defaults(yaml: &str) -> Snapshot {
     let (mut snapshot, documents) = read(yaml);
     let is_loaded = |document: &Value| {
-        let info = document["kind"].as_str().and_then(KindInfo::find);
-        info.is_some_and(|info| !info.is_of_ingresses()) && manifest::validate(document).is_empty()
+        let kind = document["kind"].as_str().and_then(Kind::find);
+        kind.is_some_and(|kind| !kind.is_of_ingresses()) && manifest::validate(document).is_empty()
     };
     let (valid, others): (Vec<Value>, Vec<Value>) = documents.into_iter().partition(is_loaded);
     let text = Value::Array(valid).to_string();
@@ -124,10 +124,10 @@ fn give(snapshot: &mut Snapshot, given: Given) {
     for (kinds, absence) in
         [(given.missing_kinds, Absence::NotInstalled), (given.forbidden_kinds, Absence::Forbidden)]
     {
-        let kinds = kinds.iter().map(|kind| KindInfo::find(kind).expect("a kind that we read").kind);
+        let kinds = kinds.iter().map(|kind| Kind::find(kind).expect("a kind that we read"));
         snapshot.absent_kinds.extend(kinds.map(|kind| (kind, absence)));
     }
-    let kind = |kind: &str| KindInfo::find(kind).expect("a kind that we read").kind;
+    let kind = |kind: &str| Kind::find(kind).expect("a kind that we read");
     let crds = given.crds.map(|crds| crds.into_iter().map(|(it, release)| (kind(&it), release)).collect());
     snapshot.settings.crds = crds;
     snapshot.settings.quotas = quotas(&given.quotas);

@@ -10,7 +10,7 @@ pub mod rate_limit_policies;
 pub mod render;
 pub mod traffic_policies;
 
-use postern_translate::kinds::AnyObject;
+use postern_translate::kinds::{AnyObject, Kind};
 use proptest::test_runner::{Config, RngSeed};
 use serde_json::Value;
 #[cfg(feature = "oracle")]
@@ -18,11 +18,9 @@ pub use {jsonschema, kube_cel};
 
 /// Reads one object. Panics if its kind is unknown or it cannot be parsed.
 pub fn object(value: Value) -> AnyObject {
-    let text = |field: &str| value[field].as_str().unwrap_or_default().to_owned();
-    let (api_version, kind) = (text("apiVersion"), text("kind"));
-    let group = api_version.split_once('/').map_or("", |(group, _)| group);
-    let parsed = AnyObject::parse(group, &kind, &value);
-    parsed.unwrap_or_else(|| panic!("{kind} is a known kind")).unwrap_or_else(|e| panic!("{e} in {value}"))
+    let kind =
+        value["kind"].as_str().and_then(Kind::find).unwrap_or_else(|| panic!("an unknown kind in {value}"));
+    AnyObject::parse(kind, &value).unwrap_or_else(|e| panic!("{e} in {value}"))
 }
 
 /// Returns the settings of a slow property test: `full` random cases if `POSTERN_FULL_TESTS` is set, as in `.ci/run`, and otherwise a

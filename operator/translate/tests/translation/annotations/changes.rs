@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use postern_translate::Translator;
+use postern_translate::kinds::Kind;
 use proptest::prelude::*;
 
 use super::*;
@@ -74,7 +75,7 @@ proptest! {
                 (Some(value), _) => {
                     let name = |field: &str| value["metadata"][field].as_str().unwrap_or_default();
                     let kind = value["kind"].as_str().unwrap_or_default();
-                    snapshot.objects.remove(kind, &ObjectKey::new(name("namespace"), name("name")));
+                    snapshot.objects.remove(Kind::find(kind).expect("a known kind"), &ObjectKey::new(name("namespace"), name("name")));
                 }
                 (None, 0) => settings.hosts.cross_namespace_paths ^= true,
                 (None, 1) => settings.quotas.routes = usize::from(action) + 1,
@@ -115,6 +116,6 @@ fn converted_route_follows_its_place_in_the_quota() {
     assert_eq!(answer(&translator.translate(&snapshot), 80, "shop.test/"), "a/web");
     put(&mut snapshot, &route("a/old", "old.test", "a/web"));
     assert_eq!(problems(&translator.translate(&snapshot), "a/shop"), ["QuotaExceeded"]);
-    snapshot.objects.remove("HTTPRoute", &key("a/old"));
+    snapshot.objects.remove(Kind::HttpRoute, &key("a/old"));
     assert_eq!(answer(&translator.translate(&snapshot), 80, "shop.test/"), "a/web");
 }

@@ -2,6 +2,7 @@
 
 use postern_config::TlsVersion;
 use postern_translate::Referred;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Annotations, ClassSettings, Infrastructure};
 
 use super::*;
@@ -95,7 +96,7 @@ fn secrets_follow_the_config_map_of_their_own_class() {
     let mut referred = Referred::new(&closed.settings);
     let are_watched = [&closed, &opened, &closed].map(|snapshot| {
         referred.refresh(&snapshot.objects);
-        referred.referrers(&("Secret", key("b/users"))).count()
+        referred.referrers(&(Kind::Secret, key("b/users"))).count()
     });
     assert_eq!(are_watched, [0, 1, 0]);
     settings(&mut closed).classes.insert("inner".into(), class_settings("infra/inner", "nginx/inner"));
@@ -180,7 +181,7 @@ fn missing_config_map_closes_ingresses_and_replaces_no_pod() {
     snapshot.settings.infrastructure = Some(Infrastructure::default());
     let has_workload = |snapshot: &Snapshot| translate(snapshot).plans[&key("infra/web")].workload.is_some();
     assert!(has_workload(&snapshot));
-    snapshot.objects.remove("ConfigMap", &key("nginx/settings"));
+    snapshot.objects.remove(Kind::ConfigMap, &key("nginx/settings"));
     assert!(!has_workload(&snapshot));
     assert_eq!(answers(&snapshot, ["/"]), ["500"]);
 }

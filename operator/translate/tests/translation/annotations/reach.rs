@@ -1,6 +1,7 @@
 //! Annotations give a tenant no reach that routes and policies would not give it.
 
 use postern_translate::Referred;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Absence;
 
 use super::*;
@@ -96,8 +97,10 @@ fn operator_keeps_only_what_annotations_may_refer_to() {
 fn urls_obey_the_restrictions_of_x_backends_and_need_no_crd() {
     let hostnames = |url: &str| {
         let mut snapshot = cluster(&[ingress("a/shop", "shop.test/", "web", &[("auth-url", url)])]);
-        snapshot.absent_kinds.extend(["XBackend", "AccessPolicy"].map(|kind| (kind, Absence::NotInstalled)));
-        snapshot.settings.crds = Some([("XBackend", "v1.6.0".to_owned())].into());
+        snapshot
+            .absent_kinds
+            .extend([Kind::XBackend, Kind::AccessPolicy].map(|kind| (kind, Absence::NotInstalled)));
+        snapshot.settings.crds = Some([(Kind::XBackend, "v1.6.0".to_owned())].into());
         let translation = translate(&snapshot);
         assert_ne!(answer(&translation, 80, "shop.test/"), "a/web", "{url}");
         let external = config(&translation).backends.values().filter(|it| it.external_hostname.is_some());

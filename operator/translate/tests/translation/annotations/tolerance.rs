@@ -4,6 +4,7 @@ use postern_config::AppProtocol;
 use postern_convert::Verdict;
 use postern_convert::ingress_nginx::{GatewaySettings, Options, unapplied_keys};
 use postern_translate::ingress::verdicts;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Annotations, ClassSettings, Infrastructure};
 
 use super::drop_in::replaced;
@@ -137,7 +138,7 @@ fn unusable_default_certificate_is_replaced_and_reported() {
     for (is_in_cluster, is_missing) in [(false, false), (false, true), (true, false), (true, true)] {
         let mut snapshot = shop(&[], &[], std::slice::from_ref(&empty));
         if is_missing {
-            snapshot.objects.remove("Secret", &key("infra/default"));
+            snapshot.objects.remove(Kind::Secret, &key("infra/default"));
         }
         snapshot.settings.infrastructure = is_in_cluster.then(Infrastructure::default);
         let certificates = |snapshot: &Snapshot| config(&translate(snapshot)).certificates.len();

@@ -1,6 +1,7 @@
 //! AccessPolicies: what their changes send, and what their statuses wait for. The golden pair `accesspolicy-attachment` has the levels.
 
 use postern_config::{ResourceKey, RouteKind, RouteName, RuleAction};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Observed, ObservedGateway};
 use postern_translate::{Translator, translate};
 use postern_translate_support::access_policies::required;
@@ -30,7 +31,7 @@ fn edit_of_an_access_policy_sends_only_the_policy() {
     let after = translator.translate(&snapshot);
     assert_eq!(sent(&before, &after), ["access-policy/shop/p"]);
     assert!(config(&before, "web").routes.is_identical(&config(&after, "web").routes));
-    snapshot.objects.remove("AccessPolicy", &key("p"));
+    snapshot.objects.remove(Kind::AccessPolicy, &key("p"));
     assert_eq!(translator.translate(&snapshot), open);
 }
 
@@ -46,7 +47,7 @@ fn rule_fails_once_the_access_policy_that_it_requires_is_deleted() {
     let rule = &config(&before, "web").routes[&name].rules[0];
     assert_eq!(rule.guards.required, ["shop/p"]);
     assert!(matches!(&rule.action, RuleAction::Forward { filters, .. } if filters.is_empty()));
-    snapshot.objects.remove("AccessPolicy", &key("p"));
+    snapshot.objects.remove(Kind::AccessPolicy, &key("p"));
     let after = translator.translate(&snapshot);
     assert!(matches!(config(&after, "web").routes[&name].rules[0].action, RuleAction::Fail(_)));
     let said = line(&after.statuses.routes[&name].parents[0].conditions, "ResolvedRefs");
@@ -65,7 +66,7 @@ fn access_policy_is_reconciling_while_data_planes_refuse_what_carries_it() {
         (route("other"), "True/Programmed"),
     ] {
         let observed = ObservedGateway {
-            acknowledged_policies: Some([(("AccessPolicy", key("p")), 1)].into()),
+            acknowledged_policies: Some([((Kind::AccessPolicy, key("p")), 1)].into()),
             refused: [(refused, "it is new".to_owned())].into_iter().collect(),
             ..ObservedGateway::default()
         };

@@ -1,7 +1,7 @@
 //! An exemption from a cache and a body limit hold when the operator cannot read their targets.
 
 use postern_config::{RouteKind, RouteName, TrafficField, inherit};
-use postern_translate::kinds::KindInfo;
+use postern_translate::kinds::Kind;
 use postern_translate::{translate, unread};
 use serde_json::{Value, json};
 
@@ -28,7 +28,7 @@ fn exemption_with_unreadable_targets_precedes_older_policies_and_lifts_no_body_l
         let is_cached = spec["cache"].is_null();
         let mut exemption = created(2022, "HTTPRoute/app", spec);
         exemption["spec"]["targetRefs"][0]["sectionName"] = json!(["personal"]);
-        let read = unread::read_stored(KindInfo::find("TrafficPolicy").expect("a kind"), exemption);
+        let read = unread::read_stored(Kind::TrafficPolicy, exemption);
         snapshot.objects.insert(read.expect_err("a list is no name").stand_in.expect("a stand-in"));
         let translation = translate(&snapshot);
         let (config, route) =

@@ -1,6 +1,7 @@
 //! The last content of a ConfigMap key stays in use for as long as something refers to it.
 
 use postern_config::ErrorAction;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{LastGood, MAX_BODY, Translation, translate};
 use serde_json::{Value, json};
@@ -43,7 +44,7 @@ fn page_outlives_its_key_and_its_config_map_but_not_its_last_reference() {
     for (data, why) in
         [(Some(json!({})), "has no key"), (Some(too_long), "more than 64 KiB"), (None, "does not exist")]
     {
-        snapshot.objects.remove("ConfigMap", &key("pages"));
+        snapshot.objects.remove(Kind::ConfigMap, &key("pages"));
         data.into_iter().for_each(|data| add(&mut snapshot, pages("pages", data)));
         let translation = follow(&mut last_good, &mut snapshot);
         assert_eq!(page(&translation), Some("two"));
@@ -57,7 +58,7 @@ fn page_outlives_its_key_and_its_config_map_but_not_its_last_reference() {
     }
     assert_eq!(page(&follow(&mut LastGood::default(), &mut snapshot.clone())), None, "a restart forgets it");
 
-    snapshot.objects.remove("TrafficPolicy", &key("p"));
+    snapshot.objects.remove(Kind::TrafficPolicy, &key("p"));
     follow(&mut last_good, &mut snapshot);
     assert!(snapshot.last_good.is_empty());
 }
@@ -70,6 +71,6 @@ fn what_is_remembered_of_a_namespace_is_bounded() {
         add(&mut snapshot, pages(&name, json!({ "sorry": "x".repeat(MAX_BODY) })));
     }
     assert_eq!(last_good.follow(&snapshot.objects).len(), 140);
-    snapshot.objects.clear("ConfigMap");
+    snapshot.objects.clear(Kind::ConfigMap);
     assert_eq!(last_good.follow(&snapshot.objects).len(), 128);
 }

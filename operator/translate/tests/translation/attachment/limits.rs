@@ -1,5 +1,6 @@
 //! What a change of a RateLimitPolicy costs, and how the namespaces of a Gateway share its memory for counters.
 
+use postern_translate::kinds::Kind;
 use postern_translate::{Translator, translate};
 use serde_json::{Value, json};
 
@@ -41,7 +42,7 @@ fn refused_limit_comes_into_force_when_an_older_one_makes_room() {
     let full = translator.translate(&snapshot);
     assert_says(&full, "new", "Accepted", "False/QuotaExceeded", &["`open`", "lower `maxKeys`"]);
     assert_eq!(config(&full, "web").rate_limit_policies["shop/new"].limits[0].max_keys, 1024);
-    snapshot.objects.remove("RateLimitPolicy", &key("old"));
+    snapshot.objects.remove(Kind::RateLimitPolicy, &key("old"));
     let freed = translator.translate(&snapshot);
     assert_says(&freed, "new", "Programmed", "True/Programmed", &[]);
     assert_eq!(config(&freed, "web").rate_limit_policies["shop/new"].limits[0].max_keys, 5000);

@@ -1,6 +1,7 @@
 //! The reasons in the statuses of policies. The first tests are named after those of Tyk Operator's definitions that they stand for.
 
 use postern_config::ResourceKey;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Absence, Observed, ObservedGateway};
 use postern_translate::{Translation, translate};
 use serde_json::{Value, json};
@@ -81,7 +82,7 @@ fn unsupported_target_is_invalid() {
 #[test]
 fn gateway_api_unavailable_is_target_not_found() {
     let mut snapshot = shop();
-    snapshot.absent_kinds.insert("ListenerSet", Absence::NotInstalled);
+    snapshot.absent_kinds.insert(Kind::ListenerSet, Absence::NotInstalled);
     add(&mut snapshot, policy("p", &["ListenerSet/extra"], limit("1Ki")));
     assert_says(
         &translate(&snapshot),
@@ -100,7 +101,7 @@ fn policy_is_reconciling_until_data_planes_have_its_generation_and_accept_it() {
     add(&mut snapshot, edited);
     let mut observe = |generation: i64, refused: Option<&str>| {
         let observed = ObservedGateway {
-            acknowledged_policies: Some([(("TrafficPolicy", key("p")), generation)].into()),
+            acknowledged_policies: Some([((Kind::TrafficPolicy, key("p")), generation)].into()),
             refused: refused
                 .map(|why| (ResourceKey::TrafficPolicy("shop/p".into()), why.into()))
                 .into_iter()
@@ -128,7 +129,7 @@ fn sixteenth_entry_is_the_class_and_stands_for_all_further_gateways() {
     spec["targetSelectors"] = json!([{ "kind": "Gateway" }]);
     add(&mut snapshot, policy("p", &[], spec));
     let kinds = |translation: &Translation| {
-        let status = &translation.statuses.descendants[&("TrafficPolicy", key("p"))];
+        let status = &translation.statuses.descendants[&(Kind::TrafficPolicy, key("p"))];
         Vec::from_iter(status.ancestors.iter().map(|it| it.ancestor_ref.kind.clone()))
     };
     (1..16).for_each(|number| add(&mut snapshot, gateway(&format!("g{number:02}"))));

@@ -1,6 +1,7 @@
 //! Which valid input gets a warning, which does not, and that warnings follow changes.
 
 use postern_config::{RouteKind, RouteName, RuleAction};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Infrastructure, Snapshot};
 use postern_translate::{Translator, translate, warning_of};
 use postern_translate_support::access_policies::required;
@@ -314,7 +315,7 @@ fn address_list_is_invalid_where_a_default_hides_clients_and_changes_no_service(
         ),
     ] {
         add(&mut snapshot, resource("postern.dev/v1alpha1", "PosternParameters", "own", spec.clone()));
-        snapshot.objects.remove("AccessPolicy", &key("p"));
+        snapshot.objects.remove(Kind::AccessPolicy, &key("p"));
         let before = translator.translate(&snapshot);
         add(&mut snapshot, office("p", "HTTPRoute/app"));
         let after = translator.translate(&snapshot);
@@ -401,8 +402,8 @@ fn risks_after_each_change_equal_those_of_a_fresh_translation() {
             let target =
                 if random.u8(..16) == 0 { "Gateway/web".into() } else { format!("HTTPRoute/{name}") };
             match random.u8(..12) {
-                0 => snapshot.objects.remove("HTTPRoute", &key(&name)),
-                1 => snapshot.objects.remove("AccessPolicy", &key(&name)),
+                0 => snapshot.objects.remove(Kind::HttpRoute, &key(&name)),
+                1 => snapshot.objects.remove(Kind::AccessPolicy, &key(&name)),
                 2 => add(&mut snapshot, with(office(&name, &target), "/spec", "mode", json!("Audit"))),
                 3 | 4 => add(&mut snapshot, office(&name, &target)),
                 5 | 6 => add(&mut snapshot, guard(&name, &target, tokens("https://login.test"))),

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use postern_config::{BackendKey, Config, Filter, ObjectKey, Protocol, RouteName, RouteRule, SharedMap};
 use postern_translate::api::{ListenerSetStatus, RouteStatus};
-use postern_translate::kinds::KINDS;
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{
     Claim, Hosts, Infrastructure, Observed, ObservedGateway, Quotas, Snapshot,
 };
@@ -103,7 +103,7 @@ proptest! {
             pairs::fill(&mut object);
             let parsed = postern_translate_support::object(object.clone());
             match goes {
-                true => snapshot.objects.remove(object["kind"].as_str().expect("a kind"), &parsed.key()),
+                true => snapshot.objects.remove(parsed.kind(), &parsed.key()),
                 false => _ = snapshot.objects.insert(parsed),
             }
             // Now and then, another Gateway is the one of which anything is known.
@@ -121,9 +121,9 @@ proptest! {
         let (snapshot, mut translator) = (snapshot(&objects), Translator::default());
         let before = translator.translate(&snapshot);
         let there = snapshot.objects.names();
-        let gone = there.into_iter().map(|(info, key)| {
+        let gone = there.into_iter().map(|(kind, key)| {
             let mut changed = snapshot.clone();
-            changed.objects.remove(info.kind, &key);
+            changed.objects.remove(kind, &key);
             changed
         });
         let changed = others.iter().map(|object| {
@@ -273,7 +273,7 @@ fn ports_of_a_gateway_are_bounded() {
 #[test]
 fn graphs_have_objects_of_every_kind() {
     let mut runner = TestRunner::deterministic();
-    let mut missing: BTreeSet<&str> = KINDS.iter().map(|info| info.kind).collect();
+    let mut missing: BTreeSet<&str> = Kind::all().map(Kind::as_str).collect();
     for _ in 0..200 {
         let graph = graph().new_tree(&mut runner).expect("a graph").current();
         graph.iter().for_each(|object| _ = missing.remove(kind(object)));

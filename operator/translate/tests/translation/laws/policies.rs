@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::{Config, PolicyName, RouteName, TrafficField, TrafficPolicy, inherit};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::{Hosts, Observed, ObservedGateway, Snapshot};
 use postern_translate::{LastGood, Translation, Translator, translate};
 use postern_translate_support::{access_policies, object, rate_limit_policies, traffic_policies};
@@ -38,7 +39,7 @@ proptest! {
         let mut before = translator.translate(&snapshot);
         for (changed, goes, report) in steps {
             match goes {
-                true => snapshot.objects.remove(kind(&changed), &key(&changed)),
+                true => snapshot.objects.remove(Kind::find(kind(&changed)).expect("a known kind"), &key(&changed)),
                 false => _ = snapshot.objects.insert(object(changed.clone())),
             }
             snapshot.last_good = last_good.follow(&snapshot.objects);

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use postern_config::{RouteName, RuleAction};
+use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Quotas;
 use postern_translate::{Translation, translate};
 use postern_translate_support::graphs::graph;
@@ -29,7 +30,7 @@ proptest! {
         let mut rest = limited(&objects, quotas);
         // A policy tells its author which of its targets do not exist, and a route beyond a quota does exist.
         for policy in objects.iter().filter(|it| it["spec"].to_string().contains("Route")) {
-            let Some(own) = ["AccessPolicy", "RateLimitPolicy", "TrafficPolicy"].into_iter().find(|it| *it == kind(policy)) else { continue };
+            let Some(own) = [Kind::AccessPolicy, Kind::RateLimitPolicy, Kind::TrafficPolicy].into_iter().find(|it| kind(policy) == *it) else { continue };
             let name = (own, key(policy));
             if beyond.iter().any(|route| route.key.namespace == name.1.namespace) {
                 all.statuses.descendants.remove(&name);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, KindInfo, ObjectSet};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::snapshot::{Infrastructure, Snapshot};
 use postern_translate::{Referred, translate};
 use postern_translate_support::graphs::graph;
@@ -15,17 +15,15 @@ use serde_json::{Value, json};
 use super::snapshot;
 
 /// Returns the Secrets and ConfigMaps of a set that nothing refers to.
-fn unreferred(referred: &Referred, objects: &ObjectSet) -> BTreeSet<(&'static str, ObjectKey)> {
-    let names = objects.names().into_iter().map(|(info, key)| (info.kind, key));
-    names
-        .filter(|it| ["ConfigMap", "Secret"].contains(&it.0) && referred.referrers(it).next().is_none())
-        .collect()
+fn unreferred(referred: &Referred, objects: &ObjectSet) -> BTreeSet<ObjectRef> {
+    let names = objects.names().into_iter().map(|(kind, key)| (kind, key));
+    names.filter(|it| it.0.is_content() && referred.referrers(it).next().is_none()).collect()
 }
 
 fn without_unreferred(snapshot: &Snapshot) -> Snapshot {
     let (mut referred, mut fewer) = (Referred::default(), snapshot.clone());
     referred.refresh(&snapshot.objects);
-    unreferred(&referred, &snapshot.objects).iter().for_each(|(kind, key)| fewer.objects.remove(kind, key));
+    unreferred(&referred, &snapshot.objects).iter().for_each(|(kind, key)| fewer.objects.remove(*kind, key));
     fewer
 }
 
@@ -42,9 +40,9 @@ fn golden_inputs_translate_the_same_without_what_nothing_refers_to() {
             (Some(Infrastructure::default()), true);
         let text = std::fs::read_to_string(&path).expect("a file");
         for mut document in serde_saphyr::from_multiple::<Value>(&text).expect("YAML") {
-            let Some(info) = document["kind"].as_str().and_then(KindInfo::find) else { continue };
+            let Some(kind) = document["kind"].as_str().and_then(Kind::find) else { continue };
             postern_translate_support::pairs::fill(&mut document);
-            if let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) {
+            if let Ok(object) = AnyObject::parse(kind, &document) {
                 whole.objects.insert(object);
             }
         }
@@ -59,7 +57,7 @@ fn golden_inputs_translate_the_same_without_what_nothing_refers_to() {
 #[test]
 fn external_backend_that_turns_to_tls_adds_a_guard() {
     let with_mode = |mode: &str| {
-        let info = KindInfo::find("XBackend").expect("a kind");
+        let kind = Kind::XBackend;
         let document = json!({
             "metadata": { "namespace": "shop", "name": "bank" },
             "spec": {
@@ -67,14 +65,12 @@ fn external_backend_that_turns_to_tls_adds_a_guard() {
                 "port": { "number": 443 }, "tls": { "mode": mode },
             },
         });
-        let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) else {
-            panic!("it is no XBackend")
-        };
+        let Ok(object) = AnyObject::parse(kind, &document) else { panic!("it is no XBackend") };
         let mut objects = ObjectSet::default();
         objects.insert(object);
         objects
     };
-    let name = ("XBackend", ObjectKey::new("shop", "bank"));
+    let name = (Kind::XBackend, ObjectKey::new("shop", "bank"));
     let (cleartext, tls) = (with_mode("None"), with_mode("ServerOnly"));
     assert!(Referred::adds_guard(&cleartext, &tls, &name));
     assert!(!Referred::adds_guard(&tls, &tls, &name));
@@ -88,21 +84,18 @@ fn listener_that_begins_to_check_clients_or_revocation_lists_adds_a_guard() {
     let changes =
         [[json!({ lists: "false" }), json!({ lists: "true" })], [json!({}), json!({ secret: "partners" })]];
     for (kind, options) in
-        ["Gateway", "ListenerSet"].into_iter().flat_map(|kind| changes.clone().map(|it| (kind, it)))
+        [Kind::Gateway, Kind::ListenerSet].into_iter().flat_map(|kind| changes.clone().map(|it| (kind, it)))
     {
-        let info = KindInfo::find(kind).expect("a kind");
         let [unchecked, checked] = options.map(|options| {
             let tls = json!({ "options": options });
             let mut spec =
                 json!({ "listeners": [{ "name": "a", "port": 443, "protocol": "HTTPS", "tls": tls }] });
             match kind {
-                "Gateway" => spec["gatewayClassName"] = json!("postern"),
+                Kind::Gateway => spec["gatewayClassName"] = json!("postern"),
                 _ => spec["parentRef"] = json!({ "name": "web" }),
             }
             let document = json!({ "metadata": { "name": "web", "namespace": "shop" }, "spec": spec });
-            let Some(Ok(object)) = AnyObject::parse(info.group, info.kind, &document) else {
-                panic!("it is no {kind}")
-            };
+            let Ok(object) = AnyObject::parse(kind, &document) else { panic!("it is no {kind}") };
             let mut objects = ObjectSet::default();
             objects.insert(object);
             objects

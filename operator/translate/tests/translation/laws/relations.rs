@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use postern_config::ObjectKey;
-use postern_translate::kinds::{AnyObject, ObjectSet, is_route};
+use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Protection, Relations};
 use postern_translate::snapshot::{CONTROLLER_NAME, Snapshot};
 use postern_translate::workload::pod_selector_name;
@@ -16,8 +16,6 @@ use proptest::prelude::*;
 use serde_json::json;
 
 use super::snapshot;
-
-type Name = (&'static str, ObjectKey);
 
 /// The kinds that have an effect only through the objects that use them.
 const USED: [&str; 7] = [
@@ -32,12 +30,12 @@ const USED: [&str; 7] = [
 /// Those of which that is true except for their own statuses.
 const USED_WITH_STATUS: [&str; 2] = ["HTTPFilter", "XBackend"];
 
-fn names(objects: &ObjectSet) -> impl Iterator<Item = Name> + use<> {
-    objects.names().into_iter().map(|(info, key)| (info.kind, key))
+fn names(objects: &ObjectSet) -> impl Iterator<Item = ObjectRef> + use<> {
+    objects.names().into_iter().map(|(kind, key)| (kind, key))
 }
 
 /// Returns whether translation may read an object that nothing declares. It may also read all Namespaces and ReferenceGrants.
-fn is_implicit(Snapshot { objects, settings, .. }: &Snapshot, (kind, key): &Name) -> bool {
+fn is_implicit(Snapshot { objects, settings, .. }: &Snapshot, (kind, key): &ObjectRef) -> bool {
     let is_in_settings = settings.annotations.iter().flat_map(|it| it.all()).any(|class| {
         class.config_map.as_ref() == Some(key) || class.default_backend.iter().any(|(name, _)| name == key)
     });
@@ -48,21 +46,22 @@ fn is_implicit(Snapshot { objects, settings, .. }: &Snapshot, (kind, key): &Name
     let selectors = objects.x_backends.keys().map(|it| pod_selector_name(CONTROLLER_NAME, it));
     let made = BTreeSet::from_iter(of_gateways.chain(selectors));
     let is_made = match *kind {
-        "Service" => made.contains(key),
-        "EndpointSlice" => objects.relations(kind, key).parents.iter().any(|it| made.contains(&it.key)),
+        Kind::Service => made.contains(key),
+        Kind::EndpointSlice => objects.relations(*kind, key).parents.iter().any(|it| made.contains(&it.key)),
         _ => false,
     };
     // The ports of an existing Service are compared with those of its neighbors.
     let is_existing =
         objects.parameters.values().any(|it| it.spec["existingService"]["namespace"] == *key.namespace);
-    is_in_settings || is_made || *kind == "Service" && is_existing
+    is_in_settings || is_made || *kind == Kind::Service && is_existing
 }
 
 /// Returns the objects that are not of these `kinds` or are implicit, and all that their relations lead to.
-fn declared(snapshot: &Snapshot, kinds: &[&str]) -> BTreeSet<Name> {
+fn declared(snapshot: &Snapshot, kinds: &[&str]) -> BTreeSet<ObjectRef> {
     let objects = &snapshot.objects;
-    let mut open =
-        Vec::from_iter(names(objects).filter(|it| !kinds.contains(&it.0) || is_implicit(snapshot, it)));
+    let mut open = Vec::from_iter(
+        names(objects).filter(|it| !kinds.contains(&it.0.as_str()) || is_implicit(snapshot, it)),
+    );
     let mut all = BTreeSet::new();
     while let Some(name) = open.pop() {
         if !all.insert(name.clone()) {
@@ -74,11 +73,13 @@ fn declared(snapshot: &Snapshot, kinds: &[&str]) -> BTreeSet<Name> {
         let neighbors = names(objects).filter(|(_, key)| key.namespace == name.1.namespace);
         open.extend(neighbors.filter(|(kind, key)| {
             let belongs = || {
-                objects.relations(kind, key).parents.iter().any(|it| (it.kind, &it.key) == (name.0, &name.1))
+                objects.relations(*kind, key).parents.iter().any(|it| (it.kind, &it.key) == (name.0, &name.1))
             };
             // The message about a missing object suggests a similar name.
-            let is_suggested = *kind == name.0 && objects.get(kind, &name.1).is_none();
-            relations.selected_kinds.contains(kind) || *kind == "EndpointSlice" && belongs() || is_suggested
+            let is_suggested = *kind == name.0 && objects.get(*kind, &name.1).is_none();
+            relations.selected_kinds.contains(&kind)
+                || *kind == Kind::EndpointSlice && belongs()
+                || is_suggested
         }));
     }
     all
@@ -95,8 +96,9 @@ fn only_declared(snapshot: &Snapshot, kinds: &[&str]) -> Snapshot {
 /// Checks the law, and returns how many objects were not needed.
 fn check(whole: &Snapshot, case: &str) -> usize {
     let (expected, fewer) = (translate(whole), only_declared(whole, &USED));
-    let dropped =
-        || Vec::from_iter(names(&whole.objects).filter(|(kind, key)| fewer.objects.get(kind, key).is_none()));
+    let dropped = || {
+        Vec::from_iter(names(&whole.objects).filter(|(kind, key)| fewer.objects.get(*kind, key).is_none()))
+    };
     assert!(translate(&fewer) == expected, "{case}: one of these is read but not declared: {:?}", dropped());
     let fewest = only_declared(whole, &[&USED[..], &USED_WITH_STATUS].concat());
     assert!(translate(&fewest).plans == expected.plans, "{case}: an HTTPFilter or XBackend is not declared");
@@ -104,8 +106,8 @@ fn check(whole: &Snapshot, case: &str) -> usize {
 }
 
 /// Returns the snapshot with one route or Ingress at a time, so that the references of the others hide no omission.
-fn with_single_routes(whole: &Snapshot) -> impl Iterator<Item = (Name, Snapshot)> {
-    let routes = || names(&whole.objects).filter(|(kind, _)| is_route(kind));
+fn with_single_routes(whole: &Snapshot) -> impl Iterator<Item = (ObjectRef, Snapshot)> {
+    let routes = || names(&whole.objects).filter(|(kind, _)| kind.is_route());
     routes().map(move |kept| {
         let mut single = whole.clone();
         routes().filter(|it| *it != kept).for_each(|(kind, key)| single.objects.remove(kind, &key));
@@ -182,7 +184,7 @@ fn services_of_annotations_are_declared() {
         }
         assert!(check(&whole, annotation) > 0);
         let mut without = whole.clone();
-        without.objects.remove("Service", &ObjectKey::new("shop", service));
+        without.objects.remove(Kind::Service, &ObjectKey::new("shop", service));
         assert!(translate(&without) != translate(&whole), "{annotation} has no effect");
     }
 }

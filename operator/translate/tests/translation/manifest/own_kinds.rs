@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{FieldError, openapi, validate};
 use postern_translate_support::object;
 use postern_translate_support::own_kinds::{Mistake, refused, valid};
@@ -32,7 +33,7 @@ fn mistakes_are_refused_with_their_field() {
 fn every_rule_has_a_mistake_that_breaks_it() {
     for kind in KINDS {
         let mut messages = BTreeSet::new();
-        visit(&openapi(kind).expect("a schema"), "spec", &mut |schema, _| {
+        visit(&Kind::find(kind).and_then(openapi).expect("a schema"), "spec", &mut |schema, _| {
             let rules = schema["x-kubernetes-validations"].as_array().into_iter().flatten();
             messages.extend(rules.filter_map(|rule| rule["message"].as_str().map(str::to_owned)));
         });
@@ -48,7 +49,7 @@ fn every_rule_has_a_mistake_that_breaks_it() {
 #[test]
 fn every_list_map_and_string_is_bounded() {
     for kind in KINDS {
-        visit(&openapi(kind).expect("a schema"), "spec", &mut |schema, path| {
+        visit(&Kind::find(kind).and_then(openapi).expect("a schema"), "spec", &mut |schema, path| {
             let bound = match schema["type"].as_str() {
                 Some("array") => "maxItems",
                 Some("object") if schema["properties"].is_null() => "maxProperties",

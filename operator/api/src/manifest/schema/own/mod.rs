@@ -9,6 +9,7 @@ mod rules;
 use serde_json::Value;
 
 use super::{Field, Pattern, Schema, Shape, Unique};
+use crate::kinds::Kind;
 use crate::manifest::yaml;
 
 macro_rules! specs {
@@ -68,7 +69,7 @@ fn spec(text: &str) -> Result<Schema, String> {
     let document = yaml::documents(text).next().ok_or("the file is empty")?;
     let crd = document.map_err(|error| error.message)?.to_value();
     let mut schema = convert(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"])?;
-    if crd["spec"]["names"]["kind"] == "PosternParameters" {
+    if crd["spec"]["names"]["kind"] == Kind::Parameters {
         parameter_rules::check_networks(&mut schema);
     }
     Ok(schema)

@@ -3,39 +3,29 @@
 use std::time::Duration;
 
 use crate::durations;
+use crate::kinds::Kind;
 use crate::manifest::schema::rules::{WithinField, duplicates, violated, violating_items, violating_keys};
 use crate::manifest::schema::{RelativePath, Rule, Step};
 use crate::manifest::tree::Node;
 use crate::pattern::LABEL_KEY;
+use crate::relations::BACKEND_KINDS;
 use crate::types::own::rules as cel;
-use crate::types::{AccessPolicySpec, GROUP, MULTICLUSTER_GROUP, X_GROUP, label_keys_rule};
+use crate::types::{AccessPolicySpec, label_keys_rule};
 
 /// Returns where a value violates a rule.
 pub(super) type Violations = fn(&Node) -> Vec<RelativePath>;
 
 const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::HAS_TARGET, |spec| violated(!has_items(spec, "targetRefs") && !has_items(spec, "targetSelectors"))),
-    (cel::TRAFFIC_TARGETS, |targets| {
-        other_targets(
-            targets,
-            &["Gateway", "ListenerSet", "HTTPRoute", "GRPCRoute"].map(|kind| (GROUP, kind)),
-        )
-    }),
-    (cel::BACKEND_TARGETS, |targets| {
-        other_targets(
-            targets,
-            &[("", "Service"), (MULTICLUSTER_GROUP, "ServiceImport"), (X_GROUP, "XBackend")],
-        )
-    }),
+    (cel::TRAFFIC_TARGETS, |targets| other_targets(targets, &AccessPolicySpec::TARGET_KINDS[..4])),
+    (cel::BACKEND_TARGETS, |targets| other_targets(targets, BACKEND_KINDS)),
     (cel::LABEL_VALUES, |requirement| {
         let needs_values = matches!(requirement.text("operator"), Some("In" | "NotIn"));
         violated(needs_values != has_items(requirement, "values")).within("values")
     }),
     (cel::TRAFFIC_ENFORCE, enforced_but_not_set),
     (cel::BACKEND_ENFORCE, enforced_but_not_set),
-    (cel::ACCESS_TARGETS, |targets| {
-        other_targets(targets, &AccessPolicySpec::TARGET_KINDS.map(|kind| (GROUP, kind)))
-    }),
+    (cel::ACCESS_TARGETS, |targets| other_targets(targets, &AccessPolicySpec::TARGET_KINDS)),
     (cel::ONLY_ADDRESSES, |spec| {
         let mut targets = spec.items("targetRefs").iter().chain(spec.items("targetSelectors"));
         let is_layer4 =
@@ -176,10 +166,11 @@ fn is_hash(balancing: &Node) -> bool {
 }
 
 /// Returns the targets that have none of these groups and kinds. A selector may leave the group out.
-fn other_targets(targets: &Node, supported: &[(&str, &str)]) -> Vec<RelativePath> {
+fn other_targets(targets: &Node, supported: &[Kind]) -> Vec<RelativePath> {
     violating_items(targets, |_, target| {
-        !supported.iter().any(|(group, kind)| {
-            target.text("kind") == Some(kind) && target.text("group").is_none_or(|it| it == *group)
+        !supported.iter().any(|kind| {
+            target.text("kind") == Some(kind.as_str())
+                && target.text("group").is_none_or(|it| it == kind.group())
         })
     })
 }

@@ -1,11 +1,12 @@
 //! Finds changed Ingresses. They have no conditions, so what is not served of one is published as Events.
 
+use postern_translate::kinds::{Kind, ObjectRef};
 use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::{INGRESS, StatusWriter};
-use crate::object::{ObjectRef, regarding};
+use super::StatusWriter;
+use crate::object::regarding;
 use crate::status::events::Notice;
 use crate::translate::DesiredState;
 
@@ -19,7 +20,7 @@ pub(super) fn changed<'a>(
 ) -> impl Iterator<Item = ObjectRef> {
     let objects = last.cluster.objects.ingresses.changed_keys(&desired.cluster.objects.ingresses);
     let outcomes = last.translation.statuses.ingresses.changed_keys(&desired.translation.statuses.ingresses);
-    objects.chain(outcomes).map(|key| (INGRESS, key.clone()))
+    objects.chain(outcomes).map(|key| (Kind::Ingress, key.clone()))
 }
 
 impl StatusWriter {
@@ -29,7 +30,7 @@ impl StatusWriter {
         let (Some(outcome), Some(ingress), Some(resource)) = (
             desired.translation.statuses.ingresses.get(&name.1),
             desired.cluster.objects.ingresses.get(&name.1),
-            desired.cluster.resources.get(INGRESS),
+            desired.cluster.resources.get(Kind::Ingress.as_str()),
         ) else {
             return;
         };
@@ -39,8 +40,7 @@ impl StatusWriter {
             let notice = Notice::warning(&warning.reason, warning.message.clone());
             (is_new || waiting.contains(&notice)).then_some(notice)
         });
-        let rest =
-            self.patcher.events.publish(&regarding(resource, INGRESS, &ingress.metadata), notices.collect());
+        let rest = self.patcher.events.publish(&regarding(resource, &ingress.metadata), notices.collect());
         if !rest.is_empty() {
             self.compare_again(name.clone(), Instant::now() + RETRY);
             self.unpublished.insert(name.clone(), rest);

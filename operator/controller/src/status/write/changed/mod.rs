@@ -7,12 +7,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec};
+use postern_translate::kinds::{Kind, ObjectRef};
 use tokio::time::Instant;
 
 use super::StatusWriter;
-use super::compare::{COUNT_INTERVAL, INGRESS};
-use crate::object::ObjectRef;
+use super::compare::COUNT_INTERVAL;
 use crate::translate::DesiredState;
 
 impl StatusWriter {
@@ -20,31 +19,31 @@ impl StatusWriter {
     pub(super) fn queue_changed(&mut self, desired: Arc<DesiredState>) {
         self.log_failures();
         let (last, now) = (self.last.take().unwrap_or_default(), Instant::now());
-        let mut names =
-            Vec::from_iter(classes(&last, &desired).map(|key| (GatewayClassSpec::KIND, key.clone())));
-        names.extend(gateways(&last, &desired).map(|key| (GatewaySpec::KIND, key.clone())));
-        names.extend(listener_sets(&last, &desired).map(|key| (ListenerSetSpec::KIND, key.clone())));
+        let mut names = Vec::from_iter(classes(&last, &desired).map(|key| (Kind::GatewayClass, key.clone())));
+        names.extend(gateways(&last, &desired).map(|key| (Kind::Gateway, key.clone())));
+        names.extend(listener_sets(&last, &desired).map(|key| (Kind::ListenerSet, key.clone())));
         names.extend(self.pace.next_turns(now));
         names.extend(self.again.iter().filter(|(_, due)| **due <= now).map(|(name, _)| name.clone()));
         names.extend(descendants(&last, &desired));
         names.extend(waiting(&last, &desired));
         names.extend(routes(&last, &desired));
-        names.extend(self.changed_shadows(&desired).into_iter().map(|name| (name.kind.as_str(), name.key)));
+        names
+            .extend(self.changed_shadows(&desired).into_iter().map(|name| (Kind::from(name.kind), name.key)));
         names.extend(ingresses::changed(&last, &desired));
         // Gateways go before the routes of the same state, but not before routes that are already queued.
-        names.sort_by_key(|(kind, _)| !matches!(*kind, GatewaySpec::KIND | ListenerSetSpec::KIND));
+        names.sort_by_key(|(kind, _)| !matches!(*kind, Kind::Gateway | Kind::ListenerSet));
         for name in &names {
             self.again.remove(name);
             self.queue.push(name.clone(), ());
         }
-        for name in BTreeSet::from_iter(names.iter().filter(|(kind, _)| *kind == INGRESS)) {
+        for name in BTreeSet::from_iter(names.iter().filter(|(kind, _)| *kind == Kind::Ingress)) {
             self.publish_warnings(&last, &desired, name);
         }
         self.wake_at = self.again.values().copied().min();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
         // The watch may have returned a write before its response came, and never returns one to an object that was deleted at once.
         self.in_flight.retain(|(kind, key), written| {
-            let watched = desired.cluster.objects.get(kind, key);
+            let watched = desired.cluster.objects.get(*kind, key);
             watched.is_some_and(|object| written.is_newer_than(object.metadata()))
         });
         self.last = Some(desired);
@@ -91,7 +90,7 @@ fn routes<'a>(last: &'a DesiredState, desired: &'a DesiredState) -> impl Iterato
     let statuses = last.translation.statuses.routes.changed_keys(&desired.translation.statuses.routes);
     let names =
         last.cluster.objects.changed_routes(&desired.cluster.objects).into_iter().chain(statuses.cloned());
-    names.map(|name| (name.kind.as_str(), name.key))
+    names.map(|name| (Kind::from(name.kind), name.key))
 }
 
 /// Returns the objects whose condition `postern.dev/Waiting` may differ between two states.

@@ -9,8 +9,8 @@ use std::time::Duration;
 use k8s_openapi::api::networking::v1::IngressStatus;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::{ObjectKey, RouteName};
-use postern_translate::api::{GatewayClassSpec, GatewaySpec, Kind, ListenerSetSpec, Object};
-use postern_translate::kinds::{AnyDescendant, AnyRoute};
+use postern_translate::api::{Object, ObjectSpec};
+use postern_translate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectRef};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
@@ -19,11 +19,10 @@ use self::waiting::with_waiting;
 use super::StatusWriter;
 use super::orphan::{is_written_by_us, orphaned};
 use super::update::{StatusChange, StatusUpdate, parse};
-use crate::object::{ObjectRef, regarding};
+use crate::object::regarding;
 use crate::status::merge::Merge;
 use crate::translate::DesiredState;
 
-pub(super) const INGRESS: &str = "Ingress";
 /// The shortest time between two writes of an object that change nothing but the numbers of what is attached.
 pub(super) const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
@@ -31,7 +30,7 @@ const DATA_PLANE_GRACE: Duration = Duration::from_secs(1);
 
 /// An object whose status may be ours to write.
 struct Target<'a, S> {
-    kind: &'static str,
+    kind: Kind,
     key: &'a ObjectKey,
     metadata: &'a ObjectMeta,
     /// As the watch returned it last.
@@ -39,7 +38,7 @@ struct Target<'a, S> {
 }
 
 impl<'a, S> Target<'a, S> {
-    fn new<K: Kind<Status = S>>(key: &'a ObjectKey, object: &'a Object<K>) -> Self {
+    fn new<K: ObjectSpec<Status = S>>(key: &'a ObjectKey, object: &'a Object<K>) -> Self {
         Self { kind: K::KIND, key, metadata: &object.metadata, status: object.status.as_ref() }
     }
 }
@@ -52,13 +51,13 @@ impl StatusWriter {
         (kind, key): &ObjectRef,
     ) -> Option<StatusUpdate> {
         match *kind {
-            GatewayClassSpec::KIND => self.class(desired, key),
-            GatewaySpec::KIND => self.gateway(desired, key),
-            ListenerSetSpec::KIND => self.listener_set(desired, key),
-            INGRESS => self.ingress(desired, key),
-            _ => match kind.parse() {
-                Ok(kind) => self.route(desired, &RouteName { kind, key: key.clone() }),
-                Err(_) => self.descendant(desired, kind, key),
+            Kind::GatewayClass => self.class(desired, key),
+            Kind::Gateway => self.gateway(desired, key),
+            Kind::ListenerSet => self.listener_set(desired, key),
+            Kind::Ingress => self.ingress(desired, key),
+            _ => match kind.as_route() {
+                Some(kind) => self.route(desired, &RouteName { kind, key: key.clone() }),
+                None => self.descendant(desired, *kind, key),
             },
         }
     }
@@ -104,7 +103,7 @@ impl StatusWriter {
         }
         self.update(
             desired,
-            Target { kind: INGRESS, key, metadata, status },
+            Target { kind: Kind::Ingress, key, metadata, status },
             Arc::new(outcome.status.clone()),
         )
     }
@@ -114,12 +113,12 @@ impl StatusWriter {
         // A route that is detached from our Gateways loses our entries.
         let wanted = desired.translation.statuses.routes.get(name).cloned().unwrap_or_default();
         let wanted = self.with_shadows(name, wanted, status);
-        let target = Target { kind: kind.as_str(), key, metadata, status };
+        let target = Target { kind: kind.into(), key, metadata, status };
         let wanted = with_waiting(desired, &target, wanted);
         self.update(desired, target, wanted)
     }
 
-    fn descendant(&mut self, desired: &DesiredState, kind: &str, key: &ObjectKey) -> Option<StatusUpdate> {
+    fn descendant(&mut self, desired: &DesiredState, kind: Kind, key: &ObjectKey) -> Option<StatusUpdate> {
         let AnyDescendant { kind, key, metadata, status, .. } =
             desired.cluster.objects.descendant(kind, key)?;
         // The waiting version of an edited policy is served under a name that the cluster does not have.
@@ -154,7 +153,7 @@ impl StatusWriter {
     ) -> Option<StatusUpdate> {
         let Target { kind, key, metadata, status } = target;
         let name = (kind, key.clone());
-        let resource = desired.cluster.resources.get(kind)?;
+        let resource = desired.cluster.resources.get(kind.as_str())?;
         if self.pace.is_waiting(&name) {
             return None;
         }
@@ -193,7 +192,7 @@ impl StatusWriter {
                 let change = || StatusChange::between(&parse(present), &*wanted, &controller, generation);
                 wanted.can_be_rebased().then(change).flatten()
             }),
-            regarding: regarding(resource, kind, metadata),
+            regarding: regarding(resource, metadata),
             failures: self.failures.remove(&name).unwrap_or_default(),
         })
     }

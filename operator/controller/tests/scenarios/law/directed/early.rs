@@ -81,11 +81,11 @@ async fn addresses_certificates_and_revocations_apply() {
     for object in
         [slice(&app("a"), 0, &["name: web"], 2), certificate("edge", "certificate1", 2), keys("two")]
     {
-        let before = served(&world).get(object.info.kind, &object.key).expect("it is in use");
+        let before = served(&world).get(object.kind, &object.key).expect("it is in use");
         world.put(&object);
         pass(200).await;
         assert!(
-            served(&world).get(object.info.kind, &object.key).is_some_and(|it| it != before),
+            served(&world).get(object.kind, &object.key).is_some_and(|it| it != before),
             "{}",
             object.key
         );

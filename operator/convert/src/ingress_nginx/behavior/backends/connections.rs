@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use postern_api::kinds::Kind;
 use postern_api::names::quoted;
 use postern_api::types::{
     BackendFilterSettings, BackendFilterTls, BackendHttpVersion, BackendSecretReference,
@@ -176,8 +177,9 @@ fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, 
     if secret.namespace.is_some() || service.name.contains("/XBackend/") {
         return None;
     }
-    let named = |kind: &str, name: &str| Value::from_iter([("group", ""), ("kind", kind), ("name", name)]);
-    let (mut target, options) = (named("Service", &service.name), draft.options);
+    let named =
+        |kind: Kind, name: &str| Value::from_iter([("group", ""), ("kind", kind.as_str()), ("name", name)]);
+    let (mut target, options) = (named(Kind::Service, &service.name), draft.options);
     if options.mode.separates_backends {
         let ports = draft.cluster.service(service)?.ports?;
         if let Some(name) = ports.into_iter().find(|other| other.port == i32::from(port))?.name {
@@ -186,7 +188,7 @@ fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, 
     }
     let validation = Value::from_iter([
         ("hostname", Value::from(tls.hostname.as_deref()?)),
-        ("caCertificateRefs", Value::from(vec![named("Secret", &secret.name)])),
+        ("caCertificateRefs", Value::from(vec![named(Kind::Secret, &secret.name)])),
     ]);
     Some(Value::from_iter([("targetRefs", Value::from(vec![target])), ("validation", validation)]))
 }
@@ -322,7 +324,8 @@ fn tls(draft: &mut Draft<'_>) -> BackendFilterTls {
         draft.judge_at(origin("proxy-ssl-verify"), Verdict::Unsupported(fix.into()));
     }
     let secret_ref = draft.secret(origin("proxy-ssl-secret"), secret.unwrap_or_default()).map(|key| {
-        let namespace = draft.refer("HTTPFilter", "Secret", &key)["namespace"].as_str().map(String::from);
+        let namespace =
+            draft.refer(Kind::OwnFilter, Kind::Secret, &key)["namespace"].as_str().map(String::from);
         BackendSecretReference { name: key.name.clone(), namespace }
     });
     let hostname = name.filter(|_| verify || sends_name == Some("on")).map(str::to_ascii_lowercase);

@@ -1,5 +1,6 @@
 //! Converts `custom-http-errors`.
 
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::Value;
 
@@ -38,7 +39,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
     };
     draft.change("custom-http-errors", what);
     let from = if intercepts(draft, has_own_codes) { "Any" } else { "Gateway" };
-    let mut backend = draft.refer("TrafficPolicy", "Service", &service);
+    let mut backend = draft.refer(Kind::TrafficPolicy, Kind::Service, &service);
     backend["port"] = port.into();
     backend["useStatus"] = true.into();
     if is_transparent {

@@ -8,6 +8,7 @@ mod services;
 mod sessions;
 
 use k8s_openapi::api::networking::v1::IngressServiceBackend;
+use postern_api::kinds::Kind;
 use postern_api::types::{BackendFilterSettings, BalancingSettings, OWN_GROUP};
 use postern_config::Digest;
 use serde::Serialize;
@@ -35,7 +36,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     let location = draft.location;
     let Some(own) = location.backend else {
         if let Some((key, port)) = draft.options.default_backend.clone() {
-            draft.choices = vec![(None, vec![urls::service(draft, "HTTPRoute", key, port).reference])];
+            draft.choices = vec![(None, vec![urls::service(draft, Kind::HttpRoute, key, port).reference])];
         }
         return;
     };
@@ -195,7 +196,7 @@ fn to_value(settings: &impl Serialize) -> Value {
 fn mirror(draft: &mut Draft<'_>) {
     let Some(text) = draft.get("mirror-target") else { return };
     let backend = Url::parse(text).and_then(|url| match url.target {
-        "$request_uri" | "/$request_uri" => urls::backend(draft, "HTTPRoute", &url),
+        "$request_uri" | "/$request_uri" => urls::backend(draft, Kind::HttpRoute, &url),
         _ => Err("end the URL with `$request_uri`".into()),
     });
     let backend = match backend {

@@ -3,6 +3,7 @@
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::networking::v1::{IngressServiceBackend, ServiceBackendPort};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
+use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 
 use crate::accepted::is_label;
@@ -45,7 +46,7 @@ pub(in crate::ingress_nginx::behavior) fn destination(
         ));
     }
     match follow(draft.cluster, source, backend) {
-        Some((Place::Service(key), port)) => Ok(urls::service(draft, "HTTPRoute", key, port)),
+        Some((Place::Service(key), port)) => Ok(urls::service(draft, Kind::HttpRoute, key, port)),
         Some((Place::Host(host), port))
             if draft.options.mode.replaces_nginx && is_label(&host) && host != "localhost" =>
         {
@@ -55,7 +56,7 @@ pub(in crate::ingress_nginx::behavior) fn destination(
             draft.judge_part("backend", Verdict::Changed(what));
             Ok(urls::external(draft, host, port))
         }
-        Some((Place::Host(host), port)) => urls::destination(draft, "HTTPRoute", &host, port),
+        Some((Place::Host(host), port)) => urls::destination(draft, Kind::HttpRoute, &host, port),
         None => without_port(draft, key),
     }
 }
@@ -79,7 +80,7 @@ fn without_port(draft: &mut Draft<'_>, key: ObjectKey) -> Result<Destination, St
             ));
         }
     };
-    Ok(urls::service(draft, "HTTPRoute", key, port))
+    Ok(urls::service(draft, Kind::HttpRoute, key, port))
 }
 
 /// Returns the place and the port that a backend leads to; `None` if the port has no number.

@@ -1,5 +1,6 @@
 //! Converts `error_page`. It keeps nobody out, so a page that cannot be converted only leaves the original response.
 
+use postern_api::kinds::Kind;
 use postern_api::types::{
     BodyVariant, ErrorOrigin, ErrorPageService, ErrorRedirect, ErrorResponseRule, StatusCodes,
 };
@@ -201,6 +202,6 @@ fn service(draft: &mut Draft<'_>, page: &ErrorPage) -> Option<ErrorPageService> 
         (postern_config::ObjectKey::new(namespace, backend.name.as_str()), port, own_path)
     };
     let path = draft.constant(path).ok().filter(|path| is_target(path))?;
-    let reference = urls::service(draft, "TrafficPolicy", key, port).reference;
+    let reference = urls::service(draft, Kind::TrafficPolicy, key, port).reference;
     Some(ErrorPageService { path: Some(path), ..serde_json::from_value(reference).ok()? })
 }

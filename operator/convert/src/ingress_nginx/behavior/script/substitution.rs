@@ -1,5 +1,6 @@
 //! Converts `sub_filter` into a ResponseRewrite filter.
 
+use postern_api::kinds::Kind;
 use postern_api::types::{BodyReplacement, BodyRewriteSettings, OwnFilterType, ResponseRewriteSettings};
 use serde_json::Value;
 
@@ -50,6 +51,6 @@ fn filter(draft: &Draft<'_>, scope: &Scope<'_>, texts: &[(String, String)]) -> R
         ("type", to_value(&OwnFilterType::ResponseRewrite)),
         ("responseRewrite", to_value(&settings)),
     ]);
-    (draft.options.check_settings)("HTTPFilter", &spec)?;
+    (draft.options.check_settings)(Kind::OwnFilter, &spec)?;
     Ok(spec)
 }

@@ -8,14 +8,14 @@ use std::sync::Arc;
 use k8s_openapi::api::networking::v1::IngressSpec;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{ObjectMeta, Time};
 use k8s_openapi::jiff::Timestamp;
-use postern_api::kinds::{AnyObject, parse};
+use postern_api::kinds::{AnyObject, Kind, parse};
 use postern_api::types::{
-    self, FilterType, HttpFilter, HttpPathMatch, HttpRouteMatch, HttpRouteRule, Ingress, IngressClass, Kind,
-    Layer4BackendRef, Layer4RouteRule, OWN_GROUP, ObjectReference, OwnFilterSpec, ParentReference,
-    PathMatchType, PortProtocol, TcpRouteSpec, UdpRouteSpec, UnknownFields, XBackendSpec,
+    self, FilterType, HttpFilter, HttpPathMatch, HttpRouteMatch, HttpRouteRule, Ingress, IngressClass,
+    Layer4BackendRef, Layer4RouteRule, OWN_GROUP, ObjectReference, ObjectSpec, OwnFilterSpec,
+    ParentReference, PathMatchType, PortProtocol, TcpRouteSpec, UdpRouteSpec, UnknownFields,
 };
 use postern_config::monitoring::{IngressPath, RouteOrigin};
-use postern_config::{ConvertedObject, MadeUpIngress, ObjectKey, RouteKind};
+use postern_config::{ConvertedObject, MadeUpIngress, ObjectKey};
 use postern_convert::ingress_nginx::Stream;
 use serde_json::Value;
 
@@ -51,7 +51,7 @@ pub(super) fn objects(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Member
         let external = stream.external.clone().map(|spec| named(owner, &stream.name(), spec));
         let backend = stream.backend(external.as_ref().and_then(|backend| backend.metadata.name.clone()));
         all.push(stream_route(owner, gateway, &stream, backend));
-        all.extend(external.map(|backend| object(XBackendSpec::KIND, AnyObject::XBackend(backend))));
+        all.extend(external.map(|backend| object(AnyObject::XBackend(backend))));
     }
     Some((all.into_iter().map(|object| (owner.clone(), object)).collect(), Vec::new()))
 }
@@ -61,7 +61,8 @@ fn health_check(owner: &ObjectKey, ingress: &Ingress, gateway: &ObjectKey, path:
     let spec: OwnFilterSpec = parse(&spec).expect("the text is such a spec");
     let response = named(owner, "healthy", spec);
     let name = response.metadata.name.as_deref().unwrap_or_default();
-    let reference = Value::from_iter([("group", OWN_GROUP), ("kind", OwnFilterSpec::KIND), ("name", name)]);
+    let reference =
+        Value::from_iter([("group", OWN_GROUP), ("kind", Kind::OwnFilter.as_str()), ("name", name)]);
     let path = HttpPathMatch {
         kind: Some(PathMatchType::PathPrefix),
         value: Some(path.into()),
@@ -78,10 +79,7 @@ fn health_check(owner: &ObjectKey, ingress: &Ingress, gateway: &ObjectKey, path:
     let route = AnyObject::HttpRoute(paths::route(&ingress.metadata, gateway, "", vec![rule]));
     let unlogged = IngressPath { is_unlogged: true, ..IngressPath::default() };
     let origin = RouteOrigin { host: "_".into(), rules: vec![unlogged], ..RouteOrigin::default() };
-    [
-        object(OwnFilterSpec::KIND, AnyObject::OwnFilter(response)),
-        Object { origin: Some(Arc::new(origin)), ..object(RouteKind::Http.as_str(), route) },
-    ]
+    [object(AnyObject::OwnFilter(response)), Object { origin: Some(Arc::new(origin)), ..object(route) }]
 }
 
 fn stream_route(
@@ -99,22 +97,22 @@ fn stream_route(
     match stream.protocol {
         PortProtocol::Tcp => {
             let spec = TcpRouteSpec { parent_refs, rules, ..TcpRouteSpec::default() };
-            object(RouteKind::Tcp.as_str(), AnyObject::TcpRoute(named(owner, &stream.name(), spec)))
+            object(AnyObject::TcpRoute(named(owner, &stream.name(), spec)))
         }
         PortProtocol::Udp => {
             let spec = UdpRouteSpec { parent_refs, rules, ..UdpRouteSpec::default() };
-            object(RouteKind::Udp.as_str(), AnyObject::UdpRoute(named(owner, &stream.name(), spec)))
+            object(AnyObject::UdpRoute(named(owner, &stream.name(), spec)))
         }
     }
 }
 
 /// Returns an object without an age, so that no route of a user takes the port of a service.
-fn named<S: Kind>(owner: &ObjectKey, part: &str, spec: S) -> Arc<types::Object<S>> {
+fn named<S: ObjectSpec>(owner: &ObjectKey, part: &str, spec: S) -> Arc<types::Object<S>> {
     let name = Some(ConvertedObject::BuiltIn(part).name(&owner.name));
     let metadata = ObjectMeta { namespace: Some(owner.namespace.clone()), name, ..ObjectMeta::default() };
     Arc::new(types::Object { metadata, spec, status: None })
 }
 
-fn object(kind: &'static str, object: AnyObject) -> Object {
-    Object { kind, object, needs: None, origin: None }
+fn object(object: AnyObject) -> Object {
+    Object { kind: object.kind(), object, needs: None, origin: None }
 }

@@ -11,9 +11,10 @@ use postern_convert::ingress_nginx::{
     Cluster, Options, allows_other_namespaces, has_unclear_redirect, unapplied_keys,
 };
 
-use crate::inputs::grants::{Referrer, SECRET, SERVICE, TargetKind};
+use crate::inputs::grants::Referrer;
 use crate::inputs::targets::Target;
-use crate::inputs::{Input, Inputs, annotated};
+use crate::inputs::{Inputs, annotated};
+use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, quoted};
 use crate::snapshot::ClassSettings;
 
@@ -57,16 +58,17 @@ impl<'i, 'a> Visible<'i, 'a> {
         let is_open = is_shared && allows_other_namespaces(settings);
         for (key, ingress) in ingresses {
             namespaces.insert(key.namespace.as_str());
-            let from = Referrer { kind: <Ingress as Input>::KIND, namespace: &key.namespace };
+            let from = Referrer { kind: Kind::Ingress, namespace: &key.namespace };
             for Reference { kind, key: target, .. } in
                 relations::annotated(ingress).filter(Reference::is_to_content)
             {
-                let kind = TargetKind::core(kind);
+                let kind = kind;
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
-                if kind == SECRET {
+                if kind == Kind::Secret {
                     // Later stages do not know the class of an Ingress, and permit what the ConfigMap of any class does.
-                    let converted = annotated::referrers(kind).iter().map(|kind| Referrer { kind, ..from });
+                    let converted =
+                        annotated::referrers(kind).iter().map(|kind| Referrer { kind: *kind, ..from });
                     if is_shared && converted.chain([from]).all(|from| permit(from).is_err()) {
                         forbidden_secrets.insert((key.namespace.clone(), target));
                     }
@@ -99,7 +101,7 @@ impl<'i, 'a> Visible<'i, 'a> {
 
 impl Cluster for Visible<'_, '_> {
     fn service(&self, key: &ObjectKey) -> Option<ServiceSpec> {
-        let kinds = || annotated::referrers(SERVICE).iter().copied().chain([<Ingress as Input>::KIND]);
+        let kinds = || annotated::referrers(Kind::Service).iter().copied().chain([Kind::Ingress]);
         let mut referrers = self
             .namespaces
             .iter()
@@ -107,7 +109,7 @@ impl Cluster for Visible<'_, '_> {
         let default_backend = self.class.default_backend.as_ref();
         let is_visible = self.namespaces.contains(key.namespace.as_str())
             || default_backend.is_some_and(|(service, _)| service == key)
-            || referrers.any(|from| self.inputs.permit(from, SERVICE, key).is_ok());
+            || referrers.any(|from| self.inputs.permit(from, Kind::Service, key).is_ok());
         let spec = is_visible.then(|| self.inputs.get::<Service>(key))??.as_ref()?;
         // Without their addresses, selectors and node ports, many Services are equal, and their Ingresses can share a template.
         let port = |port: &ServicePort| ServicePort { node_port: None, ..port.clone() };

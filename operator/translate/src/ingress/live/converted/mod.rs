@@ -114,7 +114,7 @@ impl Conversions {
     }
 
     fn remove(&mut self, ingress: ObjectKey, share: &Share) {
-        share.objects.iter().for_each(|it| _ = self.objects.set(it.kind, &it.object, false));
+        share.objects.iter().for_each(|it| _ = self.objects.set(&it.object, false));
         self.shares.remove(&ingress);
         self.conditional.remove(&ingress);
         self.changed.insert(ingress);
@@ -143,7 +143,7 @@ impl Conversions {
             let served = translation.plans.get(&share.gateway).map(|plan| &plan.config.routes);
             for (it, needs) in share.objects.iter().filter_map(|it| Some((it, it.needs.as_ref()?))) {
                 let is_in_force = served.is_some_and(|all| needs.iter().any(|name| all.contains_key(name)));
-                has_changed |= self.objects.set(it.kind, &it.object, is_in_force);
+                has_changed |= self.objects.set(&it.object, is_in_force);
             }
         }
         has_changed
@@ -152,7 +152,7 @@ impl Conversions {
     /// Adds the converted objects that are in force to a snapshot.
     pub(crate) fn add_to(&self, snapshot: &mut Snapshot) {
         let all = self.shares.values().flat_map(|share| &share.objects);
-        all.for_each(|it| self.objects.copy_to(snapshot, it.kind, &it.object));
+        all.for_each(|it| self.objects.copy_to(snapshot, &it.object));
     }
 
     /// Returns an Ingress as it is converted, or `Some(None)` if it is not ours.

@@ -6,7 +6,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::{AnyObject, KindInfo};
+use postern_api::kinds::{AnyObject, Kind};
 use postern_api::manifest;
 use postern_config::monitoring::RouteOrigin;
 use postern_config::{ObjectKey, Provenance, RouteKind, RouteName};
@@ -24,7 +24,7 @@ use crate::refusal::{Reason, Refusal};
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Object {
     /// As in `kind:`
-    pub(crate) kind: &'static str,
+    pub(crate) kind: Kind,
     /// The object.
     pub(crate) object: AnyObject,
     /// If it affects more than the routes of Ingresses: the routes of which one has to be served for it to be in force.
@@ -41,27 +41,26 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepte
     let routes = Routes::new(values);
     let (mut objects, mut refusals, mut failing) = (Vec::new(), Vec::new(), BTreeSet::new());
     for value in values {
-        let (key, kind) = (key_of(value), value["kind"].as_str().unwrap_or_default());
-        let info = KindInfo::find(kind).filter(|info| KINDS.contains(&info.kind));
+        let (key, kind) = (key_of(value), value["kind"].as_str().and_then(Kind::find));
+        let kind = kind.filter(|kind| KINDS.contains(kind));
         let owner = key.ingress().and_then(|owner| ingresses.get_key_value(&owner));
-        let (Some(info), Some((owner, ingress))) = (info, owner) else {
-            return Err(invalid(kind, &format!("`{key}` belongs to no Ingress")));
+        let (Some(kind), Some((owner, ingress))) = (kind, owner) else {
+            return Err(invalid("object", &format!("`{key}` belongs to no Ingress")));
         };
-        let parsed =
-            AnyObject::parse(info.group, info.kind, value).ok_or_else(|| invalid(kind, "unknown kind"))?;
+        let parsed = AnyObject::parse(kind, value);
         let validate = || manifest::validate(&with_valid_names(value)).into_iter().next().map_or(Ok(()), Err);
         let error = Check { accepted, name: "served", exempts_converted: true }.once(value, validate).err();
         let error = error.map(|it| format!("{}: {}", it.path, it.message));
         let error = error.or_else(|| parsed.as_ref().err().map(ToString::to_string));
-        let is_http_route = kind == RouteKind::Http.as_str();
+        let is_http_route = kind == Kind::HttpRoute;
         if let Some(error) = &error {
             if is_http_route && parsed.is_err() {
-                return Err(invalid(kind, error));
+                return Err(invalid(kind.as_str(), error));
             }
             let of_owner = routes.all.iter().filter(|route| route.ingress().as_ref() == Some(*owner));
             let users = BTreeSet::from_iter(of_owner.chain(routes.users(value)));
             let owners = BTreeSet::from_iter(users.iter().filter_map(|route| route.ingress()));
-            refusals.extend(owners.into_iter().map(|owner| (owner, invalid(kind, error))));
+            refusals.extend(owners.into_iter().map(|owner| (owner, invalid(kind.as_str(), error))));
             failing.extend(users);
         }
         let Some(object) = parsed.ok().filter(|_| error.is_none() || is_http_route) else { continue };
@@ -71,12 +70,8 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepte
             creation_timestamp: ingress.metadata.creation_timestamp.clone(),
             ..ObjectMeta::default()
         };
-        let object = Object {
-            kind: info.kind,
-            object: object.with_metadata(metadata),
-            needs: routes.needs(value),
-            origin: None,
-        };
+        let object =
+            Object { kind, object: object.with_metadata(metadata), needs: routes.needs(value), origin: None };
         objects.push((ObjectKey::clone(owner), object));
     }
     for (_, it) in objects.iter_mut().filter(|(_, it)| failing.contains(&it.object.key())) {
@@ -86,7 +81,7 @@ pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepte
     }
     // A connection that is passed through cannot get a 500.
     let closed = BTreeSet::from_iter(refusals.iter().map(|(owner, _)| owner));
-    objects.retain(|(owner, it)| it.kind != RouteKind::Tls.as_str() || !closed.contains(owner));
+    objects.retain(|(owner, it)| it.kind != Kind::TlsRoute || !closed.contains(owner));
     Ok((objects, refusals))
 }
 
@@ -127,7 +122,7 @@ struct Routes<'v> {
 impl<'v> Routes<'v> {
     fn new(values: &'v [Value]) -> Self {
         let mut routes = Self::default();
-        for value in values.iter().filter(|value| value["kind"] == RouteKind::Http.as_str()) {
+        for value in values.iter().filter(|value| value["kind"] == Kind::HttpRoute) {
             let (key, spec) = (key_of(value), &value["spec"]);
             for backend in backends_of(value) {
                 routes.by_backend.entry(backend).or_default().insert(key.clone());
@@ -137,7 +132,7 @@ impl<'v> Routes<'v> {
             }
             routes.all.insert(key);
         }
-        for policy in values.iter().filter(|value| value["kind"] == "AccessPolicy") {
+        for policy in values.iter().filter(|value| value["kind"] == Kind::AccessPolicy) {
             let (key, targets) = (key_of(policy), items(&policy["spec"]["targetRefs"]));
             for service in backends_of(policy) {
                 routes
@@ -163,10 +158,10 @@ impl<'v> Routes<'v> {
     /// Returns [`Object::needs`]. A policy for a Service applies to all routes to that Service, and a TLSRoute claims no host.
     fn needs(&self, value: &Value) -> Option<Vec<RouteName>> {
         let spec = &value["spec"];
-        let routes = if value["kind"] == RouteKind::Tls.as_str() {
+        let routes = if value["kind"] == Kind::TlsRoute {
             let hosts = items(&spec["hostnames"]).iter().filter_map(Value::as_str);
             hosts.filter_map(|host| self.by_host.get(host)).flatten().collect()
-        } else if items(&spec["targetRefs"]).iter().any(|target| target["kind"] == "Service") {
+        } else if items(&spec["targetRefs"]).iter().any(|target| target["kind"] == Kind::Service) {
             self.users(value)
         } else {
             return None;

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use postern_config::{ObjectKey, RouteKind};
+use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::{Cluster, Finding, Options, convert};
 use postern_convert::json::key_of;
 
 use super::groups::Members;
 use super::objects::{self, Object};
 use super::resources;
+use crate::kinds::Kind;
 use crate::refusal::Refusal;
 
 /// What a group is converted into.
@@ -47,7 +48,7 @@ impl Outcome {
             values.iter_mut().for_each(resources::restore);
         }
         let (mut objects, refusals) = objects::read(&values, members, &options.accepted)?;
-        for (_, route) in objects.iter_mut().filter(|(_, object)| object.kind == RouteKind::Http.as_str()) {
+        for (_, route) in objects.iter_mut().filter(|(_, object)| object.kind == Kind::HttpRoute) {
             route.origin = origins.remove(&route.object.key());
         }
         Ok(Self { objects, refusals, findings: conversion.findings, tls_options })

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use crate::kinds::Kind;
 use k8s_openapi::api::networking::v1::{IngressBackend, IngressServiceBackend, ServiceBackendPort};
 use postern_api::types::{Ingress, MULTICLUSTER_GROUP, X_GROUP};
 use serde_json::Value;
@@ -68,7 +69,7 @@ pub(super) fn restore(value: &mut Value) {
 fn restore_reference(reference: &mut Value) {
     let Some(fields) = reference.as_object_mut() else { return };
     let text = fields.get("name").and_then(Value::as_str).unwrap_or_default().to_owned();
-    let is_service = fields.get("kind").is_none_or(|kind| kind == "Service");
+    let is_service = fields.get("kind").is_none_or(|kind| *kind == Kind::Service);
     if let (true, &[group, kind, name]) = (is_service, &Vec::from_iter(text.splitn(3, '/'))[..]) {
         fields.retain(|field, _| !["port", "sectionName"].contains(&field.as_str()));
         fields.extend(

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use postern_api::ingress::hosts;
-use postern_api::kinds::{self, AnyObject};
+use postern_api::kinds::{self, AnyObject, Kind};
 use postern_api::types::{HttpRoute, Ingress, Service};
 use postern_config::{MadeUpIngress, ObjectKey, RouteKind, RouteName};
 use postern_convert::Verdict;
@@ -199,10 +199,7 @@ fn closed(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>, refus
             // One rule takes everything, since annotations can make a path match more than it says.
             let route = paths::route(&ingress.metadata, gateway, &host, vec![Default::default()]);
             let object = AnyObject::HttpRoute(route);
-            objects.push((
-                key.clone(),
-                Object { kind: RouteKind::Http.as_str(), object, needs: None, origin: None },
-            ));
+            objects.push((key.clone(), Object { kind: Kind::HttpRoute, object, needs: None, origin: None }));
         }
     }
     (objects, members.keys().map(|&key| (key.clone(), refusal.clone())).collect())

@@ -6,8 +6,8 @@ mod route;
 
 use std::collections::BTreeSet;
 
-use postern_translate::api::{Kind, OWN_GROUP, XBackendSpec};
-use postern_translate::kinds::KINDS;
+use postern_translate::api::OWN_GROUP;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::openapi;
 use serde_json::Value;
 
@@ -59,9 +59,9 @@ fn rules_of_gateways() {
 fn each_message_of_the_schemas_has_a_case_here() {
     let mut messages = BTreeSet::new();
     // Those of XBackends and XTelemetryPolicies are tested by the oracle alone.
-    let others = [XBackendSpec::KIND, "XTelemetryPolicy"];
-    for info in KINDS.iter().filter(|info| info.group != OWN_GROUP && !others.contains(&info.kind)) {
-        openapi(info.kind).iter().for_each(|schema| collect(schema, &mut messages));
+    let others = [Kind::XBackend, Kind::TelemetryPolicy];
+    for kind in Kind::all().filter(|kind| kind.group() != OWN_GROUP && !others.contains(&kind)) {
+        openapi(kind).iter().for_each(|schema| collect(schema, &mut messages));
     }
     let cases = [
         HTTP_RULES,

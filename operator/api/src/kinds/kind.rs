@@ -1,0 +1,253 @@
+//! The kinds of objects that Postern reads, generated from the table of kinds.
+
+use std::cmp::Ordering;
+use std::fmt;
+
+use postern_config::{BackendKind, RouteKind};
+use serde::{Serialize, Serializer};
+
+use crate::kinds;
+use crate::types::{CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
+
+macro_rules! kind {
+    (
+        $($role:ident { $(
+            $field:ident: $type:ident = $group:tt $kind:literal [$($version:literal),+] $scope:ident $($schema:ident)?,
+        )+ })+
+    ) => {
+        /// A kind of object that Postern reads. Kinds are ordered by their names. What users write stays text, which can be compared
+        /// with a kind.
+        #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
+        pub enum Kind {
+            $($(#[doc = concat!("`", $kind, "`")] $type,)+)+
+        }
+
+        /// What a kind is for.
+        #[derive(Clone, Copy, Debug, Eq, PartialEq)]
+        pub enum Role {
+            $(#[doc = concat!("`", stringify!($role), "` in the table of kinds")] $role,)+
+        }
+
+        impl Kind {
+            /// Returns all kinds, in the order of their table.
+            pub fn all() -> impl Iterator<Item = Self> + Clone {
+                [$($(Self::$type),+),+].into_iter()
+            }
+
+            /// Returns the kind of this name.
+            pub fn find(name: &str) -> Option<Self> {
+                match name {
+                    $($($kind => Some(Self::$type),)+)+
+                    _ => None,
+                }
+            }
+
+            /// Returns its name, as in `kind:`.
+            pub const fn as_str(self) -> &'static str {
+                match self { $($(Self::$type => $kind,)+)+ }
+            }
+
+            /// Returns its API group; empty is core.
+            pub const fn group(self) -> &'static str {
+                match self { $($(Self::$type => $group,)+)+ }
+            }
+
+            /// Returns the versions that we read, newest first.
+            pub const fn versions(self) -> &'static [&'static str] {
+                match self { $($(Self::$type => &[$($version),+],)+)+ }
+            }
+
+            /// Returns what the kind is for.
+            pub const fn role(self) -> Role {
+                match self { $($(Self::$type => Role::$role,)+)+ }
+            }
+
+            /// Returns whether its objects have a namespace.
+            pub const fn scope(self) -> Scope {
+                match self { $($(Self::$type => Scope::$scope,)+)+ }
+            }
+        }
+    };
+}
+kinds!(kind);
+
+/// Where the objects of a kind are.
+#[derive(Clone, Copy, Debug, Eq, PartialEq)]
+pub enum Scope {
+    /// In no namespace.
+    Cluster,
+    /// Each in a namespace.
+    Namespaced,
+}
+
+impl Kind {
+    /// The kind that comes before all others, for ranges of maps.
+    pub const FIRST: Self = Self::AccessPolicy;
+
+    /// Returns the kind of this name, in any case.
+    pub fn find_ignoring_case(name: &str) -> Option<Self> {
+        Self::all().find(|kind| kind.as_str().eq_ignore_ascii_case(name))
+    }
+
+    /// Returns the kind of this API group and name.
+    pub fn find_in(group: &str, name: &str) -> Option<Self> {
+        Self::find(name).filter(|kind| kind.group() == group)
+    }
+
+    /// Returns whether a reference with this API group and kind names it.
+    pub fn is_named(self, group: &str, name: &str) -> bool {
+        self.group() == group && name == self
+    }
+
+    /// Returns the `apiVersion` of one of its versions.
+    pub fn api_version(self, version: &str) -> String {
+        if self.group().is_empty() { version.into() } else { format!("{}/{version}", self.group()) }
+    }
+
+    /// Returns the newest `apiVersion` that we read.
+    pub fn newest_api_version(self) -> String {
+        self.api_version(self.versions()[0])
+    }
+
+    /// Returns whether an operator that may not read the kind can serve everything else as if there were no object of it. What
+    /// refers to one is refused then, and nothing is let through that one would have kept out.
+    ///
+    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and our own. Without a BackendTLSPolicy, its backends would get
+    /// cleartext, and without a ListenerSet or a route, its requests would go to others. AccessPolicy is optional only as long as
+    /// nobody uses it, which the operator tells from the statuses of the targets.
+    pub fn is_optional(self) -> bool {
+        [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group())
+    }
+
+    /// Returns whether a CustomResourceDefinition brings the kind. The others are built into Kubernetes.
+    pub fn has_crd(self) -> bool {
+        !["", "discovery.k8s.io", CERTIFICATES_GROUP, INGRESS_GROUP].contains(&self.group())
+    }
+
+    /// Returns the name of the kind's collection, such as `backendtlspolicies`.
+    pub fn plural(self) -> String {
+        let kind = self.as_str().to_lowercase();
+        match kind.strip_suffix('y') {
+            Some(stem) if !stem.ends_with(['a', 'e', 'o']) => format!("{stem}ies"),
+            _ if kind.ends_with("ss") => format!("{kind}es"),
+            _ if kind.ends_with('s') => kind,
+            _ => format!("{kind}s"),
+        }
+    }
+
+    /// Returns whether only those read the kind who serve Ingresses. In files, Ingresses are there to be converted.
+    pub fn is_of_ingresses(self) -> bool {
+        self.group() == INGRESS_GROUP
+    }
+
+    /// Returns whether its objects have a status that we write.
+    pub fn has_status(self) -> bool {
+        self.role() != Role::Support
+    }
+
+    /// Returns whether it is a kind of route, or Ingress.
+    pub fn is_route(self) -> bool {
+        matches!(self.role(), Role::Route | Role::Ingress)
+    }
+
+    /// Returns whether it is Secret or ConfigMap, whose objects are read only when another one refers to them.
+    pub fn is_content(self) -> bool {
+        matches!(self, Self::ConfigMap | Self::Secret)
+    }
+
+    /// Returns whether it is Service or ServiceImport.
+    pub fn is_service(self) -> bool {
+        matches!(self, Self::Service | Self::ServiceImport)
+    }
+
+    /// Returns it as a kind of route of the Gateway API.
+    pub fn as_route(self) -> Option<RouteKind> {
+        self.as_str().parse().ok()
+    }
+}
+
+impl From<RouteKind> for Kind {
+    fn from(kind: RouteKind) -> Self {
+        match kind {
+            RouteKind::Grpc => Self::GrpcRoute,
+            RouteKind::Http => Self::HttpRoute,
+            RouteKind::Tcp => Self::TcpRoute,
+            RouteKind::Tls => Self::TlsRoute,
+            RouteKind::Udp => Self::UdpRoute,
+        }
+    }
+}
+
+impl From<BackendKind> for Kind {
+    fn from(kind: BackendKind) -> Self {
+        match kind {
+            BackendKind::Service => Self::Service,
+            BackendKind::ServiceImport => Self::ServiceImport,
+            BackendKind::XBackend => Self::XBackend,
+        }
+    }
+}
+
+impl From<Kind> for serde_json::Value {
+    fn from(kind: Kind) -> Self {
+        kind.as_str().into()
+    }
+}
+
+impl From<Kind> for String {
+    fn from(kind: Kind) -> Self {
+        kind.as_str().into()
+    }
+}
+
+impl Ord for Kind {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.as_str().cmp(other.as_str())
+    }
+}
+
+impl PartialOrd for Kind {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl PartialEq<Kind> for String {
+    fn eq(&self, kind: &Kind) -> bool {
+        self == kind.as_str()
+    }
+}
+
+impl PartialEq<Kind> for &str {
+    fn eq(&self, kind: &Kind) -> bool {
+        *self == kind.as_str()
+    }
+}
+
+impl PartialEq<Kind> for serde_json::Value {
+    fn eq(&self, kind: &Kind) -> bool {
+        self == kind.as_str()
+    }
+}
+
+impl fmt::Display for Kind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.as_str())
+    }
+}
+
+impl Serialize for Kind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_kind_comes_before_the_first() {
+        assert_eq!(Kind::all().min(), Some(Kind::FIRST));
+    }
+}
