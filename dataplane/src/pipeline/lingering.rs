@@ -81,7 +81,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
             if listener.is_ambiguous(request, old.candidate) {
                 return Err(Fault::AMBIGUOUS_PATH);
             }
-            if !is_lingering(&old.candidate.route().key.name) {
+            if !is_lingering(&old.candidate.route().key.name)
+                || current.as_ref().is_some_and(|it| listener.is_replaced(old.candidate, it.candidate))
+            {
                 return Ok(None);
             }
             let mut chain = None;

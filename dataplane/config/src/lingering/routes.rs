@@ -3,13 +3,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use crate::routing::{Candidate, ListenerTable};
 use crate::{
     Attachment, BackendKey, Config, Fault, Filter, Guards, Layer4Route, ListenerParts, ObjectKey, PolicyName,
-    Route, RouteKind, RouteLimits, RouteName, RouteRule, RuleAction, Scheme, SharedMap, Timeouts,
+    Route, RouteLimits, RouteName, RouteRule, RuleAction, Scheme, SharedMap, Timeouts,
 };
-
-/// The creation time of a lingering route that loses every tie against a current one.
-const NEWEST: i64 = i64::MAX;
 
 /// What a route has stopped protecting: the rules without their backends.
 #[derive(Clone, Debug)]
@@ -26,7 +24,7 @@ pub struct LostRoute {
 #[derive(Clone, Debug)]
 enum Remains {
     Http(Arc<Route>),
-    Tls(Arc<Layer4Route>),
+    Layer4(Arc<Layer4Route>),
 }
 
 impl LostRoute {
@@ -45,17 +43,16 @@ impl LostRoute {
         let of_http = changed
             .into_iter()
             .filter_map(|name| Some(lost(name, Remains::Http(lost_rules(before, after, name)?.into()))));
-        // Routes for TCP and UDP have no matches, so a lingering one would lose the tie against any other.
-        let of_tls = before.layer4_routes.changes(&after.layer4_routes).filter_map(|change| {
-            let old = change.old.filter(|old| change.key.kind == RouteKind::Tls && !old.guards.is_empty())?;
+        let of_layer4 = before.layer4_routes.changes(&after.layer4_routes).filter_map(|change| {
+            let old = change.old.filter(|old| !old.guards.is_empty())?;
             if change.new.is_some_and(|new| new.attachments == old.attachments) {
                 return None;
             }
             let (attachments, guards) = (with_origins(&old.attachments), old.guards.clone());
-            let route = Layer4Route { created: NEWEST, attachments, backends: Vec::new(), guards };
-            Some(lost(change.key, Remains::Tls(route.into())))
+            let route = Layer4Route { created: old.created, attachments, backends: Vec::new(), guards };
+            Some(lost(change.key, Remains::Layer4(route.into())))
         });
-        let mut all = Vec::from_iter(of_http.chain(of_tls));
+        let mut all = Vec::from_iter(of_http.chain(of_layer4));
         if let Some(first) = all.first_mut() {
             first.exposed.extend(before.identity_headers.changed_keys(&after.identity_headers).cloned());
         }
@@ -70,7 +67,7 @@ impl LostRoute {
         }
         self.add_identity_headers(config);
         match &self.remains {
-            Remains::Tls(route) => {
+            Remains::Layer4(route) => {
                 self.add_policies(config, &route.guards);
                 config.layer4_routes.insert(name, route.clone());
             }
@@ -122,6 +119,22 @@ impl LostRoute {
     }
 }
 
+impl<A> ListenerTable<A> {
+    /// Returns whether the current rule has replaced a lingering one, as in a rename. Clients may be unable to pass the guards of both.
+    /// A rule of another namespace never has, because its own guards may be served later than the loss.
+    pub fn is_replaced(&self, lingering: &Candidate<A>, current: &Candidate<A>) -> bool {
+        let guards = |candidate: &Candidate<A>| {
+            let rule = candidate.rule().rule();
+            let limits = self.route_limits.get(candidate.route());
+            let fails = matches!(rule.action, RuleAction::Fail(_));
+            policies(rule, limits).count() + guards_in_action(rule) + usize::from(fails)
+        };
+        lingering.route().key.namespace == current.route().key.namespace
+            && (lingering.hostname(), lingering.matches()) == (current.hostname(), current.matches())
+            && guards(current) >= guards(lingering)
+    }
+}
+
 /// Copies an entry that a map lacks, and returns that entry.
 fn fill<'s, K: Clone + Ord, V: Clone>(
     map: &mut SharedMap<K, V>,
@@ -139,13 +152,12 @@ fn lost_rules(before: &Config, after: &Config, name: &RouteName) -> Option<Route
     let (old, new) = (before.routes.get(name)?, after.routes.get(name));
     let [old_limits, new_limits] = [before, after].map(|config| config.route_limits.get(name));
     let keeps_hosts = new.is_some_and(|new| new.attachments == old.attachments);
-    let (mut lost, mut created) = (BTreeSet::new(), NEWEST);
+    let (mut lost, mut created) = (BTreeSet::new(), old.created);
     for rule in &old.rules {
         let own = own_guards(rule, old_limits);
         // A rule may fail because one of its guards does.
         let is_protected = own > 0
-            || !rule.guards.levels.is_empty()
-            || limits_of(old_limits, rule).next().is_some()
+            || policies(rule, old_limits).next().is_some()
             || matches!(rule.action, RuleAction::Fail(_));
         for wanted in rule.matches.iter().filter(|_| is_protected) {
             let successor = new.iter().flat_map(|new| &new.rules).find(|it| it.matches.contains(wanted));
@@ -181,12 +193,22 @@ fn limits_of<'l>(
     limits.into_iter().flat_map(move |limits| limits.of_rule(index)).map(|attached| &attached.policy)
 }
 
+/// Returns the AccessPolicies and RateLimitPolicies of a rule and of its route.
+fn policies<'r>(
+    rule: &'r RouteRule,
+    limits: Option<&'r Arc<RouteLimits>>,
+) -> impl Iterator<Item = &'r PolicyName> {
+    rule.guards.levels.iter().flatten().chain(limits_of(limits, rule))
+}
+
 /// Counts the guards of a rule that its own route or Ingress has defined.
 fn own_guards(rule: &RouteRule, limits: Option<&Arc<RouteLimits>>) -> usize {
-    let policies = rule.guards.levels.iter().flatten().chain(limits_of(limits, rule));
-    let of_annotations =
-        policies.filter(|name| name.parse::<ObjectKey>().is_ok_and(|key| key.is_converted()));
-    of_annotations.count() + rule.all_filters().filter(|it| is_guard(it)).count() + usize::from(blocks(rule))
+    let is_of_annotation = |name: &&PolicyName| name.parse::<ObjectKey>().is_ok_and(|key| key.is_converted());
+    policies(rule, limits).filter(is_of_annotation).count() + guards_in_action(rule)
+}
+
+fn guards_in_action(rule: &RouteRule) -> usize {
+    rule.all_filters().filter(|it| is_guard(it)).count() + usize::from(blocks(rule))
 }
 
 /// Returns whether a filter can refuse a request, or its cleartext.

@@ -49,6 +49,25 @@ fn lost_match_refuses_as_before_and_admits_to_the_current_backend() {
 }
 
 #[test]
+fn lost_route_gives_way_only_to_a_guarded_route_of_its_namespace() {
+    let backend = Backend::echo();
+    let before = on_rule(open(&backend), 0, "shop/keys", api_key());
+    let guarded =
+        on_rule(open(&backend), 0, "shop/local", json!({ "addresses": { "allow": ["127.0.0.0/8"] } }));
+    for (mut after, name, status) in [
+        (open(&backend), "HTTPRoute/shop/renamed", 401),
+        (guarded.clone(), "HTTPRoute/shop/renamed", 200),
+        (guarded, "HTTPRoute/other/web", 401),
+    ] {
+        let mut route = after["routes"]["HTTPRoute/shop/web"].take();
+        route["created"] = 1.into();
+        after["routes"] = json!({ name: route });
+        let gateway = Gateway::with(|_| (), with_lingering(before.clone(), after));
+        assert_eq!(["", KEY].map(|headers| send(&gateway, "GET /", headers).status), [status, 200], "{name}");
+    }
+}
+
+#[test]
 fn lost_match_without_a_current_rule_is_not_found() {
     let backend = Backend::echo();
     let with_rule = |path| config(&[rule(path, WEB)], &[(WEB, backend.address())]);

@@ -5,7 +5,7 @@ use std::fmt;
 
 use http::HeaderMap;
 use postern_config::lingering::is_lingering;
-use postern_config::routing::{Layer4Table, Request, RouteTable};
+use postern_config::routing::{Candidate, Layer4Table, ListenerTable, Request, RouteTable};
 use postern_config::{
     AccessPolicy, Backend, Config, Guards, Listener, Method, ObjectKey, Port, Protocol, RouteName,
     RuleAction, Target,
@@ -113,7 +113,9 @@ pub fn verdicts(config: &Config) -> Verdicts {
     for url in URLS {
         let matched = tables.select(url);
         let old = with_lingering.as_ref().and_then(|tables| tables.select(url));
-        let old = old.filter(|old| matched.is_some() && is_lingering(&old.route.key.name));
+        let old = old.filter(|old| {
+            is_lingering(&old.route.key.name) && matched.as_ref().is_some_and(|it| !old.is_replaced_by(it))
+        });
         for client in CLIENTS {
             let mut verdict = matched.as_ref().map_or(unmatched.clone(), |it| it.verdict(client));
             verdict.outcome =
@@ -145,17 +147,25 @@ impl<'c> Tables<'c> {
             let route = &*self.streams.select(table.name(), host)?.name;
             let stream = config.layer4_routes.get(route)?;
             let target = stream.backends.first().map(|backend| &backend.target);
-            return Some(Matched { config, listener, route, rule: 0, guards: &stream.guards, target });
+            return Some(Matched {
+                config,
+                listener,
+                route,
+                rule: 0,
+                guards: &stream.guards,
+                target,
+                http: None,
+            });
         }
         let request =
             Request { host, path, query: None, method: &http::Method::POST, headers: &HeaderMap::new() };
-        let selected = table.select(&request).ok()??.candidate.rule();
-        let (route, rule) = (selected.route(), selected.rule());
+        let candidate = table.select(&request).ok()??.candidate;
+        let (route, rule, http) = (candidate.route(), candidate.rule().rule(), Some((table, candidate)));
         let target = match &rule.action {
             RuleAction::Forward { backends, .. } => backends.first().map(|backend| &backend.target),
             RuleAction::Fail(_) => None,
         };
-        Some(Matched { config, listener, route, rule: rule.index, guards: &rule.guards, target })
+        Some(Matched { config, listener, route, rule: rule.index, guards: &rule.guards, target, http })
     }
 }
 
@@ -167,9 +177,14 @@ struct Matched<'c> {
     rule: usize,
     guards: &'c Guards,
     target: Option<&'c Target>,
+    http: Option<(&'c ListenerTable<()>, &'c Candidate<()>)>,
 }
 
 impl Matched<'_> {
+    fn is_replaced_by(&self, current: &Self) -> bool {
+        self.http.zip(current.http).is_some_and(|((table, old), (_, new))| table.is_replaced(old, new))
+    }
+
     /// Returns why a lingering rule stops a client, whose request otherwise goes to the current rule.
     fn lingering_refusal(&self, client: Client) -> Option<Outcome> {
         let rules = self.config.routes.get(self.route).into_iter().flat_map(|route| &route.rules);

@@ -98,6 +98,34 @@ async fn lost_match_refuses_strangers_and_gives_members_to_the_current_route() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn lost_route_refuses_while_its_successor_lacks_a_guard() {
+    for namespace in ["a", "b"] {
+        let successor = route(namespace, "moved", "a.test", &[rule("/admin", &app(namespace))]);
+        let world = serving(ALL, 20, &[admin(1), guard(1)]).await;
+        world.release(std::slice::from_ref(&successor), &[admin(1)]).await;
+        pass(1000).await;
+        world.assert_serves(ADMIN, FORBIDDEN);
+        world.assert_serves(MEMBER, Outcome::Admitted);
+        assert_eq!(world.judge().served[&MEMBER].route, Some(successor.key));
+        world.settle().await;
+        world.assert_serves(ADMIN, Outcome::Admitted);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn renamed_route_with_other_keys_admits_their_clients_at_once() {
+    let ([old, old_secret], [_, new_secret]) = (keys("member"), keys("guest"));
+    let check = "authentication: {anyOf: [{apiKey: {secretRefs: [{name: guest}]}}]}";
+    let new = policy("AccessPolicy", "guest", &[&admin(2)], check);
+    let world = serving(ALL, 20, &[admin(1), old.clone(), old_secret, new_secret]).await;
+    world.release(&[new, admin(2)], &[old, admin(1)]).await;
+    pass(500).await;
+    world.assert_serves(Probe(ADMIN.0, Client::Guest), Outcome::Admitted);
+    world.assert_serves(ADMIN, FORBIDDEN);
+    world.finish().await;
+}
+
+#[tokio::test(start_paused = true)]
 async fn lost_route_lingers_until_the_changes_of_its_time_are_served() {
     let world = serving(ALL, 4000, &[home("a"), admin(1), guard(1)]).await;
     world.delete(&admin(1));
