@@ -9,7 +9,6 @@ use postern_config::{
     BackendKey, Config, Filter, Listener, ListenerName, ObjectKey, ResourceKey, RouteRule, TOO_LARGE,
     Version, VersionedConfig,
 };
-use postern_translate::kinds::Kind;
 use postern_translate::snapshot::PolicyGenerations;
 use tokio::sync::{Notify, watch};
 use tokio::time::Instant;
@@ -412,6 +411,7 @@ impl Drop for Peer {
 #[cfg(test)]
 mod tests {
     use postern_config::{Backend, BackendKind, Port, Transport};
+    use postern_translate::kinds::Kind;
 
     use super::*;
 

@@ -3,7 +3,7 @@
 //!
 //! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
 
-use postern_translate::kinds::{Kind, ObjectRef};
+use postern_translate::kinds::ObjectRef;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -104,6 +104,7 @@ impl Pace {
 #[cfg(test)]
 mod tests {
     use postern_config::ObjectKey;
+    use postern_translate::kinds::Kind;
 
     use super::*;
 

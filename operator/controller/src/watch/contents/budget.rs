@@ -122,6 +122,7 @@ impl Budget {
 #[cfg(test)]
 mod tests {
     use postern_config::ObjectKey;
+    use postern_translate::kinds::Kind;
     use proptest::prelude::*;
 
     use super::*;
