@@ -1,6 +1,6 @@
 //! Reads the names and values of an Ingress's annotations, for the conversion, for relations and for input that cannot be read.
 
-use postern_config::ObjectKey;
+use postern_config::{Hostname, ObjectKey};
 
 use crate::types::Ingress;
 
@@ -69,6 +69,12 @@ pub fn resembles_foreign_guard(name: &str) -> bool {
 /// Returns the host from which `from-to-www-redirect` redirects to a host, which is also the reverse.
 pub fn counterpart(host: &str) -> String {
     host.strip_prefix("www.").map_or_else(|| format!("www.{host}"), Into::into)
+}
+
+/// Returns the hostnames in `server-alias`, without its regular expressions.
+pub fn aliases(ingress: &Ingress) -> impl Iterator<Item = String> {
+    let all = annotation(ingress, "server-alias").unwrap_or_default().split(',');
+    all.map(|alias| alias.trim().to_ascii_lowercase()).filter(|alias| alias.parse::<Hostname>().is_ok())
 }
 
 /// Returns the value of an annotation of ingress-nginx, by its name without the prefix.

@@ -1,7 +1,7 @@
 //! The table of the kinds of objects that Postern reads, one kind a line.
 
-/// Passes the table of kinds to a macro. Fields of [`crate::kinds::ObjectSet`], the loader of manifests, watches and RBAC
-/// rules all come from it.
+/// Passes the table of kinds to a macro. The variants of [`crate::kinds::Kind`], the fields of [`crate::kinds::ObjectSet`], the
+/// loader of manifests, watches and RBAC rules all come from it.
 ///
 /// A kind stands under its role; objects of all roles but `Support` have a status of ours. That of a `Descendant` has an entry
 /// for each ancestor, as with policies. Kinds of Gateway API and our own have a schema, a module of `manifest/schema`.

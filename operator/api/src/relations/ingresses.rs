@@ -9,7 +9,8 @@ use postern_config::ObjectKey;
 
 use super::{Need, Protection, Reference, Relations};
 use crate::annotations::{
-    NGINX_PREFIX, Url, is_among, is_of_other_controller, reference, resembles_foreign_guard, service_of_host,
+    NGINX_PREFIX, Url, aliases, annotation, counterpart, is_among, is_of_other_controller, reference,
+    resembles_foreign_guard, service_of_host,
 };
 use crate::ingress;
 use crate::kinds::Kind;
@@ -104,6 +105,11 @@ impl Relations {
         self.parents.extend(self.chosen("IngressClass", None, "", Need::Whole));
         self.annotated.extend(annotated(ingress));
         self.hosts.extend(ingress::hosts(ingress));
+        if annotation(ingress, "from-to-www-redirect").is_some() {
+            let named = self.hosts.iter().filter(|host| !host.is_empty());
+            self.hosts.extend(Vec::from_iter(named.map(|host| counterpart(host))));
+        }
+        self.hosts.extend(aliases(ingress));
         if ingress.metadata.annotations.iter().flatten().any(|(name, _)| may_be_guard_annotation(name)) {
             self.protection = Some(Protection::OwnGuard);
         }

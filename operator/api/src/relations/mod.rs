@@ -40,7 +40,7 @@ pub struct Relations {
     pub selected_kinds: Vec<Kind>,
     /// The keys of the labels that its selectors read.
     pub labels: Vec<String>,
-    /// The hostnames of a route, of listeners, or of the rules of an Ingress, where an empty one is all hosts.
+    /// The hostnames of a route, of listeners, or of an Ingress and its annotations, where an empty one is all hosts.
     pub hosts: Vec<String>,
     /// How it protects requests, if it does.
     pub protection: Option<Protection>,

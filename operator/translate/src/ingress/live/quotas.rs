@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use postern_api::annotations::aliases;
 use postern_api::ingress as fields;
 use postern_api::types::{HttpRouteRule, Ingress};
-use postern_config::{Hostname, ObjectKey};
-use postern_convert::ingress_nginx::{Demands, MAX_ALIASES, annotation};
+use postern_config::ObjectKey;
+use postern_convert::ingress_nginx::{Demands, MAX_ALIASES};
 
 use super::converted::Host;
 use super::paths;
@@ -45,12 +46,8 @@ pub(super) fn closed_hosts(
         return all.into_iter().map(|(host, rules)| closed(&host, rules)).collect();
     }
     // The quota takes all Ingresses of a host, and annotations can make a path match more than it says.
-    let aliases = annotation(ingress, "server-alias").unwrap_or_default().split(',').take(MAX_ALIASES);
-    let aliases = aliases
-        .map(|alias| alias.trim().to_ascii_lowercase())
-        .filter(|alias| alias.parse::<Hostname>().is_ok());
     let named = ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(fields::host);
-    let mut all = BTreeMap::from_iter(aliases.map(|alias| (alias, true)));
+    let mut all = BTreeMap::from_iter(aliases(ingress).take(MAX_ALIASES).map(|alias| (alias, true)));
     all.extend(named.map(|host| (host, false)));
     all.into_iter()
         .map(|(host, is_alias)| Host { is_alias, ..closed(&host, vec![HttpRouteRule::default()]) })

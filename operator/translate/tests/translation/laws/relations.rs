@@ -190,6 +190,19 @@ fn services_of_annotations_are_declared() {
 }
 
 #[test]
+fn hosts_of_annotations_are_declared() {
+    for (annotation, host) in [
+        ("server-alias: '~^a.*, Store.test'", "store.test"),
+        ("from-to-www-redirect: 'true'", "www.shop.test"),
+    ] {
+        let text = ANNOTATED.replace("ANNOTATION", &format!("nginx.ingress.kubernetes.io/{annotation}"));
+        let relations =
+            given::snapshot(&text).objects.relations(Kind::Ingress, &ObjectKey::new("shop", "app"));
+        assert_eq!(relations.hosts, ["shop.test", host]);
+    }
+}
+
+#[test]
 fn operator_follows_each_kind_that_names_secrets_or_config_maps() {
     for (path, Snapshot { objects, .. }) in golden_inputs() {
         for (kind, key) in names(&objects).filter(|(kind, _)| !Referred::KINDS.contains(kind)) {

@@ -194,6 +194,25 @@ async fn lingering_guard_keeps_its_secret_unless_another_guard_uses_that() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn lingering_guard_keeps_the_grant_for_its_secret() {
+    let check = "authentication: {anyOf: [{basic: {secretRef: {name: staff, namespace: b}}}]}";
+    let guard = policy("AccessPolicy", "staff", &[&admin(1)], check);
+    let users =
+        Object::new("Secret", "b", "staff", "stringData: {auth: 'ada:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g='}");
+    let spec =
+        "from: [{group: postern.dev, kind: AccessPolicy, namespace: a}], to: [{group: '', kind: Secret}]";
+    let grant = Object::with_spec("ReferenceGrant", "b", "a", spec);
+    let world = serving(ALL, 20, &[admin(1), guard.clone(), users, grant.clone()]).await;
+    world.assert_serves(ADMIN, FORBIDDEN);
+    world.release(&[], &[guard, grant.clone()]).await;
+    pass(1000).await;
+    world.assert_serves(ADMIN, FORBIDDEN);
+    world.settle().await;
+    let published = world.judge().published.clone().expect("a state");
+    assert!(!published.cluster.objects.reference_grants.contains_key(&grant.key));
+}
+
+#[tokio::test(start_paused = true)]
 async fn replaced_guard_does_not_linger_in_either_order() {
     let (old, new) = (keys("member"), keys("guest"));
     for deletes_first in [false, true] {
