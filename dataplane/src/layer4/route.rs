@@ -10,6 +10,7 @@ use crate::guards::{Chain, Refusal};
 use crate::state::{Primary, State, Target};
 use crate::telemetry::metrics::Metrics;
 use crate::telemetry::report::RuleName;
+use postern_config::lingering::replaces;
 
 /// Why a connection ends before both sides have closed it.
 #[derive(Clone, Copy, Debug)]
@@ -67,8 +68,11 @@ pub(super) fn choose(
 ) -> Result<Arc<Backend>, Fault> {
     let route = state.layer4.select(listener, server_name).ok_or(Fault::NoRoute)?;
     record.rule = Some(Arc::clone(&route.action.rule));
-    let old = state.lingering.as_ref().and_then(|tables| tables.layer4.select(listener, server_name));
-    let routes = [route].into_iter().chain(old.filter(|old| old.name != route.name));
+    let old = state.lingering.as_ref().and_then(|tables| {
+        let old = tables.layer4.select(listener, server_name)?;
+        (!replaces(&tables.config, route.rank(), old.rank())).then_some(old)
+    });
+    let routes = [route].into_iter().chain(old);
     for chain in routes.filter_map(|route| state.guards.chain(listener, route.action.guards.as_deref())) {
         chain.screen(client.ip(), metrics, &mut record.refusal).map_err(|fault| match fault {
             RequestFault::AddressDenied => Fault::AddressDenied,
@@ -94,7 +98,7 @@ pub(super) fn fall_back(state: &State, client: SocketAddr, record: &mut Record) 
     Some(Arc::clone(standby))
 }
 
-/// Returns the AccessPolicies that [`choose`] applies.
+/// Returns the AccessPolicies of the current route. Those of a lingering route end no connection that it has admitted.
 pub(super) fn guards(state: &State, listener: &str, server_name: &str) -> Option<Arc<Chain>> {
     let route = state.layer4.select(listener, server_name);
     state.guards.chain(listener, route.and_then(|route| route.action.guards.as_deref()))

@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use postern_config::lingering::is_lingering;
+use postern_config::lingering::{is_lingering, replaces};
 
 use super::{Effects, MatchedRoute, Pipeline, Step, Stop};
 use crate::codec::fault::{Fault, invalid};
@@ -69,9 +69,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
 
     fn lingering_rule<'s>(&self, state: &'s State) -> Result<Option<LingeringRule<'s>>, Fault> {
         routed(self.effects.head(), &self.passage.rewrites, |request| {
-            let tables = [state.lingering.as_ref().map(|it| &it.table), Some(&*state.table)];
-            let [Some(listener), Some(current)] =
-                tables.map(|table| table?.port(self.inbound.port)?.listener(request.host))
+            let Some(lingering) = &state.lingering else { return Ok(None) };
+            let [Some(listener), Some(current)] = [&lingering.table, &*state.table]
+                .map(|table| table.port(self.inbound.port)?.listener(request.host))
             else {
                 return Ok(None);
             };
@@ -82,7 +82,9 @@ impl<'m, E: Effects> Pipeline<'_, 'm, E> {
                 return Err(Fault::AMBIGUOUS_PATH);
             }
             if !is_lingering(&old.candidate.route().key.name)
-                || current.as_ref().is_some_and(|it| listener.is_replaced(old.candidate, it.candidate))
+                || current
+                    .as_ref()
+                    .is_some_and(|it| replaces(&lingering.config, it.candidate.rank(), old.candidate.rank()))
             {
                 return Ok(None);
             }

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use http::HeaderMap;
 use postern_config::routing::{Layer4Table, ListenerTable, RouteTable};
-use postern_config::{AppProtocol, Fault, Port, Retry, Scheme, SharedMap, Timeouts};
+use postern_config::{AppProtocol, Config, Fault, Port, Retry, Scheme, SharedMap, Timeouts};
 
 pub(crate) use self::destination::Destination;
 pub(crate) use self::primary::Primary;
@@ -72,6 +72,8 @@ pub(crate) struct State {
 
 /// The current routes together with the [lingering](postern_config::lingering) ones.
 pub(crate) struct LingeringTables {
+    /// The configuration that the tables are made from.
+    pub(crate) config: Arc<Config>,
     pub(crate) table: RouteTable<Arc<Action>>,
     pub(crate) layer4: Layer4Table<Arc<Forwarding>>,
 }

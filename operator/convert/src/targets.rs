@@ -20,7 +20,7 @@ pub const REPLACES: &str = "postern.dev/replaces";
 /// An object of a kind that Postern reads, or a section of it.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Target {
-    /// As in `kind:`
+    /// The kind.
     pub kind: Kind,
     /// Its namespace and name.
     pub key: ObjectKey,

@@ -63,8 +63,6 @@ fn changes(bencher: Bencher<'_, '_>, mut snapshot: Snapshot, change: impl Fn(usi
 }
 
 fn add(snapshot: &mut Snapshot, value: &Value) {
-    let group =
-        value["apiVersion"].as_str().and_then(|text| text.split_once('/')).map_or("", |(group, _)| group);
     let object = AnyObject::parse(value["kind"].as_str().and_then(Kind::find).expect("a known kind"), value);
     snapshot.objects.insert(object.expect("a valid object"));
 }

@@ -6,7 +6,7 @@ use postern_config::{ObjectKey, SharedMap};
 /// A remark about an object that no status of ours can carry, for example a parentRef to a Gateway that does not exist.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Note {
-    /// The kind of the object, as in `kind:`.
+    /// The kind of the object.
     pub kind: Kind,
     /// The object; cluster-scoped ones have an empty namespace.
     pub object: ObjectKey,

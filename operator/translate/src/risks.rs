@@ -115,7 +115,7 @@ impl fmt::Display for Risk {
 /// A risk of an object at a Gateway.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ObjectRisk {
-    /// The kind of the object, as in `kind:`.
+    /// The kind of the object.
     pub kind: Kind,
     /// The object. It is one that a user wrote, and never one that an Ingress is converted into.
     pub object: ObjectKey,

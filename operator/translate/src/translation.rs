@@ -127,7 +127,7 @@ impl Warning {
 /// The conditions of an object, or of a part of it.
 #[derive(Clone, Copy, Debug)]
 pub struct Conditions<'a> {
-    /// The kind of the object, as in `kind:`.
+    /// The kind of the object.
     pub kind: Kind,
     /// The namespace of the object; empty for cluster-scoped ones.
     pub namespace: &'a str,

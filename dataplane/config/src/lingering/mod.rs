@@ -4,8 +4,10 @@
 //! data planes would refuse. They take a lingering route for one without backends, which fails closed.
 
 mod routes;
+mod ties;
 
 pub use self::routes::LostRoute;
+pub use self::ties::replaces;
 use crate::ObjectKey;
 
 const MARK: &str = "(lingering";

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::routing::{Candidate, ListenerTable};
 use crate::{
     Attachment, BackendKey, Config, Fault, Filter, Guards, Layer4Route, ListenerParts, ObjectKey, PolicyName,
     Route, RouteLimits, RouteName, RouteRule, RuleAction, Scheme, SharedMap, Timeouts,
@@ -119,22 +118,6 @@ impl LostRoute {
     }
 }
 
-impl<A> ListenerTable<A> {
-    /// Returns whether the current rule has replaced a lingering one, as in a rename. Clients may be unable to pass the guards of both.
-    /// A rule of another namespace never has, because its own guards may be served later than the loss.
-    pub fn is_replaced(&self, lingering: &Candidate<A>, current: &Candidate<A>) -> bool {
-        let guards = |candidate: &Candidate<A>| {
-            let rule = candidate.rule().rule();
-            let limits = self.route_limits.get(candidate.route());
-            let fails = matches!(rule.action, RuleAction::Fail(_));
-            policies(rule, limits).count() + guards_in_action(rule) + usize::from(fails)
-        };
-        lingering.route().key.namespace == current.route().key.namespace
-            && (lingering.hostname(), lingering.matches()) == (current.hostname(), current.matches())
-            && guards(current) >= guards(lingering)
-    }
-}
-
 /// Copies an entry that a map lacks, and returns that entry.
 fn fill<'s, K: Clone + Ord, V: Clone>(
     map: &mut SharedMap<K, V>,
@@ -204,11 +187,9 @@ fn policies<'r>(
 /// Counts the guards of a rule that its own route or Ingress has defined.
 fn own_guards(rule: &RouteRule, limits: Option<&Arc<RouteLimits>>) -> usize {
     let is_of_annotation = |name: &&PolicyName| name.parse::<ObjectKey>().is_ok_and(|key| key.is_converted());
-    policies(rule, limits).filter(is_of_annotation).count() + guards_in_action(rule)
-}
-
-fn guards_in_action(rule: &RouteRule) -> usize {
-    rule.all_filters().filter(|it| is_guard(it)).count() + usize::from(blocks(rule))
+    policies(rule, limits).filter(is_of_annotation).count()
+        + rule.all_filters().filter(|it| is_guard(it)).count()
+        + usize::from(blocks(rule))
 }
 
 /// Returns whether a filter can refuse a request, or its cleartext.

@@ -102,7 +102,7 @@ impl<A> Layer4Candidate<A> {
     }
 
     /// Returns the precedence: that of a rule for HTTP, as far as a connection shows what it needs.
-    fn rank(&self) -> Rank<'_> {
+    pub fn rank(&self) -> Rank<'_> {
         Rank {
             hostname: HostnameRank::new(self.hostname()),
             path: PathRank::CatchAll,

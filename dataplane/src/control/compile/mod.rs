@@ -209,11 +209,14 @@ impl Compiler {
         }
         if self.lingering.is_empty() {
             self.kept.lingering = None;
-        } else if new_rules || new_layer4 {
+        } else if new_rules || new_layer4 || before.access_policies != config.access_policies {
             let (previous, current) = (self.kept.lingering.take(), Arc::clone(&self.kept.table));
             let table = self.table(previous.as_ref().map_or(&current, |it| &it.table), config);
-            self.kept.lingering =
-                Some(Arc::new(LingeringTables { table, layer4: self.layer4_table(config) }));
+            self.kept.lingering = Some(Arc::new(LingeringTables {
+                config: Arc::clone(config),
+                table,
+                layer4: self.layer4_table(config),
+            }));
         }
         let of_layer4 = before.layer4_routes.changed_keys(&config.layer4_routes);
         for route in before.routes.changed_keys(&config.routes).chain(of_layer4) {

@@ -89,6 +89,21 @@ fn lost_server_name_refuses_as_before_beside_a_route_for_all_names() {
     assert_eq!(answers, [false, true]);
 }
 
+#[test]
+fn lost_route_gives_way_to_a_guarded_successor_and_not_to_an_open_one() {
+    let backend = greeter();
+    let open = forwarding(80, Protocol::TlsPassthrough, backend.address());
+    let before = guarded(open.clone(), ROUTE, "test/p", closed());
+    let local = guarded(open.clone(), ROUTE, "test/q", json!({ "addresses": { "allow": ["127.0.0.0/8"] } }));
+    let answers = [open, local].map(|mut after| {
+        let route = after.pointer_mut(ROUTE).expect("a route").take();
+        after["layer4Routes"] = json!({ "TLSRoute/test/successor": route });
+        let gateway = Gateway::with(|_| (), with_lingering(before.clone(), after));
+        is_answered(&gateway, &ClientHello::to("a").records(1000))
+    });
+    assert_eq!(answers, [false, true]);
+}
+
 #[tokio::test]
 async fn udp_session_ends_when_its_client_is_no_longer_admitted() {
     let (port, [endpoint, client]) =

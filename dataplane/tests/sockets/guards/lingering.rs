@@ -54,17 +54,33 @@ fn lost_route_gives_way_only_to_a_guarded_route_of_its_namespace() {
     let before = on_rule(open(&backend), 0, "shop/keys", api_key());
     let guarded =
         on_rule(open(&backend), 0, "shop/local", json!({ "addresses": { "allow": ["127.0.0.0/8"] } }));
+    let mut audited = guarded.clone();
+    audited["accessPolicies"]["shop/local"]["audits"] = true.into();
     for (mut after, name, status) in [
+        (audited, "HTTPRoute/shop/renamed", 401),
         (open(&backend), "HTTPRoute/shop/renamed", 401),
         (guarded.clone(), "HTTPRoute/shop/renamed", 200),
         (guarded, "HTTPRoute/other/web", 401),
     ] {
         let mut route = after["routes"]["HTTPRoute/shop/web"].take();
-        route["created"] = 1.into();
+        route["created"] = 9.into();
         after["routes"] = json!({ name: route });
         let gateway = Gateway::with(|_| (), with_lingering(before.clone(), after));
         assert_eq!(["", KEY].map(|headers| send(&gateway, "GET /", headers).status), [status, 200], "{name}");
     }
+}
+
+#[test]
+fn broken_route_does_not_fail_its_successor() {
+    let backend = Backend::echo();
+    let mut broken = rule("/", WEB);
+    broken["action"] =
+        json!({ "type": "fail", "reason": "UnsupportedValue", "message": "its filter is unknown" });
+    let mut after = open(&backend);
+    let route = after["routes"]["HTTPRoute/shop/web"].take();
+    after["routes"] = json!({ "HTTPRoute/shop/working": route });
+    let gateway = Gateway::with(|_| (), with_lingering(config(&[broken], &[]), after));
+    assert_eq!(send(&gateway, "GET /", "").status, 200);
 }
 
 #[test]
@@ -87,11 +103,12 @@ fn rule_keeps_the_filter_that_it_drops_and_the_service_of_that_filter() {
     });
     let auth = json!([{ "type": "externalAuth", "backend": AUTH, "service": { "type": "http" } }]);
     let before = config(&[filtered("/", WEB, auth)], &[(WEB, backend.address()), (AUTH, service.address())]);
-    let gateway = Gateway::with(|_| (), with_lingering(before, open(&backend)));
-    assert_eq!(
-        ["", "Authorization: x\r\n"].map(|headers| send(&gateway, "GET /", headers).status),
-        [403, 200]
-    );
+    let local = json!({ "addresses": { "allow": ["127.0.0.0/8"] } });
+    for after in [open(&backend), on_rule(open(&backend), 0, "shop/local", local)] {
+        let gateway = Gateway::with(|_| (), with_lingering(before.clone(), after));
+        let statuses = ["", "Authorization: x\r\n"].map(|headers| send(&gateway, "GET /", headers).status);
+        assert_eq!(statuses, [403, 200]);
+    }
 }
 
 #[test]

@@ -53,7 +53,7 @@ kinds!(descendants);
 /// An object of any kind whose status has an entry for each ancestor, which is a Gateway at which it has an effect.
 #[derive(Clone, Copy, Debug)]
 pub struct AnyDescendant<'a> {
-    /// The kind, as in `kind:`
+    /// The kind.
     pub kind: Kind,
     /// Namespace and name.
     pub key: &'a ObjectKey,

@@ -17,7 +17,7 @@ macro_rules! kind {
     ) => {
         /// A kind of object that Postern reads. Kinds are ordered by their names. What users write stays text, which can be compared
         /// with a kind.
-        #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
+        #[derive(Clone, Copy, Eq, Hash, PartialEq)]
         pub enum Kind {
             $($(#[doc = concat!("`", $kind, "`")] $type,)+)+
         }
@@ -227,6 +227,12 @@ impl PartialEq<Kind> for &str {
 impl PartialEq<Kind> for serde_json::Value {
     fn eq(&self, kind: &Kind) -> bool {
         self == kind.as_str()
+    }
+}
+
+impl fmt::Debug for Kind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.as_str().fmt(f)
     }
 }
 

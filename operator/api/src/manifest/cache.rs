@@ -10,10 +10,10 @@ use super::{
     Foreign, Generated, Ignored, Loaded, Loading, MAX_LOADED_VALUES, Origin, Placement, Skip, Skipped,
     Source, Text,
 };
-use crate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
+use crate::kinds::{AnyObject, ObjectRef, ObjectSet};
 
 /// A valid object with its place.
-pub(super) type Found = (Origin, Kind, AnyObject);
+pub(super) type Found = (Origin, AnyObject);
 
 /// What the objects of a text depend on besides its content: its name, the default namespace, and its placement.
 type Key = (String, String, Placement);
@@ -142,13 +142,13 @@ impl Assembly {
             return None;
         }
         let gone = self.texts.iter().filter(|text| !new.contains(&Arc::as_ptr(text)));
-        for (_, kind, object) in gone.flat_map(|text| text.objects()) {
-            self.objects.remove(kind, &object.key());
-            self.origins.remove(&(kind, object.key()));
+        for (_, object) in gone.flat_map(|text| text.objects()) {
+            self.objects.remove(object.kind(), &object.key());
+            self.origins.remove(&(object.kind(), object.key()));
         }
         let added = texts.iter().filter(|text| !old.contains(&Arc::as_ptr(text)));
-        for (origin, kind, object) in added.flat_map(|text| text.objects()) {
-            self.origins.insert((kind, object.key()), origin);
+        for (origin, object) in added.flat_map(|text| text.objects()) {
+            self.origins.insert((object.kind(), object.key()), origin);
             if self.objects.insert(object) {
                 return None;
             }
@@ -194,14 +194,14 @@ impl Parsed {
     /// Returns its objects, with their lines in the whole text.
     fn objects(&self) -> impl Iterator<Item = Found> {
         self.parts.iter().flat_map(|part| {
-            part.contribution.objects.iter().map(move |(origin, kind, object)| {
-                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, *kind, object.clone())
+            part.contribution.objects.iter().map(move |(origin, object)| {
+                (Origin { line: origin.line + part.lines_before, ..origin.clone() }, object.clone())
             })
         })
     }
 
     fn insert_into(&self, loading: &mut Loading<'_>) {
-        self.objects().for_each(|(origin, kind, object)| loading.insert(origin, kind, object));
+        self.objects().for_each(|(origin, object)| loading.insert(origin, object));
     }
 
     fn size(&self) -> usize {

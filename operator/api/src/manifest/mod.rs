@@ -150,7 +150,7 @@ fn objects(source: &Source, placement: &Placement) -> impl Iterator<Item = Resul
 /// kinds that are not read.
 pub fn validate(object: &serde_json::Value) -> Vec<FieldError> {
     match object::read(Node::from_value(object.clone(), Position::default()), DEFAULT_NAMESPACE, false) {
-        Validated::Valid(..) | Validated::Ignored { .. } => Vec::new(),
+        Validated::Valid(_) | Validated::Ignored { .. } => Vec::new(),
         Validated::Invalid { findings, .. } => {
             let field_error = |Finding { path, message, hint, .. }| FieldError { path, message, hint };
             findings.into_iter().map(field_error).collect()
@@ -369,7 +369,7 @@ impl<'a> Loading<'a> {
         self.loaded.foreign.extend(foreign);
         self.loaded.nginx_workloads.extend(workload);
         match object::read_for_use(node, self.namespace, reads_ingresses) {
-            Validated::Valid(kind, object) => self.insert(origin, kind, object),
+            Validated::Valid(object) => self.insert(origin, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
             Validated::Invalid { label, name, findings, node } => {
                 let place =
@@ -389,11 +389,11 @@ impl<'a> Loading<'a> {
         }
     }
 
-    fn insert(&mut self, origin: Origin, kind: Kind, object: AnyObject) {
+    fn insert(&mut self, origin: Origin, object: AnyObject) {
         if let Some(held) = &mut self.held {
-            return held.push((origin, kind, object));
+            return held.push((origin, object));
         }
-        let key = object.key();
+        let (kind, key) = (object.kind(), object.key());
         let lost = self.loaded.objects.get(kind, &key).filter(|earlier| *earlier != object);
         self.loaded.objects.insert(object);
         if let Some(replaced) = self.loaded.origins.insert((kind, key.clone()), origin.clone()) {

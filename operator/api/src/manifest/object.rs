@@ -15,7 +15,7 @@ use crate::unread::{empty, invalid_guarded_hosts, misplaced_data};
 
 /// The result of reading an object.
 pub(super) enum Validated {
-    Valid(Kind, AnyObject),
+    Valid(AnyObject),
     Invalid {
         /// Such as `HTTPRoute shop/app`, as far as it is known.
         label: Option<String>,
@@ -60,7 +60,7 @@ pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -
     match read(node.clone(), namespace, reads_ingresses) {
         ignored @ Validated::Ignored { .. } => return ignored,
         Validated::Invalid { findings, .. } => found.extend(findings),
-        Validated::Valid(..) => {}
+        Validated::Valid(_) => {}
     }
     invalid(node, namespace, found)
 }
@@ -84,7 +84,7 @@ pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Va
     match typed(kind, &node) {
         Ok(mut object) => {
             set_defaults(&mut object);
-            Validated::Valid(kind, object)
+            Validated::Valid(object)
         }
         Err(finding) => invalid(node, namespace, vec![finding]),
     }

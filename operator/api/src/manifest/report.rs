@@ -156,7 +156,7 @@ pub enum Skip {
 /// An object that is defined twice.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Duplicate {
-    /// As in `kind:`
+    /// The kind.
     pub kind: Kind,
     /// Its name.
     pub key: ObjectKey,

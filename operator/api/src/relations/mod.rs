@@ -53,7 +53,7 @@ pub struct Relations {
 /// An object that another one names.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Reference {
-    /// As in `kind:`
+    /// The kind.
     pub kind: Kind,
     /// The namespace is empty if the kind has none.
     pub key: ObjectKey,

@@ -15,7 +15,7 @@ pub const PARENT_KINDS: [Kind; 3] = [Kind::Gateway, Kind::IngressClass, Kind::Li
 /// The objects of one kind in one namespace, which one list returns. A Namespace counts as an object in itself.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Collection {
-    /// As in `kind:`
+    /// The kind.
     pub kind: Kind,
     /// Empty for a cluster-scoped kind.
     pub namespace: String,

@@ -35,7 +35,7 @@ impl View {
     pub fn serve(&mut self, objects: &ObjectSet, name @ (kind, key): &ObjectRef) {
         let served = &mut self.served;
         served.revision += 1;
-        // Whoever may do everything in a namespace may label it, too.
+        // A Namespace counts as a change in itself: whoever may do everything in it may label it, too.
         served.recent.add(&Collection::of(name).namespace);
         if let Some(Telemetry { traces, .. }) = &self.telemetry {
             match objects.get(*kind, key) {

@@ -47,9 +47,9 @@ pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) 
 fn above<'a>(context: &Context<'a>, policy: &Foreign) -> Vec<&'a Foreign> {
     let mut above = context.above(policy);
     let mut routes =
-        context.index.targets(policy).into_iter().filter(|target| target.kind.as_str().ends_with("Route"));
+        context.index.targets(policy).into_iter().filter(|target| target.kind.as_route().is_some());
     if routes.any(|route| context.index.objects.get(route.kind, &route.key).is_none()) {
-        above.extend(context.others(policy, |target| !target.kind.as_str().ends_with("Route")));
+        above.extend(context.others(policy, |target| target.kind.as_route().is_none()));
     }
     above
 }

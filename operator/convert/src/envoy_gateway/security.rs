@@ -82,7 +82,7 @@ fn levels(context: &Context<'_>, fields: &mut Fields<'_>, is_empty: bool) -> boo
         fields.note_change("a shared target", effect);
     }
     let selectors = items(fields.peek("targetSelectors"));
-    let is_on_gateway = targets.iter().any(|it| !it.kind.as_str().ends_with("Route"))
+    let is_on_gateway = targets.iter().any(|it| it.kind.as_route().is_none())
         || selectors.iter().any(|it| it["kind"] == Kind::Gateway || it["kind"] == Kind::ListenerSet);
     let has_rules = !context
         .others(source, |other| other.section.is_some() && targets.contains(&other.whole()))

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::{Kind, ObjectRef, ObjectSet, Role};
-use postern_api::types::{ConfigMap, ObjectSpec};
+use postern_api::types::ConfigMap;
 use postern_api::{kinds, types};
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 
@@ -204,7 +204,7 @@ impl Changes {
 
     /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.
     pub(crate) fn matter_by_themselves(&self) -> bool {
-        self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| kind.has_status())
+        self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| kind.role() != Role::Support)
     }
 
     /// Returns the objects of a kind that came, went or changed.

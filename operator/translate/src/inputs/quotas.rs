@@ -17,7 +17,7 @@ use postern_config::{ObjectKey, PathMatch, RouteName};
 
 use super::disjoint_sets::DisjointSets;
 use super::parents::ParentKey;
-use super::{Changes, Input, created};
+use super::{Changes, created};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Settings;
 

@@ -82,7 +82,6 @@ impl Referred {
                 self.crossing.remove(&referrer);
             }
             targets.retain(|(kind, key)| {
-                let kind = kind;
                 let permits = |from| grants.permit(&Reference::new(from, *kind, key));
                 let converted =
                     || annotated::referrers(*kind).iter().map(|kind| Referrer { kind: *kind, ..from });

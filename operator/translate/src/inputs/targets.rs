@@ -114,7 +114,7 @@ impl fmt::Display for Target {
 /// One `targetRef` of one policy, or one object that it selects. The order of the fields is that of the index.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct TargetEntry {
-    /// The kind of the policy, as in `kind:`.
+    /// The kind of the policy.
     kind: Kind,
     pub(crate) target: Target,
     pub(crate) policy: ObjectKey,

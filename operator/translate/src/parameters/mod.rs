@@ -26,7 +26,7 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
-/// The kind, as in `kind:`.
+/// The kind.
 pub(crate) const KIND: Kind = Kind::Parameters;
 /// How the kind gets into a cluster.
 const INSTALL: &str = "helm install postern-crds charts/postern-crds";

@@ -36,7 +36,7 @@ pub struct ListenerTable<A> {
     pub(super) sharing: Sharing,
     pub(super) hosts: Buckets<A>,
     /// A path must not avoid these by its spelling.
-    pub(crate) route_limits: SharedMap<RouteName, Arc<RouteLimits>>,
+    pub(super) route_limits: SharedMap<RouteName, Arc<RouteLimits>>,
 }
 
 /// Why no rule is selected: it depends on a regular expression, and a path, header or query parameter is too long for one; or

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use postern_translate::kinds::{Invalid, Kind, ObjectRef};
+use postern_translate::kinds::{Invalid, ObjectRef};
 
 /// An object with its creation time in seconds, which sorts the oldest first.
 pub type Aged = (i64, ObjectRef);

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use http::HeaderMap;
-use postern_config::lingering::is_lingering;
-use postern_config::routing::{Candidate, Layer4Table, ListenerTable, Request, RouteTable};
+use postern_config::lingering::{is_lingering, replaces};
+use postern_config::routing::{Layer4Table, Rank, Request, RouteTable};
 use postern_config::{
     AccessPolicy, Backend, Config, Guards, Listener, Method, ObjectKey, Port, Protocol, RouteName,
     RuleAction, Target,
@@ -114,7 +114,8 @@ pub fn verdicts(config: &Config) -> Verdicts {
         let matched = tables.select(url);
         let old = with_lingering.as_ref().and_then(|tables| tables.select(url));
         let old = old.filter(|old| {
-            is_lingering(&old.route.key.name) && matched.as_ref().is_some_and(|it| !old.is_replaced_by(it))
+            is_lingering(&old.route.key.name)
+                && matched.as_ref().is_some_and(|it| !replaces(config, it.rank, old.rank))
         });
         for client in CLIENTS {
             let mut verdict = matched.as_ref().map_or(unmatched.clone(), |it| it.verdict(client));
@@ -144,28 +145,21 @@ impl<'c> Tables<'c> {
         let table = self.http.port(port).or_else(|| self.http.port(Port::udp(port)))?.listener(host)?;
         let listener = config.listeners.get(&table.name().to_string())?;
         if port == STREAM_PORT {
-            let route = &*self.streams.select(table.name(), host)?.name;
+            let candidate = self.streams.select(table.name(), host)?;
+            let (route, rank) = (&*candidate.name, candidate.rank());
             let stream = config.layer4_routes.get(route)?;
             let target = stream.backends.first().map(|backend| &backend.target);
-            return Some(Matched {
-                config,
-                listener,
-                route,
-                rule: 0,
-                guards: &stream.guards,
-                target,
-                http: None,
-            });
+            return Some(Matched { config, listener, route, rule: 0, guards: &stream.guards, target, rank });
         }
         let request =
             Request { host, path, query: None, method: &http::Method::POST, headers: &HeaderMap::new() };
         let candidate = table.select(&request).ok()??.candidate;
-        let (route, rule, http) = (candidate.route(), candidate.rule().rule(), Some((table, candidate)));
+        let (route, rule, rank) = (candidate.route(), candidate.rule().rule(), candidate.rank());
         let target = match &rule.action {
             RuleAction::Forward { backends, .. } => backends.first().map(|backend| &backend.target),
             RuleAction::Fail(_) => None,
         };
-        Some(Matched { config, listener, route, rule: rule.index, guards: &rule.guards, target, http })
+        Some(Matched { config, listener, route, rule: rule.index, guards: &rule.guards, target, rank })
     }
 }
 
@@ -177,14 +171,10 @@ struct Matched<'c> {
     rule: usize,
     guards: &'c Guards,
     target: Option<&'c Target>,
-    http: Option<(&'c ListenerTable<()>, &'c Candidate<()>)>,
+    rank: Rank<'c>,
 }
 
 impl Matched<'_> {
-    fn is_replaced_by(&self, current: &Self) -> bool {
-        self.http.zip(current.http).is_some_and(|((table, old), (_, new))| table.is_replaced(old, new))
-    }
-
     /// Returns why a lingering rule stops a client, whose request otherwise goes to the current rule.
     fn lingering_refusal(&self, client: Client) -> Option<Outcome> {
         let rules = self.config.routes.get(self.route).into_iter().flat_map(|route| &route.rules);

@@ -10,7 +10,7 @@ use postern_convert::ingress_nginx::{Demands, MAX_ALIASES};
 
 use super::converted::Host;
 use super::paths;
-use crate::inputs::{Input, Inputs};
+use crate::inputs::Inputs;
 use crate::kinds::Kind;
 use crate::refusal::Refusal;
 

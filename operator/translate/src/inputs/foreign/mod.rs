@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-use postern_api::kinds::{Kind, ObjectSet};
+use postern_api::kinds::{Kind, ObjectSet, Role};
 use postern_api::manifest::{ENVOY_GATEWAY, Foreign};
 use postern_config::{ObjectKey, SharedMap};
 use postern_convert::foreign::IGNORE;
@@ -108,7 +108,7 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
             // Some policies cover the Gateways of their vendor's classes.
             Kind::GatewayClass => touched.extend(new.foreign.keys().map(|(key, _)| &key.namespace)),
             Kind::Namespace => touched.extend(keys.iter().map(|key| &key.name)),
-            _ if kind.is_service() || kind.has_status() => {
+            _ if kind.is_service() || kind.role() != Role::Support => {
                 touched.extend(keys.iter().map(|key| &key.namespace))
             }
             _ => {}

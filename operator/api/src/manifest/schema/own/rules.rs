@@ -17,7 +17,9 @@ pub(super) type Violations = fn(&Node) -> Vec<RelativePath>;
 
 const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::HAS_TARGET, |spec| violated(!has_items(spec, "targetRefs") && !has_items(spec, "targetSelectors"))),
-    (cel::TRAFFIC_TARGETS, |targets| other_targets(targets, &AccessPolicySpec::TARGET_KINDS[..4])),
+    (cel::TRAFFIC_TARGETS, |targets| {
+        other_targets(targets, &[Kind::Gateway, Kind::ListenerSet, Kind::HttpRoute, Kind::GrpcRoute])
+    }),
     (cel::BACKEND_TARGETS, |targets| other_targets(targets, BACKEND_KINDS)),
     (cel::LABEL_VALUES, |requirement| {
         let needs_values = matches!(requirement.text("operator"), Some("In" | "NotIn"));

@@ -62,7 +62,6 @@ impl<'i, 'a> Visible<'i, 'a> {
             for Reference { kind, key: target, .. } in
                 relations::annotated(ingress).filter(Reference::is_to_content)
             {
-                let kind = kind;
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
                 if kind == Kind::Secret {

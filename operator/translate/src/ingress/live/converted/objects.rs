@@ -23,7 +23,7 @@ use crate::refusal::{Reason, Refusal};
 /// An object that an Ingress has been converted into.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Object {
-    /// As in `kind:`
+    /// The kind.
     pub(crate) kind: Kind,
     /// The object.
     pub(crate) object: AnyObject,
