@@ -8,6 +8,12 @@
 {{- fail "gatewayClass.parameters and gatewayClass.parametersRef are both set: a GatewayClass can have only one parametersRef; set one of them" }}
 {{- end }}
 
+{{- range (.Values.gatewayClass.parameters | default dict).locked }}
+{{- if not (has . ($.Files.Lines "files/lockable.txt")) }}
+{{- fail (printf "gatewayClass.parameters.locked names `%v`, which is not a field of PosternParameters: no Gateway of the class would be accepted; correct the name" .) }}
+{{- end }}
+{{- end }}
+
 {{- if eq (int .Values.operator.adminPort) 15010 }}
 {{- fail "operator.adminPort is 15010, which is the port of the channel that sends configuration to data planes; choose another port" }}
 {{- end }}

@@ -299,6 +299,16 @@ impl Effects for Assumed<'_> {
                     .filter(|_| self.conflicts.add_filter(&method.method)),
             }
         });
+        // Rules match what the service of a listener writes, and a question has no other way to give those values.
+        let copied =
+            filter.copied_headers().filter(|_| self.explanation.last_step() == Step::ListenerFilters);
+        for (name, value) in self.question.headers {
+            if copied.is_some_and(|list| list.contains(name)) {
+                // Appending fails only for invalid names.
+                let _ = request.head.append_header(name.clone(), value.clone());
+                assumption = Some(Assumption::ServiceSetsHeaders);
+            }
+        }
         self.explanation.assumptions.extend(assumption);
         outcome
     }

@@ -95,6 +95,8 @@ pub enum Assumption {
     LoginSucceeds,
     /// Authorization services allow the request and add nothing to it.
     ServiceAllows,
+    /// The service of a listener allows the request, and responds with those of its headers that the filter copies.
+    ServiceSetsHeaders,
     /// No limit is used up.
     WithinLimits,
     /// The service for error pages responds.

@@ -26,7 +26,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode, header};
-use postern_config::access::Claims;
+use postern_config::access::{Claims, HeaderList};
 use postern_config::{AccessPolicy, Authentication, BackendKey, ClaimsFilter, ExternalCheck, Filter};
 
 use self::compression::Compression;
@@ -76,6 +76,11 @@ pub(crate) trait HttpFilter: Debug + Send + Sync {
         _token: &mut dyn FnMut(&Authentication) -> AssumedToken,
     ) -> Result<Option<LocalReply>, Fault> {
         Ok(None)
+    }
+
+    /// Returns the headers that a request gets from the response of a service.
+    fn copied_headers(&self) -> Option<&HeaderList> {
+        None
     }
 
     /// Returns whether [`HttpFilter::request_async`] ever waits.

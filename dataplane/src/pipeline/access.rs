@@ -275,6 +275,9 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             })
         });
         let Some(denied) = verdict.err().filter(|_| doubt.is_none()) else { return Ok(doubt) };
+        if self.effects.assumes_authorization(policy) {
+            return Ok(None);
+        }
         tracing::debug!(policy = &*policy.name, cause = %denied, "request is not authorized");
         self.effects.note(Event::Denied(&denied));
         if let Some((login, client)) = session.filter(|_| is_navigation(&self.effects.head().headers)) {

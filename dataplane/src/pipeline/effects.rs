@@ -71,6 +71,12 @@ pub(crate) trait Effects: Send {
         policy.screen(client)
     }
 
+    /// Returns whether a request that the rules of a policy refuse passes nevertheless, because they read what is not known.
+    #[inline]
+    fn assumes_authorization(&self, _policy: &Policy) -> bool {
+        false
+    }
+
     /// Verifies the credentials for the `methods` of a policy. Fails if that is not possible at present.
     fn authenticate(
         &mut self,

@@ -126,8 +126,9 @@ async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> R
         EXPECTED.contains(&found),
         format_args!("{found}{says}"),
     );
-    let missing = "you lack permission to list GatewayClass objects";
-    report.check("and is told what is missing", says.contains(missing), &says);
+    let limits = Vec::from_iter(says.lines().filter(|line| line.contains("permission to list")));
+    let is_told = matches!(limits[..], [line] if line.contains("GatewayClass"));
+    report.check("and is told once what cannot be read", is_told, &says);
     Ok(())
 }
 

@@ -18,4 +18,4 @@ pub mod replay;
 pub mod route;
 pub mod table;
 
-pub use self::input::{Assumed, Clusters, GatewayError, Input, ServiceKey, Tables, UNREAD_VALUE, gaps};
+pub use self::input::{Assumed, Clusters, GatewayError, Input, Pods, ServiceKey, Tables, UNREAD_VALUE, gaps};

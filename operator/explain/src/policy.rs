@@ -9,10 +9,12 @@ use crate::input::{GatewayError, Input};
 
 /// Returns the rules of one Gateway, or of all. Fails as [`Input::plans`] does.
 pub fn entries(input: &Input, gateway: Option<&ObjectKey>) -> Result<Vec<Entry>, GatewayError> {
-    let plans = input.plans(gateway)?.into_iter();
-    Ok(plans
-        .flat_map(|(key, config)| Policies::new(&input.snapshot.objects, key, config).entries())
-        .collect())
+    let mut entries = Vec::new();
+    for (key, config) in input.plans(gateway)? {
+        let all = Policies::new(&input.snapshot.objects, key, config).entries().into_iter();
+        entries.extend(all.filter(|entry| entry.route.as_ref().is_none_or(|route| input.shows(key, route))));
+    }
+    Ok(entries)
 }
 
 /// Keeps what a policy or an HTTPFilter, named `namespace/name`, has a part in. Joins the entries of a rule whose listeners differed

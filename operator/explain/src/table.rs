@@ -97,7 +97,10 @@ pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table>
     let table = |listener: &ListenerTable<()>| {
         let name = &**listener.name();
         let connection = |candidate: &Layer4Candidate<()>| {
-            let route = config.layer4_routes.get(&*candidate.name)?;
+            let route = config
+                .layer4_routes
+                .get(&*candidate.name)
+                .filter(|_| input.shows(gateway, &candidate.name))?;
             let applied = policies.applied_to_layer4(name, &candidate.name, route);
             Some(ConnectionEntry {
                 hostname: describe::hostname(candidate.hostname()),
@@ -113,6 +116,7 @@ pub fn tables(input: &Input, gateway: &ObjectKey, config: &Config) -> Vec<Table>
             facts: ListenerFacts::new(config.listeners.get(name)?, &offers),
             entries: listener
                 .candidates()
+                .filter(|candidate| input.shows(gateway, candidate.route()))
                 .map(|candidate| entry(input, &policies, name, candidate))
                 .collect(),
             connections: layer4.candidates(name).into_iter().filter_map(connection).collect(),
@@ -144,7 +148,7 @@ fn entry(input: &Input, policies: &Policies<'_>, listener: &str, candidate: &Can
         route: candidate.route().clone(),
         rule: rule.index,
         r#match: candidate.match_index(),
-        filters: describe::filters(rule).iter().map(ToString::to_string).collect(),
+        filters: rule.filters().iter().map(ToString::to_string).collect(),
         backends: describe::shares(policies.config, rule, &input.unknown_endpoints),
         timeouts: describe::timeouts(rule),
         policies: deciders(&applied),

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use postern_explain::describe::first_few;
 use postern_translate::api::{GROUP, OWN_GROUP, X_GROUP};
 use postern_translate::kinds::Kind;
 use postern_translate::nearest::nearest;
@@ -72,13 +73,19 @@ pub fn unexamined(input: &Input, needs: Needs, namespace: Option<&str>) -> Optio
     if needs == Needs::Objects && others.is_empty() {
         examined.extend(&present);
     }
-    if namespace.map_or(!examined.is_empty(), |only| examined.contains(only)) {
+    if namespace.map_or(!examined.is_empty(), |only| examined.contains(only))
+        || !input.gateways_of(namespace).is_empty()
+    {
         return None;
     }
     let is_cause = |of: &str| examined.is_empty() || namespace == Some(of);
     let classes = BTreeSet::from_iter(others.iter().filter(|it| is_cause(it.0)).map(|it| it.1));
     let place = input.place();
     let (why, hint) = match namespace.filter(|_| !examined.is_empty()) {
+        _ if !input.unreadable_gateways.is_empty() => (
+            format!("Gateway {} cannot be read", first_few(&input.unreadable_gateways)),
+            "ask for permission to list Gateways and their policies, or use their manifests with -f".into(),
+        ),
         _ if !classes.is_empty() && input.is_live() => {
             ("the Gateways belong to another controller".into(), "choose it with --controller-name if it is a Postern".into())
         }

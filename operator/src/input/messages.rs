@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use postern_translate::Note;
 use postern_translate::api::{GROUP, OWN_GROUP, X_GROUP};
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::{Ignored, Loaded, ManifestError, Origin, Skip, Skipped};
 use postern_translate::unread::Effect;
-use postern_translate::{Note, Notes};
 
 use crate::output::notice::Notice;
 
@@ -75,10 +75,10 @@ pub fn without_effects(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
 }
 
 /// Formats the notes of a translation as messages.
-pub fn note_messages(notes: &Notes) -> impl Iterator<Item = Notice> {
-    let mut counts: BTreeMap<_, usize> = BTreeMap::new();
-    notes.iter().for_each(|note| *counts.entry((note.kind, &note.message)).or_default() += 1);
-    notes.iter().filter_map(move |Note { kind, object, message }| {
+pub fn note_messages<'n>(notes: impl Iterator<Item = &'n Note>) -> impl Iterator<Item = Notice> {
+    let (notes, mut counts) = (Vec::from_iter(notes), BTreeMap::<_, usize>::new());
+    notes.iter().for_each(|&note| *counts.entry((note.kind, &note.message)).or_default() += 1);
+    notes.into_iter().filter_map(move |Note { kind, object, message }| {
         let more = match *counts.get(&(*kind, message))? {
             count if count <= FEW => String::new(),
             count => counts.remove(&(*kind, message)).map(|_| format!(" and {} more", count - 1))?,

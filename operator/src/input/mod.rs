@@ -23,9 +23,9 @@ pub mod text;
 
 use std::collections::BTreeSet;
 
-use postern_explain::Clusters;
 pub use postern_explain::Input;
 use postern_explain::gaps::{Gap, Reach};
+use postern_explain::{Clusters, Pods};
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Loaded, ManifestError, Placed, Skip, Source};
 use postern_translate::snapshot::{Claim, Observed, Settings, Snapshot};
@@ -245,7 +245,7 @@ pub fn translate_with(
     lines.extend(assumed::warnings(&unasked, options.show_ignored).iter().map(Notice::warning));
     let step = format!("translating {} objects", origins.len());
     let translation = progress::during(&step, || ingresses::translate_with(translator, &mut snapshot));
-    lines.extend(note_messages(&translation.notes));
+    lines.extend(note_messages(translation.notes.iter()));
     let exposure = ingresses::exposure::find(&snapshot.objects, &translation.plans);
     lines.extend(exposure.iter().map(|(_, fact)| Notice::warning(format!("{fact}: `serve` does not start"))));
     let unknown_endpoints = BTreeSet::from_iter(slices::services_without_slices(&snapshot.objects));
@@ -262,6 +262,7 @@ pub fn translate_with(
         assumed,
         duplicates,
         clusters,
+        pods: Pods::new(&generated.pods),
         ..Input::default()
     };
     (input, lines)

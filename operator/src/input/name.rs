@@ -71,6 +71,13 @@ impl GatewayName {
 
     /// Returns the Gateway. Without a namespace, it is the only one of this name, and it is an error if there are more or none.
     pub fn find(&self, input: &Input, option: Option<&str>) -> Result<ObjectKey, Failure> {
+        // A namespace can also use the Gateways of others.
+        let is_named = |key: &&ObjectKey| {
+            key.name == self.name && self.namespace.as_ref().is_none_or(|own| *own == key.namespace)
+        };
+        if let [only] = Vec::from_iter(input.translation.plans.keys().filter(is_named))[..] {
+            return Ok(only.clone());
+        }
         self.key(option)?.map_or_else(|| Ok(input.gateway_named(&self.name)?), Ok)
     }
 }

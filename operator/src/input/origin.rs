@@ -24,7 +24,7 @@ pub struct Origin {
     cluster: bool,
     #[command(flatten)]
     access: Access,
-    /// Show only this namespace. Objects in other namespaces are still read and still affect the result
+    /// Show only this namespace, with its routes and policies on the Gateways of others. All other objects still affect the result
     #[arg(short, long, value_name = "NAMESPACE")]
     namespace: Option<String>,
     /// Show all namespaces, which is the default
@@ -126,10 +126,10 @@ impl Origin {
         self.namespace.as_deref()
     }
 
-    /// Leaves out the Gateways that are not asked for.
+    /// Selects the namespace that is asked for, if any.
     pub fn narrow(&self, mut input: Input) -> Input {
         if let Some(only) = self.namespace() {
-            input.keep_gateways_of(only);
+            input.select(only);
         }
         input
     }

@@ -206,7 +206,7 @@ impl Reloader {
             false => self.translator = Translator::default(),
         }
         self.publish(&snapshot, &translation, readiness(&served, fails_everywhere), &held);
-        lines.extend(input::note_messages(&translation.notes));
+        lines.extend(input::note_messages(translation.notes.iter()));
         lines.extend(port_messages(&served));
         let mut problems = status_messages(&snapshot.objects, &translation);
         if let Some(expected) = self.acme.as_mut().and_then(|acme| acme.request(&served.applied)) {
@@ -216,23 +216,15 @@ impl Reloader {
         }
         self.print_changes(listeners(&translation, &served), [lines.clone(), problems].concat());
         self.print_losses(plans);
+        // No endpoints are unknown: what has no EndpointSlice has none here.
         let input = Input {
             snapshot,
             origins,
             translation,
-            // What has no EndpointSlice has no endpoints here.
-            unknown_endpoints: BTreeSet::new(),
             has_errors: !errors.is_empty(),
-            is_incomplete: false,
-            is_partial: false,
-            gaps: Vec::new(),
-            is_unservable: false,
-            differences: Vec::new(),
             errors,
-            assumed: Default::default(),
             duplicates: files.loaded.duplicates,
-            clusters: Default::default(),
-            tables: Default::default(),
+            ..Input::default()
         };
         let count = |ports: fn(&Applied) -> usize| served.applied.values().map(ports).sum();
         let bound = served

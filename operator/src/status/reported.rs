@@ -39,14 +39,20 @@ pub fn observed(objects: &ObjectSet, supplied: &[ObjectRef]) -> Observed {
     Observed::Known(objects.gateways.iter().map(observe).collect())
 }
 
-/// Completes the statuses that follow from objects by what only the cluster can tell, and returns where it says something else.
-pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
+/// Returns the statuses in the cluster, without the entries of other controllers.
+pub fn ours(snapshot: &Snapshot) -> Statuses {
     let ours = &snapshot.settings.controller_name;
     let mut reported = stamp::present(&snapshot.objects);
     reported.routes.for_each_mut(|_, it| Arc::make_mut(it).parents.retain(|it| it.controller_name == *ours));
     reported
         .descendants
         .for_each_mut(|_, it| Arc::make_mut(it).ancestors.retain(|it| it.controller_name == *ours));
+    reported
+}
+
+/// Completes the statuses that follow from objects by what only the cluster can tell, and returns where it says something else.
+pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
+    let reported = ours(snapshot);
     stamp::pair(wanted, &reported, &mut complete);
     let reported: BTreeMap<String, &[Condition]> =
         reported.conditions().map(|it| (subject(&it), it.conditions)).collect();
@@ -68,8 +74,9 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
 fn complete(wanted: &mut Vec<Condition>, reported: &[Condition]) {
     let generation = wanted.first().and_then(|condition| condition.observed_generation);
     for said in reported.iter().filter(|said| said.observed_generation == generation) {
-        // Commands read no certificates.
-        let is_observed = OBSERVED.contains(&said.kind.as_str()) || said.reason == "OverlappingCertificates";
+        // Commands read no certificates, nor the Secrets whose loss breaks a policy.
+        let is_observed = OBSERVED.contains(&said.kind.as_str())
+            || ["InvalidPolicy", "OverlappingCertificates"].contains(&said.reason.as_str());
         match wanted.iter_mut().find(|condition| condition.kind == said.kind) {
             Some(condition) if is_observed || is_same(condition, said) => *condition = said.clone(),
             None if is_observed => wanted.push(said.clone()),

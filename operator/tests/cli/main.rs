@@ -29,6 +29,7 @@ mod repositories;
 mod serve;
 #[cfg(target_os = "linux")]
 mod sockets;
+mod teams;
 mod tls;
 mod ui;
 mod watches;

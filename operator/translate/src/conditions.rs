@@ -69,6 +69,12 @@ pub(crate) fn with_warning(message: &str, warning: Option<&str>) -> String {
 /// The words by which a message of `Programmed` is recognized that names lagging pods. They follow "1 of 2".
 pub const LAGGING_PODS: &str = "ready pods have not confirmed the current configuration";
 
+/// The words by which a warning is recognized that a policy decides by an address which is not the client's.
+pub const FOREIGN_ADDRESS: &str = "instead of the client's address";
+
+/// The words by which a warning is recognized that the certificates of a listener are for other hosts.
+pub const UNCOVERED_HOST: &str = "no certificate of the listener is valid for";
+
 /// Adds a warning to the condition `Accepted`, if that is True.
 pub(crate) fn add_warning(conditions: &mut [Condition], warning: &str) {
     let accepted = conditions.iter_mut().find(|condition| condition.kind == ConditionType::Accepted.as_str());
@@ -76,6 +82,13 @@ pub(crate) fn add_warning(conditions: &mut [Condition], warning: &str) {
         let separator = if accepted.message.contains(WARNING) { "; " } else { WARNING };
         accepted.message = sentence([&accepted.message, separator, warning].concat());
     }
+}
+
+/// Returns whether the condition `Accepted` is True.
+pub(crate) fn is_accepted(conditions: &[Condition]) -> bool {
+    conditions
+        .iter()
+        .any(|it| it.kind == ConditionType::Accepted.as_str() && it.status == ConditionStatus::True)
 }
 
 /// Returns the warning of a condition, if it has one: the object is accepted and served, but may not do what its author expects.

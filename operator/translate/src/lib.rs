@@ -33,8 +33,8 @@ pub use postern_api::{kinds, manifest, nearest, relations, types as api, unread}
 
 pub use crate::backend::requires_tls;
 pub use crate::conditions::{
-    ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, CONDITION_TYPES, LAGGING_PODS, LIMITS_AFFECTED, SHADOWED,
-    warning_of,
+    ACCESS_AFFECTED, AFFECTED, BACKENDS_AFFECTED, CONDITION_TYPES, FOREIGN_ADDRESS, LAGGING_PODS,
+    LIMITS_AFFECTED, SHADOWED, UNCOVERED_HOST, warning_of,
 };
 pub use crate::filters::own::credential;
 pub use crate::inputs::last_good::{LastGood, MAX_BODY};
@@ -55,3 +55,4 @@ pub use crate::tls::certificates::{
 pub use crate::tls::revocation::{MAX_REVOCATION_ENTRY, REVOCATION_ENTRY};
 pub use crate::translation::{Conditions, IngressOutcome, Part, Plan, Statuses, Translation, Warning};
 pub use crate::translator::{Translator, translate};
+pub use crate::workload::client_addresses::HiddenClients;

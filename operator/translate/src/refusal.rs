@@ -54,6 +54,8 @@ names! {
         InvalidListenerFilter,
         InvalidListenerFilterRef,
         InvalidParameters,
+        /// An inherited guard is invalid, and refuses what it covers.
+        InvalidPolicy,
         InvalidRouteKinds,
         ListenersNotResolved,
         ListenersNotValid,

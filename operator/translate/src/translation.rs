@@ -19,6 +19,7 @@ use crate::refusal::Reason;
 use crate::risks::Risks;
 use crate::snapshot::PolicyGenerations;
 use crate::workload::Workload;
+use crate::workload::client_addresses::HiddenClients;
 
 /// All that follows from a snapshot.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -56,6 +57,8 @@ pub struct Plan {
     pub pod_variables: Variables,
     /// The parameters that checks of client addresses rely on, so that versions can be compared.
     pub client_trust: ClientTrust,
+    /// Why it does not see the addresses of clients; empty if it does, as far as is known.
+    pub hidden_clients: Arc<[HiddenClients]>,
     /// Its parameters, merged with those of its class and of ingress-nginx's ConfigMap, for the same purpose.
     pub parameters: Arc<PosternParametersSpec>,
 }

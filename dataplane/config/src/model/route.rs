@@ -60,16 +60,18 @@ impl RouteRule {
     }
 
     /// Returns its filters, and then those of its backendRefs.
-    pub(crate) fn all_filters(&self) -> impl Iterator<Item = &Filter> {
-        let (filters, backends) = self.parts();
-        filters.iter().chain(backends.iter().flat_map(|backend| &backend.filters))
+    pub fn all_filters(&self) -> impl Iterator<Item = &Filter> + Clone {
+        self.filters().iter().chain(self.backend_refs().iter().flat_map(|backend| &backend.filters))
     }
 
-    fn parts(&self) -> (&[Filter], &[BackendRef]) {
-        match &self.action {
-            RuleAction::Forward { filters, backends, .. } => (filters, backends),
-            RuleAction::Fail(_) => (&[], &[]),
-        }
+    /// Returns its own filters. A rule that fails has none.
+    pub fn filters(&self) -> &[Filter] {
+        if let RuleAction::Forward { filters, .. } = &self.action { filters } else { &[] }
+    }
+
+    /// Returns its backendRefs. A rule that fails has none.
+    pub fn backend_refs(&self) -> &[BackendRef] {
+        if let RuleAction::Forward { backends, .. } = &self.action { backends } else { &[] }
     }
 
     /// Returns whether a filter replaces the prefix that a match has matched.
@@ -99,13 +101,12 @@ impl RouteRule {
 
     /// Returns whether the rule itself has a CORS filter, which answers preflight requests.
     pub fn answers_preflights(&self) -> bool {
-        let RuleAction::Forward { filters, .. } = &self.action else { return false };
-        filters.iter().any(|filter| matches!(filter, Filter::Cors(_)))
+        self.filters().iter().any(|filter| matches!(filter, Filter::Cors(_)))
     }
 
     /// Returns the backends that it sends requests to, those of its filters included. Some may be there twice.
     pub fn backends(&self) -> impl Iterator<Item = &BackendKey> {
-        let targets = self.parts().1.iter().filter_map(|backend| backend.target.backend());
+        let targets = self.backend_refs().iter().filter_map(|backend| backend.target.backend());
         self.all_filters().filter_map(Filter::backend).chain(targets)
     }
 }

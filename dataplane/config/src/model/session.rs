@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::milliseconds;
-use crate::{Change, Config, RouteRule, RuleAction, Secret};
+use crate::{Change, Config, RouteRule, Secret};
 
 /// Keeps a client on one endpoint of a backend for as long as the endpoint is there (GEP-1619).
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
@@ -64,11 +64,8 @@ impl Config {
         fn more<K, V>(change: &Change<'_, K, V>, has: impl Fn(&V) -> bool) -> isize {
             isize::from(change.new.is_some_and(&has)) - isize::from(change.old.is_some_and(&has))
         }
-        let in_rule = |rule: &RouteRule| match &rule.action {
-            RuleAction::Forward { backends, .. } => {
-                backends.iter().any(|backend| backend.session_persistence.is_some())
-            }
-            RuleAction::Fail(_) => false,
+        let in_rule = |rule: &RouteRule| {
+            rule.backend_refs().iter().any(|backend| backend.session_persistence.is_some())
         };
         let limits = before.rate_limit_policies.changes(&self.rate_limit_policies);
         let limits = limits.map(|change| more(&change, |it| it.is_shared()));

@@ -36,6 +36,8 @@ pub(super) struct Replayed<'a> {
     pub(super) body_limit: Option<NonZeroU64>,
     /// The first value for [`Decision::may_refuse`].
     pub(super) may_refuse: OnceLock<Field>,
+    /// What a filter of the listener depends on. It can write the headers and the query by which a rule is selected.
+    pub(super) before_routing: Option<Field>,
     pub(super) decision: Decision,
 }
 
@@ -52,16 +54,21 @@ impl Replayed<'_> {
 
     /// Notes the rules that unlogged fields could prefer to the selected one.
     pub(super) fn find_rivals(&mut self, selected: Option<&Candidate<Arc<Action>>>, passage: &Passage<'_>) {
-        let Self { evidence, state, inbound, head, decision, .. } = self;
+        let Self { evidence, state, inbound, head, before_routing, decision, .. } = self;
+        let conditions = selected.map(Candidate::matches);
+        if conditions.is_some_and(|wanted| !wanted.headers.is_empty() || !wanted.query.is_empty()) {
+            decision.may_differ = decision.may_differ.take().or(before_routing.clone());
+        }
+        let knows = |part: routing::Part<'_>| before_routing.is_none() && evidence.knows(part);
         routed(head, &passage.rewrites, |request| {
             let Ok(listener) = state.listener(inbound, request.host) else { return };
-            listener.rivals(request, selected, &|part| evidence.knows(part), &mut |rival, part| {
+            listener.rivals(request, selected, &knows, &mut |rival, part| {
                 let rule = &rival.rule().action().rule;
                 let is_other_match = selected.is_some_and(|selected| {
                     !std::ptr::eq(selected, rival) && selected.rule().action().rule.id == rule.id
                 });
                 if !is_other_match {
-                    decision.may_differ.get_or_insert_with(|| part.into());
+                    decision.may_differ.get_or_insert_with(|| before_routing.clone().unwrap_or(part.into()));
                     decision.rivals.push(RuleRef::new(rule));
                 }
             });
@@ -151,6 +158,13 @@ impl Effects for Replayed<'_> {
         }
     }
 
+    fn assumes_authorization(&self, Policy { settings, .. }: &Policy) -> bool {
+        let of_claims = settings.claim_conditions().next().map(|_| Field::CREDENTIALS);
+        let lacking = of_claims.or_else(|| self.evidence.lacks_for_checks(settings));
+        self.may_refuse(lacking.clone().filter(|_| !settings.audits));
+        lacking.is_some()
+    }
+
     async fn authenticate(
         &mut self,
         policy: &Policy,
@@ -219,11 +233,13 @@ impl Effects for Replayed<'_> {
             field = Field::CREDENTIALS;
             AssumedToken { is_sent: true, claims: Some(no_claims()) }
         });
-        // What the filters of a listener add to a request can select its rule.
-        if self.step == Step::ListenerFilters || !matches!(outcome, Ok(None)) {
-            self.may_differ(Some(field));
-        } else {
+        if self.step == Step::ListenerFilters {
+            self.before_routing = Some(field.clone());
+        }
+        if matches!(outcome, Ok(None)) {
             self.may_refuse(Some(field));
+        } else {
+            self.may_differ(Some(field));
         }
         outcome
     }

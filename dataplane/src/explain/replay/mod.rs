@@ -80,6 +80,7 @@ impl Explainer {
             step: Step::Head,
             body_limit: None,
             may_refuse: OnceLock::new(),
+            before_routing: None,
             decision: Decision::default(),
         };
         let identity = identity.as_deref();

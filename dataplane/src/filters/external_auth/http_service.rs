@@ -20,7 +20,7 @@ pub(super) struct HttpService {
     /// Headers of the request that it gets.
     pub(super) request_headers: HeaderList,
     /// Headers of its response that the backend gets.
-    response_headers: HeaderList,
+    pub(super) response_headers: HeaderList,
 }
 
 impl HttpService {

@@ -278,6 +278,11 @@ impl HttpFilter for ExternalAuth {
         self.decide(allowed, request).map_err(|failure| Fault::Authorization(failure.cause))
     }
 
+    fn copied_headers(&self) -> Option<&HeaderList> {
+        let Service::Http(service) = &self.service else { return None };
+        Some(&service.response_headers)
+    }
+
     fn waits(&self) -> bool {
         true
     }

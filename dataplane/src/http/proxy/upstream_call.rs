@@ -179,6 +179,9 @@ impl<'c> UpstreamCall<'c> {
                     backend = resends.connects.advance(&latest.get()).into();
                     continue;
                 }
+                if let Fault::Unreadable(cause) = fault {
+                    latest.get().log_unreadable(endpoint.address, cause);
+                }
             }
             let verdict = health::of_head(outcome.as_ref(), record, self.deadlines, self.hash);
             let dialer = &self.context.shared.dialer;

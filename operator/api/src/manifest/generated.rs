@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use postern_config::ObjectKey;
 
 use super::placement::Placement;
+use super::pods::PodTemplate;
 use super::tree::Node;
 use crate::kinds::{Kind, ObjectRef};
 
@@ -36,13 +37,15 @@ pub struct Generated {
     charts: BTreeSet<String>,
     /// Custom resources. Their operators name Services after them.
     operated: BTreeSet<ObjectKey>,
+    /// The pods of workloads, in the order of the texts.
+    pub pods: Vec<PodTemplate>,
 }
 
 impl Generated {
     /// Stands for a namespace or a name that the files do not tell.
     pub const ANY: &str = "*";
 
-    /// Returns whether nothing is generated.
+    /// Returns whether nothing but pods is generated.
     pub fn is_empty(&self) -> bool {
         self.named.is_empty() && self.charts.is_empty() && self.operated.is_empty()
     }
@@ -69,7 +72,8 @@ impl Generated {
     }
 
     /// Records all that another text announces.
-    pub(super) fn merge(&mut self, Self { named, charts, operated }: &Self) {
+    pub(super) fn merge(&mut self, Self { named, charts, operated, pods }: &Self) {
+        self.pods.extend(pods.iter().cloned());
         self.named.extend(named.iter().cloned());
         self.charts.extend(charts.iter().cloned());
         self.operated.extend(operated.iter().cloned());

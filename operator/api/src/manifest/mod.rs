@@ -13,6 +13,7 @@ mod identity;
 mod ingress;
 mod object;
 mod placement;
+mod pods;
 mod rejected;
 mod report;
 mod scalar;
@@ -32,6 +33,7 @@ pub use generated::Generated;
 use object::Validated;
 pub use object::is_like_path;
 pub use placement::{Placed, Placement, Source, Text, Treatment};
+pub use pods::PodTemplate;
 use postern_config::SharedMap;
 use rejected::Rejected;
 pub use report::{Duplicate, FieldError, Ignored, ManifestError, Rejection, Skip, Skipped, object_name};
@@ -313,6 +315,7 @@ impl<'a> Loading<'a> {
                 self.skip(Skip::Patch, source, node.at.line, true);
             }
         }
+        self.loaded.generated.pods.extend(PodTemplate::read(&node, self.namespace));
         // SOPS can encrypt these fields, too.
         let has_type =
             ["apiVersion", "kind"].iter().all(|it| node.text(it).is_some_and(|it| !it.starts_with("ENC[")));

@@ -88,7 +88,8 @@ impl<'c> Place<'c> {
                 });
             }
         }
-        let (filters, backends) = self.action();
+        let (filters, backends) =
+            self.rule.map(|rule| (rule.filters(), rule.backend_refs())).unwrap_or_default();
         if !start.pass(filters, exits) {
             return;
         }
@@ -103,6 +104,14 @@ impl<'c> Place<'c> {
             let mut branch = Exit { backend_ref, ..start.clone() };
             if !branch.pass(&reference.filters, exits) {
                 continue;
+            }
+            // A copy is sent only once the request has passed all filters, also those after the mirror.
+            for filter in self.filters().chain(&reference.filters) {
+                if let Filter::RequestMirror(mirror) = filter
+                    && mirror.numerator > 0
+                {
+                    exits.push(branch.to(Kind::Mirror, Some(&mirror.backend)));
+                }
             }
             let Some(backend) = reference.target.backend() else {
                 exits.push(branch.to(Kind::Nothing, None));
@@ -123,9 +132,9 @@ impl<'c> Place<'c> {
             route.backends.iter().filter(|share| share.weight > 0).filter_map(|share| share.target.backend())
         {
             exits.push(start.to(Kind::Backend, Some(backend)));
-            let fallback =
-                self.config.backend_settings.get(backend).and_then(|settings| settings.fallback.as_ref());
-            exits.extend(fallback.map(|fallback| start.to(Kind::Standby(backend), Some(&fallback.backend))));
+            exits.extend(
+                self.config.standby(backend).map(|standby| start.to(Kind::Standby(backend), Some(standby))),
+            );
         }
     }
 }
@@ -146,6 +155,11 @@ impl<'c> Exit<'c> {
         self.fixed_checks().map(Check::protection).max().unwrap_or_default()
     }
 
+    /// Returns the strongest of all checks before it, for the requests that are not exempt.
+    pub fn protection(&self) -> Protection {
+        self.guards.iter().map(|guard| self.by_policy(guard.policy)).fold(self.by_filters(), Protection::max)
+    }
+
     /// Returns what a policy amounts to on its listener.
     pub fn by_policy(&self, policy: &AccessPolicy) -> Protection {
         if self.listener.protocol.is_layer4() {
@@ -164,10 +178,6 @@ impl<'c> Exit<'c> {
         for filter in filters {
             // Without a wildcard, so that a new filter cannot be overlooked.
             match filter {
-                Filter::RequestMirror(mirror) => {
-                    exits
-                        .extend((mirror.numerator > 0).then(|| self.to(Kind::Mirror, Some(&mirror.backend))));
-                }
                 Filter::DirectResponse(response) => {
                     exits.push(
                         self.to(
@@ -196,6 +206,7 @@ impl<'c> Exit<'c> {
                 }
                 Filter::RequestHeaderModifier(_)
                 | Filter::ResponseHeaderModifier(_)
+                | Filter::RequestMirror(_)
                 | Filter::UrlRewrite(_)
                 | Filter::Cors(_)
                 | Filter::RegexRewrite(_)

@@ -1,8 +1,7 @@
 //! The places that AccessPolicies can cover, and how well each is protected.
 
 use postern_config::{
-    BackendRef, ClientValidation, Config, Filter, Guard, Guards, Listener, Protocol, RouteName, RouteRule,
-    RuleAction, Unmet, acme,
+    ClientValidation, Config, Filter, Guard, Guards, Listener, Protocol, RouteName, RouteRule, Unmet, acme,
 };
 
 use super::exit::{Exit, Kind};
@@ -80,28 +79,27 @@ impl<'c> Place<'c> {
         })
     }
 
-    /// Returns the places of all routes, each with the names of its route and its listener.
-    pub fn all(config: &'c Config) -> Vec<(&'c RouteName, &'c str, Self)> {
+    /// Returns the places of a route of any kind: each of its rules on each of its listeners.
+    pub fn of_route(config: &'c Config, name: &RouteName) -> Vec<Self> {
         let mut places = Vec::new();
-        for (name, route) in &config.routes {
+        if let Some((name, route)) = config.routes.get_key_value(name) {
             for rule in &route.rules {
+                let listeners = route.attachments.iter().map(|attached| &attached.listener);
                 places.extend(
-                    route
-                        .attachments
-                        .iter()
-                        .filter_map(|attached| Self::of_rule(config, &attached.listener, Some((name, rule)))),
+                    listeners.filter_map(|listener| Self::of_rule(config, listener, Some((name, rule)))),
                 );
             }
         }
-        for (name, route) in &config.layer4_routes {
-            places.extend(
-                route
-                    .attachments
-                    .iter()
-                    .filter_map(|attached| Self::of_layer4(config, &attached.listener, name)),
-            );
-        }
-        places.into_iter().filter_map(|place| Some((place.route?, place.listener_name, place))).collect()
+        let attachments = config.layer4_routes.get(name).into_iter().flat_map(|route| &route.attachments);
+        places.extend(attachments.filter_map(|attached| Self::of_layer4(config, &attached.listener, name)));
+        places
+    }
+
+    /// Returns the places of all routes, each with the names of its route and its listener.
+    pub fn all(config: &'c Config) -> Vec<(&'c RouteName, &'c str, Self)> {
+        let names = config.routes.keys().chain(config.layer4_routes.keys());
+        let places = names.flat_map(|name| Self::of_route(config, name));
+        places.filter_map(|place| Some((place.route?, place.listener_name, place))).collect()
     }
 
     /// Returns the policies that can refuse something.
@@ -111,7 +109,7 @@ impl<'c> Place<'c> {
 
     /// Returns the filters of the listener, and then those of the rule.
     pub fn filters(&self) -> impl Iterator<Item = &'c Filter> + Clone {
-        self.listener.filters.iter().chain(self.action().0)
+        self.listener.filters.iter().chain(self.rule.into_iter().flat_map(RouteRule::filters))
     }
 
     /// Returns whether it only sends cleartext requests to HTTPS, for which no credentials are asked.
@@ -165,19 +163,10 @@ impl<'c> Place<'c> {
 
     /// Returns the exits of its rule, or none if no filter of that rule can refuse a request.
     fn exits_with_filters(&self) -> Vec<Exit<'c>> {
-        let (filters, backends) = self.action();
-        if !filters.iter().chain(backends.iter().flat_map(|backend| &backend.filters)).any(is_check) {
+        if !self.rule.is_some_and(|rule| rule.all_filters().any(is_check)) {
             return Vec::new();
         }
         self.exits().into_iter().filter(|exit| !matches!(exit.kind, Kind::Service(_))).collect()
-    }
-
-    /// Returns the filters and the backendRefs of its rule.
-    pub(super) fn action(&self) -> (&'c [Filter], &'c [BackendRef]) {
-        match self.rule.map(|rule| &rule.action) {
-            Some(RuleAction::Forward { filters, backends, .. }) => (filters, backends),
-            Some(RuleAction::Fail(_)) | None => (&[], &[]),
-        }
     }
 }
 
@@ -195,8 +184,7 @@ impl Check<'_> {
 
 /// Returns the checks of a listener, apart from its policies.
 pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>> {
-    let lets_nothing_out =
-        |filter: &&Filter| !matches!(filter, Filter::DirectResponse(_) | Filter::RequestMirror(_));
+    let lets_nothing_out = |filter: &&Filter| !matches!(filter, Filter::DirectResponse(_));
     let filters = listener.filters.iter().take_while(lets_nothing_out).filter(|filter| is_check(filter));
     let validation = listener.protocol.termination().and_then(|(_, validation)| validation);
     filters
@@ -206,8 +194,8 @@ pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>
 
 /// Returns whether a rule on a listener has backendRefs with the weight 0 that a failover or a session can choose.
 fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
-    let RuleAction::Forward { backends, .. } = &rule.action else { return false };
-    backends.iter().any(|backend| backend.weight == 0) && chooses_by_order(config, listener, route, rule)
+    rule.backend_refs().iter().any(|backend| backend.weight == 0)
+        && chooses_by_order(config, listener, route, rule)
 }
 
 /// Returns whether a failover or a session can choose among the backendRefs of a rule. Then their order counts, and the weight 0.

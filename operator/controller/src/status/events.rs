@@ -9,7 +9,9 @@ use kube::Client;
 use kube::runtime::events::{Event, EventType, Recorder, Reporter};
 use postern_common::TokenBucket;
 use postern_translate::api::{Condition, ConditionStatus};
-use postern_translate::{LAGGING_PODS, SHADOWED, warning_of};
+use postern_translate::{
+    ACCESS_AFFECTED, FOREIGN_ADDRESS, LAGGING_PODS, LIMITS_AFFECTED, SHADOWED, UNCOVERED_HOST, warning_of,
+};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
@@ -141,18 +143,23 @@ pub fn transitions(desired: &[Condition], present: &[Condition]) -> Vec<Notice> 
         let (reason, message) = (condition.reason.clone(), condition.message.clone());
         Some(Notice { is_warning: is_warning(condition)?, reason, message })
     });
-    notices.chain(new_failure(desired, present)).collect()
+    notices.chain(new_warnings(desired, present)).collect()
 }
 
-/// Returns a notice if `Programmed` has a new warning, such as that more pods cannot be created. Its status and reason stay the same.
-fn new_failure(desired: &[Condition], present: &[Condition]) -> Option<Notice> {
-    let [now, before] =
-        [desired, present].map(|all| all.iter().find(|it| it.kind == "Programmed").and_then(warning_of));
-    let warning = now.filter(|_| now != before)?;
-    Some(Notice::warning(
-        if warning.contains(LAGGING_PODS) { "PodsLagging" } else { "NoResources" },
-        warning.into(),
-    ))
+/// Returns a notice for each new warning in a condition that is worth one. The status and the reason of the condition stay the same.
+fn new_warnings<'c>(desired: &'c [Condition], present: &'c [Condition]) -> impl Iterator<Item = Notice> + 'c {
+    desired.iter().filter_map(move |condition| {
+        let before = present.iter().find(|before| before.kind == condition.kind).and_then(warning_of);
+        let warning = warning_of(condition).filter(|warning| Some(*warning) != before)?;
+        let reason = match condition.kind.as_str() {
+            "Programmed" if warning.contains(LAGGING_PODS) => "PodsLagging",
+            "Programmed" => "NoResources",
+            "Accepted" if warning.contains(FOREIGN_ADDRESS) => "WeakProtection",
+            "Accepted" if warning.contains(UNCOVERED_HOST) => "CertificateMismatch",
+            _ => return None,
+        };
+        Some(Notice::warning(reason, warning.into()))
+    })
 }
 
 /// Returns whether a change to this condition is worth a Warning or a Normal Event; `None` for neither: it will resolve
@@ -169,7 +176,9 @@ fn is_warning(condition: &Condition) -> Option<bool> {
     let is_notable = match (condition.kind.as_str(), condition.reason.as_str()) {
         ("Programmed", "AddressNotUsable" | "LoadBalancerFailed" | "NoResources" | "PortUnavailable") => true,
         ("Programmed", _) => !is_warning,
-        ("Accepted" | "ResolvedRefs" | "PartiallyInvalid", _) => is_warning,
+        ("Accepted" | "ResolvedRefs" | "PartiallyInvalid" | ACCESS_AFFECTED | LIMITS_AFFECTED, _) => {
+            is_warning
+        }
         _ => false,
     };
     is_notable.then_some(is_warning)
@@ -192,6 +201,32 @@ mod tests {
         }
         tokio::time::sleep(TIMEOUT).await;
         assert!(cluster.all("events").iter().any(|event| event["metadata"]["namespace"] == "calm"));
+    }
+
+    #[test]
+    fn warnings_about_addresses_certificates_and_broken_guards_are_events_once() {
+        let condition = |kind: &str, status, message: String| Condition {
+            kind: kind.into(),
+            status,
+            reason: "Any".into(),
+            message,
+            observed_generation: None,
+            last_transition_time: None,
+        };
+        let warned = |text| condition("Accepted", ConditionStatus::True, format!("Valid. Warning: {text}"));
+        for (desired, expected) in [
+            (warned(FOREIGN_ADDRESS), &["WeakProtection"][..]),
+            (warned(UNCOVERED_HOST), &["CertificateMismatch"]),
+            (warned("something else"), &[]),
+            (condition(ACCESS_AFFECTED, ConditionStatus::False, String::new()), &["Any"]),
+            (condition(ACCESS_AFFECTED, ConditionStatus::True, String::new()), &[]),
+        ] {
+            let desired = [desired];
+            let notices = transitions(&desired, &[]);
+            assert_eq!(Vec::from_iter(notices.iter().map(|notice| notice.reason.as_str())), expected);
+            assert!(notices.iter().all(Notice::is_warning));
+            assert_eq!(transitions(&desired, &desired), []);
+        }
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use postern_config::{Backend, BackendKey, Config, ObjectKey, RouteName, RuleAction, SharedMap};
+use postern_config::{Backend, BackendKey, Config, ObjectKey, RouteName, RouteRule, SharedMap};
 use postern_translate::Plan;
 use postern_translate::kinds::{Kind, ObjectRef};
 use tokio::sync::watch;
@@ -115,10 +115,7 @@ impl Outages {
 /// Returns the backendRefs that get traffic. A canary without a weight is often scaled to zero on purpose.
 fn uses(config: &Config) -> impl Iterator<Item = (&RouteName, &BackendKey)> {
     let http = config.routes.iter().flat_map(|(name, route)| {
-        let backends = route.rules.iter().flat_map(|rule| match &rule.action {
-            RuleAction::Forward { backends, .. } => backends.as_slice(),
-            RuleAction::Fail(_) => &[],
-        });
+        let backends = route.rules.iter().flat_map(RouteRule::backend_refs);
         backends.map(move |backend| (name, &backend.target, backend.weight))
     });
     let layer4 = config.layer4_routes.iter().flat_map(|(name, route)| {
@@ -131,7 +128,6 @@ fn uses(config: &Config) -> impl Iterator<Item = (&RouteName, &BackendKey)> {
 fn notice(backends: &BTreeSet<&BackendKey>) -> Notice {
     let names = backends.iter().map(|key| format!("port {} of {} `{}`", key.port, key.kind, key.object));
     let names = Vec::from_iter(names).join(", ");
-    let message =
-        format!("No endpoint has been ready for {GRACE:?} at {names}: check the selector and the pods");
-    Notice::warning("NoEndpoints", message)
+    let hint = "check the selector, the readiness of the pods, and that they have a port with the name in `targetPort`";
+    Notice::warning("NoEndpoints", format!("No endpoint has been ready for {GRACE:?} at {names}: {hint}"))
 }

@@ -1,8 +1,11 @@
-//! The hosts of the places that AccessPolicies can cover.
+//! The hosts and the backends of the places that AccessPolicies can cover.
 
+use std::collections::BTreeMap;
+
+use postern_compare::protection::Exit;
 pub use postern_compare::protection::Protection;
 pub(crate) use postern_compare::protection::{Place, responds};
-use postern_config::{Attachment, Config, Hostname, Listener, RouteName};
+use postern_config::{Attachment, BackendKey, Config, Hostname, Listener, RouteName};
 
 /// Returns where a route of any kind is attached.
 pub(crate) fn attachments<'c>(config: &'c Config, route: &RouteName) -> &'c [Attachment] {
@@ -35,4 +38,18 @@ pub(crate) fn narrowest(listener: &Listener, of_route: Option<&Hostname>) -> Opt
     own.zip(of_route)
         .and_then(|(own, of_route)| own.intersect(of_route))
         .or_else(|| of_route.or(own).cloned())
+}
+
+/// Returns the weakest protection of each backend, among the exits for which `counts` holds.
+pub(crate) fn weakest_ways(
+    config: &Config,
+    counts: fn(&Exit<'_>) -> bool,
+) -> BTreeMap<&BackendKey, Protection> {
+    let mut weakest = BTreeMap::new();
+    for exit in Place::all(config).iter().flat_map(|(.., place)| place.exits()).filter(counts) {
+        let Some(backend) = exit.backend else { continue };
+        let known = weakest.entry(backend).or_insert(Protection::Closed);
+        *known = exit.protection().min(*known);
+    }
+    weakest
 }

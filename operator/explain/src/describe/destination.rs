@@ -1,15 +1,18 @@
 //! Where a backend leads. Two backends that lead to the same pods or addresses are one application.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::net::SocketAddr;
+use std::sync::Arc;
 
 use k8s_openapi::api::core::v1::{Service, ServicePort};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
 use postern_config::{BackendKey, BackendKind, Config, ObjectKey, Port, Transport};
-use postern_translate::kinds::ObjectSet;
+use postern_translate::manifest::PodTemplate;
 use serde::Serialize;
 
 use crate::authority;
+use crate::input::Input;
 
 /// The annotation of a Service that lists its endpoints for `serve`, each as `HOST` or `HOST:PORT`.
 pub const SERVE_AT: &str = "postern.dev/serve-at";
@@ -32,12 +35,40 @@ pub(crate) struct Destination {
     addresses: BTreeSet<String>,
     #[serde(skip)]
     endpoints: Vec<SocketAddr>,
+    /// The workloads in the files that it selects, and that have its port.
+    #[serde(skip)]
+    pub(crate) pods: BTreeSet<PodPort>,
+}
+
+/// A port of the pods of a workload.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) struct PodPort {
+    pub(crate) workload: ObjectKey,
+    kind: String,
+    number: i32,
+}
+
+impl fmt::Display for PodPort {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "port {} of {} {}", self.number, self.kind, self.workload)
+    }
+}
+
+/// Something that backends have in common only if they lead to the same application.
+#[derive(Eq, Ord, PartialEq, PartialOrd)]
+pub(crate) enum Landmark {
+    Backend(BackendKey),
+    /// A namespace, a selector and the target port.
+    Selector(String, BTreeMap<String, String>, String),
+    Pods(PodPort),
+    /// `HOST:PORT`
+    Address(String),
 }
 
 impl Destination {
     /// Looks up a backend, which `config` need not have.
-    pub(crate) fn new(objects: &ObjectSet, config: &Config, key: &BackendKey) -> Self {
-        let backend = config.backends.get(key);
+    pub(crate) fn new(input: &Input, config: &Config, key: &BackendKey) -> Self {
+        let (objects, backend) = (&input.snapshot.objects, config.backends.get(key));
         let mut destination = Self {
             key: key.without_filter(),
             selector: BTreeMap::new(),
@@ -48,6 +79,7 @@ impl Destination {
                 .map(ToString::to_string)
                 .collect(),
             endpoints: backend.map(|backend| backend.endpoints.clone()).unwrap_or_default(),
+            pods: BTreeSet::new(),
         };
         if key.kind == BackendKind::XBackend {
             if let Some(pods) =
@@ -60,15 +92,54 @@ impl Destination {
             // A ServiceImport includes the pods of the Service of its name.
             destination.add_service(service);
         }
+        destination.pods =
+            destination.ports_of(&input.pods.selected(&key.object.namespace, &destination.selector));
         destination
     }
 
     /// Returns those of all ports of the backends with a name, whether or not a route uses them.
-    pub(crate) fn all_of(objects: &ObjectSet, config: &Config, name: &ObjectKey) -> Vec<Self> {
+    pub(crate) fn all_of(input: &Input, config: &Config, name: &ObjectKey) -> Vec<Self> {
         let mut keys = BTreeSet::from_iter(config.backends.keys().filter(|key| key.object == *name).cloned());
-        let of_service = objects.services.get(name).into_iter().flat_map(|service| ports(service));
+        let of_service =
+            input.snapshot.objects.services.get(name).into_iter().flat_map(|service| ports(service));
         keys.extend(of_service.map(|(port, _)| BackendKey::of_service(name.clone(), port)));
-        keys.iter().map(|key| Self::new(objects, config, key)).collect()
+        let mut all = Vec::new();
+        for destination in keys.iter().map(|key| Self::new(input, config, key)) {
+            // A Service that has lost its pods still stands for the workload of its name.
+            if destination.pods.is_empty() {
+                all.push(Self { pods: destination.ports_of(input.pods.named(name)), ..destination.clone() });
+            }
+            all.push(destination);
+        }
+        all
+    }
+
+    /// Returns its target port at each of some workloads that has it.
+    fn ports_of(&self, templates: &[Arc<PodTemplate>]) -> BTreeSet<PodPort> {
+        let port = |template: &Arc<PodTemplate>| {
+            let number = match self.target_port.as_ref()? {
+                IntOrString::Int(number) => *number,
+                IntOrString::String(name) => *template.ports.get(name)?,
+            };
+            Some(PodPort { workload: template.key.clone(), kind: template.kind.clone(), number })
+        };
+        templates.iter().filter_map(port).collect()
+    }
+
+    /// Returns what identifies its application. Unlike [`Self::may_overlap`], a common landmark leaves no doubt.
+    pub(crate) fn into_landmarks(self) -> Vec<Landmark> {
+        let addresses = self.endpoints.iter().map(ToString::to_string).chain(self.addresses);
+        let mut all =
+            Vec::from_iter(addresses.map(Landmark::Address).chain(self.pods.into_iter().map(Landmark::Pods)));
+        if let Some(port) = self.target_port {
+            all.push(Landmark::Selector(
+                self.key.object.namespace.clone(),
+                self.selector,
+                format!("{port:?}"),
+            ));
+        }
+        all.push(Landmark::Backend(self.key));
+        all
     }
 
     /// Returns its endpoints if nothing else chooses them, so that someone has written them.
@@ -99,6 +170,9 @@ impl Destination {
     }
 
     fn may_share_pods(&self, other: &Self) -> bool {
+        if !self.pods.is_empty() && !other.pods.is_empty() {
+            return !self.pods.is_disjoint(&other.pods);
+        }
         let may_share_port = match (&self.target_port, &other.target_port) {
             (None, _) | (_, None) => false,
             // Only the pods know the number of a named port.

@@ -204,19 +204,6 @@ pub(crate) fn listener_answer(listener: &Listener) -> Option<Answer> {
     })
 }
 
-/// Returns the filters of a rule. A rule that fails has none.
-pub fn filters(rule: &RouteRule) -> &[Filter] {
-    match &rule.action {
-        RuleAction::Forward { filters, .. } => filters,
-        RuleAction::Fail(_) => &[],
-    }
-}
-
-/// Returns the backendRefs of a rule. A rule that fails has none.
-pub(crate) fn backend_refs(rule: &RouteRule) -> &[BackendRef] {
-    if let RuleAction::Forward { backends, .. } = &rule.action { backends } else { &[] }
-}
-
 /// Returns the retries of a rule, if it has any.
 pub(crate) fn retry(rule: &RouteRule) -> Option<&Retry> {
     match &rule.action {
@@ -369,7 +356,7 @@ impl Answer {
 /// Returns the shares of a rule, in the order of the object. `unknown` are the Services without
 /// EndpointSlices in the input.
 pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>) -> Vec<Share> {
-    let backends = backend_refs(rule);
+    let backends = rule.backend_refs();
     let total: u64 = backends.iter().map(|backend| u64::from(backend.weight)).sum();
     let shares = backends.iter().map(|backend| {
         let mut share = share(config, &backend.target, backend.weight, total, unknown);
@@ -407,17 +394,12 @@ fn without_http(share: Share) -> Share {
     Share { answer, fallback, retry_budget: None, ..share }
 }
 
-/// Returns the standby of a backend.
-pub fn standby<'c>(config: &'c Config, key: &BackendKey) -> Option<&'c BackendKey> {
-    Some(&config.backend_settings.get(key)?.fallback.as_ref()?.backend)
-}
-
 /// Returns these backends, each followed by its standby.
 pub(crate) fn with_standbys<'c, 'k: 'c>(
     config: &'c Config,
     keys: impl Iterator<Item = &'k BackendKey>,
 ) -> impl Iterator<Item = &'c BackendKey> {
-    keys.flat_map(move |key| [Some(key), standby(config, key)]).flatten()
+    keys.flat_map(move |key| [Some(key), config.standby(key)]).flatten()
 }
 
 /// Returns the share of a target, without what a reference adds to it.
@@ -434,7 +416,7 @@ fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BT
 
 /// Adds the standby of a target to its share, and decides which of the two gets the requests.
 fn with_standby(mut share: Share, config: &Config, target: &Target, unknown: &BTreeSet<ServiceKey>) -> Share {
-    let key = target.backend().and_then(|key| standby(config, key));
+    let key = target.backend().and_then(|key| config.standby(key));
     share.fallback = key.map(|standby| Box::new(of_backend(config, standby, unknown)));
     if let Some(standby) = &mut share.fallback
         && standby.answer.is_none()
@@ -502,11 +484,11 @@ pub const FILTER_RESPONDS: &str = "a filter responds";
 /// Returns the response to all requests of a rule, if the gateway responds itself: that of a filter, or a failure. A rule without
 /// backendRefs is taken to be for the requests that its RegexRedirect matches.
 pub fn answer(rule: &RouteRule) -> Option<Answer> {
-    let if_matched = filters(rule).iter().find_map(|filter| match filter {
+    let if_matched = rule.filters().iter().find_map(|filter| match filter {
         Filter::RegexRedirect(to) => Some(Answer::new(to.status_code, REDIRECTED)),
         _ => None,
     });
-    fixed_answer(filters(rule)).or_else(|| failure(rule).map(|failure| if_matched.unwrap_or(failure)))
+    fixed_answer(rule.filters()).or_else(|| failure(rule).map(|failure| if_matched.unwrap_or(failure)))
 }
 
 /// Returns the response to the requests of a rule that no filter responds to, if the rule cannot forward them.

@@ -82,7 +82,7 @@ impl ShieldTables {
 }
 
 impl Shields {
-    fn new(place: &Place<'_>) -> Self {
+    pub(crate) fn new(place: &Place<'_>) -> Self {
         let exits = place.exits();
         let is_closed = !exits.iter().any(|exit| exit.serves() && exit.backend.is_some())
             || place.listener.protocol.termination().is_some_and(|(certificates, _)| certificates.is_empty())

@@ -214,6 +214,8 @@ impl Changes<'_, '_> {
         let change = AccessChange { headline: headline.clone(), removed, added, reach: Reach::default() };
         let reach = &mut self.found.entry((headline, lines)).or_insert(change).reach;
         reach.listeners.insert(listener.into());
+        let routes = old.into_iter().chain([new]).filter_map(|side| side.place.route);
+        reach.namespaces.extend(routes.map(|route| route.key.namespace.clone()));
         Some(reach)
     }
 }

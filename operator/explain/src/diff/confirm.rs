@@ -1,13 +1,13 @@
 //! Confirms the example requests of a comparison with the pipeline. They come from routing tables, which know no earlier step.
 
 use postern_config::ObjectKey;
-use postern_dataplane::explain::Step;
+use postern_dataplane::explain::{Assumption, Step};
 
 use super::view::{Example, GatewayView};
 use crate::describe::sample::Sample;
 use crate::describe::{self, first_few};
 use crate::input::Input;
-use crate::route::{ExplainRequest, explainer};
+use crate::route::ExplainRequest;
 
 /// Adds a caveat to each example that does not reach its rule in one of the versions.
 pub fn examples(view: &mut GatewayView, [old, new]: [&Input; 2], gateway: &ObjectKey) {
@@ -36,7 +36,10 @@ fn caveat(sample: &Sample, input: &Input, gateway: &ObjectKey) -> Option<String>
     let as_sent = request.routed(&target, &request.headers);
     let expected = listener.select(&as_sent).ok()?.map(|selected| selected.candidate);
     let expected = expected.filter(|candidate| !listener.is_ambiguous(&as_sent, candidate));
-    let run = explainer(input, gateway, plan).ok()?.request(&request.question());
+    let run = input.tables.explainer(input, gateway).ok()?.request(&request.question());
+    if run.assumptions.contains(&Assumption::ServiceSetsHeaders) {
+        return Some("the listener's service has to set its headers".into());
+    }
     if run.rule == expected.map(|candidate| (candidate.route().clone(), candidate.rule().rule().index)) {
         return None;
     }

@@ -88,13 +88,11 @@ impl Effect {
         let shares = describe::shares(config, rule, &BTreeSet::new());
         let answer = describe::answer(rule).map(|answer| answer.short());
         let mut parts = vec![answer.unwrap_or_else(|| describe::split(&shares))];
-        parts.extend(describe::filters(rule).iter().map(ToString::to_string));
+        parts.extend(rule.filters().iter().map(ToString::to_string));
         parts.extend(shares.iter().flat_map(backend_parts));
         parts.extend(describe::timeouts(rule));
         parts.extend(describe::retry(rule).map(|retry| format!("retries {retry}")));
-        let backends = describe::backend_refs(&sorted);
-        let filters =
-            describe::filters(rule).iter().chain(backends.iter().flat_map(|backend| &backend.filters));
+        let filters = sorted.all_filters();
         Self {
             parts,
             credentials: Credentials::new(filters.clone()),

@@ -9,6 +9,7 @@ use postern_config::{Config, Http3Offers, Scheme};
 use super::effect::{self, Effect};
 use super::headline::{opens_exit, opens_listener};
 use super::view::{Change, Example, GatewayView, ListenerChange, Taken, UndecidedHosts};
+use super::ways_in::WaysIn;
 use super::{access, limits, settings};
 use crate::describe;
 use crate::describe::access::Place;
@@ -16,7 +17,7 @@ use crate::describe::policy::Policies;
 use crate::describe::sample::{self, Sample};
 
 /// Returns what changes between two configurations of a Gateway.
-pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
+pub fn compare(versions: &[Policies<'_>; 2], ways_in: &WaysIn<'_>) -> GatewayView {
     let [old, new] = versions.each_ref().map(|it| it.config);
     let has_policies = settings::has_traffic_policies(versions);
     let [(old_rules, old_routes), (new_rules, new_routes)] =
@@ -27,7 +28,9 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     for difference in &comparison.differences {
         let scheme = sample::scheme(&[new, old], difference.request.port);
         let mut change = change(&new_rules, difference, scheme);
-        change.may_weaken |= loses_check([old, new], [&old_rules, &new_rules], difference);
+        let [before, after] = places([old, new], [&old_rules, &new_rules], difference);
+        change.may_weaken |= loses_check(before.as_ref(), after.as_ref(), difference);
+        change.add_bypass(after.and_then(|after| ways_in.bypass(before.as_ref(), &after)));
         change.is_folded = !change.may_weaken && is_of_generated_rule([old, new], difference);
         match changes.last_mut().filter(|last| last.is_like(&change)) {
             Some(last) => {
@@ -44,7 +47,20 @@ pub fn compare(versions: &[Policies<'_>; 2]) -> GatewayView {
     let before = Connections { listeners: &old_rules, routes: &old_routes };
     let after = Connections { listeners: &new_rules, routes: &new_routes };
     let connections = compare::compare_connections(&before, &after);
-    changes.extend(connections.iter().map(|difference| connection_change([new, old], difference)));
+    for difference in &connections {
+        let ConnectionDifference { port, server_name, old: was, new: is } = difference;
+        let [before, after] =
+            [(old, &old_rules, was), (new, &new_rules, is)].map(|(config, table, route)| {
+                Place::of_layer4(
+                    config,
+                    table.port(*port)?.listener(server_name)?.name(),
+                    &route.as_ref()?.name,
+                )
+            });
+        let mut change = connection_change([new, old], difference);
+        change.add_bypass(after.and_then(|after| ways_in.bypass(before.as_ref(), &after)));
+        changes.push(change);
+    }
     let offers = [old, new].map(Config::http3_offers);
     let listeners = comparison.listeners.iter().filter_map(|pair| listener_change(versions, &offers, pair));
     let (settings, undecided) = settings::compare(versions, &comparison.listeners);
@@ -101,24 +117,41 @@ fn change(new_rules: &RouteTable<Effect>, difference: &Difference<'_, Effect>, s
         may_weaken: scheme == Scheme::Http && ends_redirect_to_https(difference),
         requests: None,
         is_folded: false,
+        namespaces: [old, new].into_iter().filter_map(Decision::taken_by).flat_map(namespaces).collect(),
     }
+}
+
+/// Returns the namespaces of the route and the backends of a match.
+fn namespaces(taker: &Candidate<Effect>) -> impl Iterator<Item = String> {
+    let backends = taker.rule().rule().backends().map(|backend| &backend.object);
+    backends.chain([&taker.route().key]).map(|key| key.namespace.clone())
+}
+
+/// Returns the place of the rule that takes a request in each version.
+fn places<'c>(
+    configs: [&'c Config; 2],
+    tables: [&RouteTable<Effect>; 2],
+    Difference { request, old, new }: &Difference<'_, Effect>,
+) -> [Option<Place<'c>>; 2] {
+    [(0, old), (1, new)].map(|(side, decision)| {
+        let listener = tables[side].port(request.port)?.listener(&request.host)?.name();
+        let rule = decision.taken_by()?.rule();
+        Place::of_index(configs[side], listener, rule.route(), rule.rule().index)
+    })
 }
 
 /// Returns whether the rules may admit more, although their protection has not fallen in rank. That would be a change of its own.
 fn loses_check(
-    configs: [&Config; 2],
-    tables: [&RouteTable<Effect>; 2],
+    old: Option<&Place<'_>>,
+    new: Option<&Place<'_>>,
     difference: &Difference<'_, Effect>,
 ) -> bool {
-    let Difference { request, old, new } = difference;
-    let sides = [(0, old), (1, new)].map(|(side, decision)| {
-        let listener = tables[side].port(request.port)?.listener(&request.host)?.name();
-        let rule = decision.taken_by()?.rule();
-        Some((Place::of_index(configs[side], listener, rule.route(), rule.rule().index)?, rule.action()))
-    });
-    let [Some((old, before)), Some((new, after))] = sides else { return false };
+    let (Some(old), Some(new)) = (old, new) else { return false };
+    let Some((before, after)) = difference.old.taken_by().zip(difference.new.taken_by()) else {
+        return false;
+    };
     new.protection(|_| false) >= old.protection(|_| false)
-        && (opens_exit(&old, &new) || after.has_other_guards_than(before))
+        && (opens_exit(old, new) || after.rule().action().has_other_guards_than(before.rule().action()))
 }
 
 /// Returns whether a generated rule takes a request in one version, and no rule in the other.
@@ -206,6 +239,7 @@ fn connection_change(configs: [&Config; 2], difference: &ConnectionDifference<'_
         may_weaken: false,
         requests: None,
         is_folded: false,
+        namespaces: old.iter().chain(new).map(|route| route.name.key.namespace.clone()).collect(),
     }
 }
 

@@ -1,6 +1,7 @@
 //! Finds the requests that two versions of the objects handle differently.
 
 mod access;
+mod classes;
 mod clients;
 mod confirm;
 mod credentials;
@@ -11,10 +12,12 @@ mod headline;
 mod limits;
 mod others;
 pub(crate) mod pair;
+mod pods;
 mod reach;
 mod settings;
 mod trust;
 mod view;
+mod ways_in;
 
 use std::collections::BTreeSet;
 
@@ -26,28 +29,31 @@ pub use self::limits::LimitChange;
 pub use self::reach::Reach;
 pub use self::trust::TrustChange;
 pub use self::view::{Change, Example, GatewayView, ListenerChange, SettingChange, Taken, UndecidedHosts};
+use self::ways_in::WaysIn;
 use crate::describe::policy::Policies;
 use crate::input::Input;
 
-/// Returns what changes from one version to another, at the Gateways of a namespace or at all of them.
+/// Returns what changes from one version to another, at the Gateways and routes of a namespace or at all of them.
 pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayView> {
-    let plans = versions.into_iter().flat_map(|input| input.translation.plans.keys());
-    let shows = |gateway: &&ObjectKey| namespace.is_none_or(|only| gateway.namespace == only);
-    let gateways: BTreeSet<&ObjectKey> = plans.filter(shows).collect();
-    let none = Config::default();
+    let gateways = BTreeSet::from_iter(versions.into_iter().flat_map(|input| input.gateways_of(namespace)));
+    let (none, ways_in) = (Config::default(), WaysIn::new(versions));
     let compare = |gateway: &ObjectKey| {
-        let [old, new] = versions.map(|input| input.translation.plans.get(gateway));
-        let mut trust = Vec::new();
-        if let Some((old, new)) = old.zip(new) {
-            trust = trust::compare([old, new]);
-            trust.extend(clients::compare(versions, [&old.config, &new.config]));
-        }
         let policies = versions.map(|input| {
             let plan = input.translation.plans.get(gateway);
             Policies::new(&input.snapshot.objects, gateway, plan.map_or(&none, |plan| &*plan.config))
         });
-        let mut view =
-            GatewayView { trust, others: others::compare(versions, gateway), ..gateway::compare(&policies) };
+        let mut view = gateway::compare(&policies, &ways_in);
+        view.others = classes::compare(versions, gateway);
+        if let [Some(old), Some(new)] = versions.map(|input| input.translation.plans.get(gateway)) {
+            let configs = [&*old.config, &*new.config];
+            view.trust = trust::compare([old, new]);
+            view.trust.extend(clients::compare(versions, configs));
+            view.others.extend(others::compare(versions, gateway, [old, new]));
+            view.others.extend(pods::compare(versions, configs));
+        }
+        if let Some(only) = namespace.filter(|only| gateway.namespace != *only) {
+            view.keep_routes_of(only);
+        }
         confirm::examples(&mut view, versions, gateway);
         view
     };

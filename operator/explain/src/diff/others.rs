@@ -44,12 +44,9 @@ struct Version<'i> {
     plan: &'i Plan,
 }
 
-/// Returns the changes of a Gateway. There are none if only one version has it, since then all of its listeners differ.
-pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey) -> Vec<TrustChange> {
-    let found =
-        inputs.map(|input| Some(Version { input, gateway, plan: input.translation.plans.get(gateway)? }));
-    let [Some(old), Some(new)] = found else { return Vec::new() };
-    let versions = [old, new];
+/// Returns the changes of a Gateway that both versions have.
+pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> Vec<TrustChange> {
+    let versions = [0, 1].map(|side| Version { input: inputs[side], gateway, plan: plans[side] });
     let mut changes = Vec::new();
     let mut add = |subject: &str, summary: &str, fields: [Fields; 2], may_weaken: bool| {
         changes.extend(
@@ -99,8 +96,7 @@ fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
     if versions.iter().any(|version| version.input.assumed.contains(&(Kind::Service, key.object.clone()))) {
         return Default::default();
     }
-    let both =
-        versions.map(|version| Destination::new(&version.input.snapshot.objects, &version.plan.config, key));
+    let both = versions.map(|version| Destination::new(version.input, &version.plan.config, key));
     let are_known = both.iter().all(|destination| !destination.written_endpoints().is_empty());
     both.map(|destination| {
         let mut all = fields::of(&destination, "");
@@ -124,6 +120,7 @@ impl Version<'_> {
             parameters,
             config: _,
             client_trust: _,
+            hidden_clients: _,
             workload: _,
             has_lasting_address: _,
             variables: _,

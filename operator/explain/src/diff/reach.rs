@@ -33,12 +33,16 @@ pub struct Reach {
     /// The number of logged requests among them, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
+    /// Those of the routes that take or took them; none for a setting of a backend.
+    #[serde(skip)]
+    pub(super) namespaces: BTreeSet<String>,
 }
 
 impl Reach {
     /// Adds a request, and the rule that takes it in `config`.
     pub(super) fn add<A>(&mut self, config: &Config, request: &SampleRequest, taker: &Candidate<A>) {
         self.rules.insert(describe::rule_of(taker));
+        self.namespaces.insert(taker.route().key.namespace.clone());
         let scheme = sample::scheme(&[config], request.port);
         self.example.get_or_insert_with(|| Example::Request(Sample::new(request, scheme)));
     }

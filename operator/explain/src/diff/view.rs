@@ -82,9 +82,12 @@ pub struct Change {
     /// Whether only a generated rule comes or goes, beside the changes of written ones.
     #[serde(rename = "isFolded", skip_serializing_if = "std::ops::Not::not")]
     pub is_folded: bool,
-    /// Whether they may get past a redirect to HTTPS, a filter or a refusal.
+    /// Whether they may get past a redirect to HTTPS, a filter or a refusal, or around the checks of a backend.
     #[serde(skip)]
     pub may_weaken: bool,
+    /// Those of the old and the new route, and of the backends of their rules.
+    #[serde(skip)]
+    pub(super) namespaces: BTreeSet<String>,
 }
 
 /// A setting that changes in the same way for some rules or backends.
@@ -145,6 +148,15 @@ pub struct UndecidedHosts {
 }
 
 impl GatewayView {
+    /// Leaves out the changes that concern only the routes of other namespaces.
+    pub(super) fn keep_routes_of(&mut self, namespace: &str) {
+        let concerns = |reach: &Reach| reach.namespaces.is_empty() || reach.namespaces.contains(namespace);
+        self.changes.retain(|change| change.namespaces.contains(namespace));
+        self.settings.retain(|change| concerns(&change.reach));
+        self.access.retain(|change| concerns(&change.reach));
+        self.limits.retain(|change| concerns(&change.reach));
+    }
+
     /// Returns whether nothing changes.
     pub(super) fn is_empty(&self) -> bool {
         self.listeners.is_empty()
@@ -159,6 +171,14 @@ impl GatewayView {
 }
 
 impl Change {
+    /// Adds how the requests get around the checks of a backend, if they do.
+    pub(super) fn add_bypass(&mut self, bypass: Option<String>) {
+        if let Some(bypass) = bypass {
+            self.because += &format!("; {bypass}");
+            self.may_weaken = true;
+        }
+    }
+
     /// Returns whether only the examples differ.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         (&self.hostname, &self.old, &self.new) == (&other.hostname, &other.old, &other.new)

@@ -12,6 +12,7 @@ use postern_config::{
     AccessPolicy, AuthorizationRule, Config, Filter, Guard, HeaderMatch, Limit, ObjectKey, OnFailure,
     PathMatch, Quota, RateLimitPolicy, RouteKind, RouteMatch,
 };
+use postern_translate::{HiddenClients, Plan};
 
 use super::entry::{Entry, Selector};
 use super::exits::{Exit, Kind};
@@ -74,6 +75,9 @@ pub(super) struct Scope<'c> {
     pub config: &'c Config,
     pub entry: &'c Entry,
     pub claim: Claim<'c>,
+    hidden_clients: &'c [HiddenClients],
+    /// What is left of each AccessPolicy where addresses say nothing about clients.
+    without_addresses: BTreeMap<&'c str, Arc<AccessPolicy>>,
     selected: Rc<Region>,
     /// One for each exception.
     excepted: Regions,
@@ -86,7 +90,13 @@ pub(super) struct Scope<'c> {
 }
 
 impl<'c> Scope<'c> {
-    pub fn new(gateway: &'c ObjectKey, config: &'c Config, entry: &'c Entry, claim: Claim<'c>) -> Self {
+    pub fn new(gateway: &'c ObjectKey, plan: &'c Plan, entry: &'c Entry, claim: Claim<'c>) -> Self {
+        let (config, hidden_clients) = (&*plan.config, &*plan.hidden_clients);
+        let misled = config.access_policies.iter().filter(|_| !hidden_clients.is_empty());
+        let sees_clients = !config
+            .listeners
+            .values()
+            .any(|listener| hidden_clients.iter().any(|hidden| hidden.misleads(listener, None)));
         let region =
             |selector: &Selector| Region::new(Vec::from_iter(selector.host.clone()), selector.conditions());
         let exempt = config.access_policies.iter().map(|(name, policy)| {
@@ -102,6 +112,10 @@ impl<'c> Scope<'c> {
             config,
             entry,
             claim,
+            hidden_clients,
+            without_addresses: misled
+                .map(|(name, policy)| (name.as_str(), without_addresses(policy)))
+                .collect(),
             selected: region(&entry.every),
             excepted: entry.except.iter().map(region).collect(),
             exempt: exempt.collect(),
@@ -110,7 +124,9 @@ impl<'c> Scope<'c> {
                 .iter()
                 .map(|(name, policy)| (name.as_str(), denied(policy)))
                 .collect(),
-            counted: limiting.map(|(name, policy)| (name.as_str(), counted(policy, entry))).collect(),
+            counted: limiting
+                .map(|(name, policy)| (name.as_str(), counted(policy, entry, sees_clients)))
+                .collect(),
         }
     }
 
@@ -188,17 +204,44 @@ impl<'c> Scope<'c> {
 
     /// Returns the policies that a request has to be exempt from to break the claim.
     pub fn barriers(&self, exit: &Exit<'c>) -> Vec<Guard<'c>> {
+        exit.guards
+            .iter()
+            .copied()
+            .filter(|guard| self.bars(guard, self.effective(*guard, exit), exit))
+            .collect()
+    }
+
+    /// Returns whether a guard with the checks of `policy` keeps the claim true.
+    fn bars(&self, guard: &Guard<'c>, policy: &Arc<AccessPolicy>, exit: &Exit<'c>) -> bool {
         let least = if let Claim::Protection(least) = self.claim { least } else { Protection::Closed };
-        let is_barrier = |guard: &Guard<'c>| {
-            let mut policy = Arc::clone(guard.policy);
-            if !policy.trusted_addresses.is_empty() && self.entry.excepts_all(&policy.trusted_addresses) {
-                Arc::make_mut(&mut policy).trusted_addresses.clear();
-            }
-            guard.obstacle.is_some()
-                || exit.by_policy(&policy) >= least
-                || (self.claim == Claim::Policy(guard.name) && checks_everybody(&policy, exit))
+        let mut policy = Arc::clone(policy);
+        if !policy.trusted_addresses.is_empty() && self.entry.excepts_all(&policy.trusted_addresses) {
+            Arc::make_mut(&mut policy).trusted_addresses.clear();
+        }
+        guard.obstacle.is_some()
+            || exit.by_policy(&policy) >= least
+            || (self.claim == Claim::Policy(guard.name) && checks_everybody(&policy, exit))
+    }
+
+    fn misleading(&self, exit: &Exit<'c>) -> Option<&'c HiddenClients> {
+        self.hidden_clients.iter().find(|hidden| hidden.misleads(exit.listener, exit.route))
+    }
+
+    /// Returns the checks of a guard that a client cannot get around by its address at an exit.
+    pub fn effective(&self, guard: Guard<'c>, exit: &Exit<'c>) -> &Arc<AccessPolicy> {
+        self.misleading(exit).map_or(guard.policy, |_| &self.without_addresses[guard.name.as_str()])
+    }
+
+    /// Returns why addresses say nothing about clients at an exit, if the claim rests on them there.
+    pub fn misplaced_trust(&self, exit: &Exit<'c>) -> Option<&'c HiddenClients> {
+        let is_weakened = |guard: &Guard<'c>| {
+            let rest = self.effective(*guard, exit);
+            self.bars(guard, guard.policy, exit)
+                && (!self.bars(guard, rest, exit)
+                    || self.public_rules(rest).count() > self.public_rules(guard.policy).count())
         };
-        exit.guards.iter().copied().filter(is_barrier).collect()
+        let excepts_clients = self.claim == Claim::RateLimit && !self.entry.except_clients.is_empty();
+        self.misleading(exit).filter(|_| excepts_clients || exit.guards.iter().any(is_weakened))
     }
 
     /// Returns the rules by which a policy allows everybody, if the claim rests on its rules alone. They are like exemptions.
@@ -252,9 +295,9 @@ impl<'c> Scope<'c> {
         self.entry.except.iter().zip(&self.excepted).filter(move |(selector, _)| self.applies(selector, exit))
     }
 
-    fn exemptions(&self, Guard { name, policy, .. }: Guard<'c>, exit: &Exit<'c>) -> Regions {
+    fn exemptions(&self, guard @ Guard { name, policy, .. }: Guard<'c>, exit: &Exit<'c>) -> Regions {
         let mut regions = self.exempt[name.as_str()].clone();
-        regions.extend(self.public_rules(policy).flat_map(of_rule));
+        regions.extend(self.public_rules(self.effective(guard, exit)).flat_map(of_rule));
         if policy.exempts_solvers && exit.is_solver {
             regions.extend(["GET", "HEAD"].map(|method| region(PathMatch::default(), Some(method))));
         }
@@ -318,9 +361,25 @@ fn checks_everybody(policy: &AccessPolicy, exit: &Exit<'_>) -> bool {
         && !(needs_http && exit.listener.protocol.is_layer4())
 }
 
-fn counted(policy: &RateLimitPolicy, entry: &Entry) -> Vec<(RouteMatch, Rc<Region>)> {
+/// Returns a policy as it is for a client that can have any address.
+fn without_addresses(policy: &AccessPolicy) -> Arc<AccessPolicy> {
+    let mut rest = AccessPolicy { addresses: None, ..policy.clone() };
+    if !rest.trusted_addresses.is_empty() {
+        rest.trusted_addresses = vec!["0.0.0.0/0".into()];
+    }
+    if let Some(rules) = &mut rest.authorization {
+        rules.deny.retain(|rule| rule.addresses.is_empty());
+        rules.allow.iter_mut().flatten().for_each(|rule| rule.addresses.clear());
+    }
+    rest.into()
+}
+
+fn counted(policy: &RateLimitPolicy, entry: &Entry, sees_clients: bool) -> Vec<(RouteMatch, Rc<Region>)> {
     let limits = policy.limits.iter().filter(|limit| {
-        limits_rate(policy, limit) && !fails_open(policy) && entry.excepts_all(&limit.exempt_addresses)
+        let exempt = &limit.exempt_addresses;
+        limits_rate(policy, limit)
+            && !fails_open(policy)
+            && (exempt.is_empty() || sees_clients && entry.excepts_all(exempt))
     });
     let matches = limits.flat_map(|limit| {
         limit.matches.iter().cloned().chain(limit.matches.is_empty().then(RouteMatch::default))

@@ -1,10 +1,12 @@
 //! Runs a suspected request through the pipeline, and shows it if it breaks the claim.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr};
 
+use http::HeaderName;
 use postern_compare::SampleRequest;
 use postern_config::{Guard, RouteName, Scheme, Transport};
 use postern_dataplane::explain::{Assumption, Explainer, Explanation, Question, Step, Verdict};
+use postern_translate::HiddenClients;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -16,7 +18,7 @@ use crate::describe::sample::Sample;
 use crate::route::ExplainRequest;
 
 /// Stands for a client that no policy names (RFC 5737).
-const ANY_CLIENT: &str = "192.0.2.1";
+const ANY_CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 /// The most addresses from which one request is tried.
 const MAX_CLIENTS: usize = 16;
 
@@ -42,6 +44,15 @@ pub struct Counterexample {
     pub conditions: Vec<String>,
 }
 
+/// Who connects to the Gateway.
+#[derive(Clone, Copy)]
+enum Peer {
+    /// A client with this address.
+    Client(IpAddr),
+    /// Any client, which poses as a proxy.
+    Forger,
+}
+
 /// Returns the counterexample, or else why the claim is undecided: other requests of the same class may get through.
 pub(super) fn confirm<'c>(
     scope: &Scope<'c>,
@@ -49,16 +60,22 @@ pub(super) fn confirm<'c>(
     request: &SampleRequest,
     exit: &Exit<'c>,
 ) -> Result<Counterexample, String> {
+    if let Some(hidden) = scope.misplaced_trust(exit) {
+        let undecided = || hidden.risk(scope.gateway, String::new(), "addresses prove nothing").to_string();
+        return forge(scope, pipeline, request, exit, hidden).ok_or_else(undecided);
+    }
     let mut example = show(scope, request, exit);
-    for client in clients(scope, exit) {
+    for client in
+        clients(scope, exit).filter(|client| !scope.entry.excepts((*client).into())).take(MAX_CLIENTS)
+    {
         let conditions = if exit.listener.protocol.is_layer4() {
             let judgments = pipeline.connection(exit.listener_name, &request.host, Some(client));
             judgments.iter().all(|judgment| judgment.verdict != Verdict::Refused).then(Vec::new)
         } else {
-            send(scope, pipeline, request, exit, client)
+            send(scope, pipeline, request, exit, Peer::Client(client))
         };
         if let Some(conditions) = conditions {
-            example.client = (client.to_string() != ANY_CLIENT).then_some(client);
+            example.client = (client != ANY_CLIENT).then_some(client);
             example.conditions.extend(example.client.map(|client| format!("from {client}")));
             example.conditions.extend(conditions);
             return Ok(example);
@@ -76,6 +93,25 @@ pub(super) fn confirm<'c>(
         example.command,
         describe(exit)
     ))
+}
+
+/// Returns a request with which any client gets through by naming another address, if the Gateway believes such a header.
+fn forge<'c>(
+    scope: &Scope<'c>,
+    pipeline: &Explainer,
+    request: &SampleRequest,
+    exit: &Exit<'c>,
+    hidden: &HiddenClients,
+) -> Option<Counterexample> {
+    clients(scope, exit).take(MAX_CLIENTS).find_map(|client| {
+        let (name, value) = hidden.forged_header(client)?;
+        let mut request = request.clone();
+        request.headers.insert(name.parse::<HeaderName>().ok()?, value.parse().ok()?);
+        let mut example = show(scope, &request, exit);
+        example.conditions.push("from any address, because the Gateway trusts every peer".into());
+        example.conditions.extend(send(scope, pipeline, &request, exit, Peer::Forger)?);
+        Some(example)
+    })
 }
 
 /// Returns the other route that takes a suspected request as it is sent.
@@ -145,7 +181,7 @@ fn show(scope: &Scope<'_>, request: &SampleRequest, exit: &Exit<'_>) -> Countere
 }
 
 /// Returns any client, and then one of each network that a policy favors.
-fn clients(scope: &Scope<'_>, exit: &Exit<'_>) -> Vec<IpAddr> {
+fn clients<'c>(scope: &Scope<'c>, exit: &Exit<'c>) -> impl Iterator<Item = IpAddr> + use<'c> {
     let mut networks: Vec<&String> = Vec::new();
     for Guard { policy, .. } in &exit.guards {
         networks.extend(&policy.trusted_addresses);
@@ -164,13 +200,8 @@ fn clients(scope: &Scope<'_>, exit: &Exit<'_>) -> Vec<IpAddr> {
             policy.into_iter().flat_map(|policy| &policy.limits).flat_map(|limit| &limit.exempt_addresses),
         );
     }
-    let networks =
-        [ANY_CLIENT].into_iter().chain(networks.into_iter().map(String::as_str)).filter_map(Network::parse);
-    networks
-        .filter(|network| !scope.entry.excepts(network.single()))
-        .map(|network| network.address)
-        .take(MAX_CLIENTS)
-        .collect()
+    let favored = networks.into_iter().filter_map(|network| Some(Network::parse(network)?.0.addr()));
+    [ANY_CLIENT].into_iter().chain(favored)
 }
 
 /// Runs a request without credentials, and then with them. Returns under which conditions it breaks the claim.
@@ -179,10 +210,13 @@ fn send<'c>(
     pipeline: &Explainer,
     sample: &SampleRequest,
     exit: &Exit<'c>,
-    client: IpAddr,
+    peer: Peer,
 ) -> Option<Vec<String>> {
     let mut request = to_request(sample, exit).filter(|_| scope.selects(sample, exit))?;
-    request.client = Some(client);
+    match peer {
+        Peer::Client(client) => request.client = Some(client),
+        Peer::Forger => request.proxy = Some(ANY_CLIENT),
+    }
     let attempt = |request: &ExplainRequest| {
         let run =
             pipeline.request(&Question { backend_ref: exit.backend_ref.unwrap_or(0), ..request.question() });
@@ -234,8 +268,9 @@ fn breach<'c>(scope: &Scope<'c>, run: &Explanation, exit: &Exit<'c>) -> Option<V
         .guards
         .iter()
         .any(|guard| has(guard, Verdict::DependsOnService) && !guard.policy.external_fails_open);
-    let is_passed =
-        |guard: &Guard<'_>| has(guard, Verdict::Exempt) || scope.public_rules(guard.policy).next().is_some();
+    let is_passed = |guard: &Guard<'c>| {
+        has(guard, Verdict::Exempt) || scope.public_rules(scope.effective(*guard, exit)).next().is_some()
+    };
     if needs_service && is_asked || !scope.barriers(exit).iter().all(is_passed) {
         return None;
     }
@@ -245,6 +280,7 @@ fn breach<'c>(scope: &Scope<'c>, run: &Explanation, exit: &Exit<'c>) -> Option<V
         Assumption::CredentialsAreValid => Some("with valid credentials"),
         Assumption::ServiceAllows if needs_service => Some("while the authorization service fails"),
         Assumption::ServiceAllows => Some("if the authorization service allows it"),
+        Assumption::ServiceSetsHeaders => Some("if the listener's service allows it, and sets these headers"),
         _ => None,
     });
     let mut conditions = Vec::from_iter(assumed.map(String::from));

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::net::IpAddr;
 
+use ipnet::IpNet;
 use postern_config::{BackendKey, Hostname, ObjectKey, PathMatch, RouteMatch};
 use postern_dataplane::explain::normalized_path;
 use serde::Deserialize;
@@ -63,11 +64,7 @@ pub(super) struct BackendName {
 /// A network in CIDR notation, or an address.
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(try_from = "String")]
-pub(super) struct Network {
-    pub address: IpAddr,
-    /// The bits after the prefix.
-    free_bits: u32,
-}
+pub(super) struct Network(pub IpNet);
 
 impl Entry {
     /// Fails with a message if the entry states nothing, or if no request could fulfill one of its fields.
@@ -94,11 +91,11 @@ impl Entry {
 
     /// Returns whether all clients of these networks are excepted.
     pub(super) fn excepts_all(&self, networks: &[String]) -> bool {
-        networks.iter().all(|text| Network::parse(text).is_some_and(|network| self.excepts(network)))
+        networks.iter().all(|text| Network::parse(text).is_some_and(|network| self.excepts(network.0)))
     }
 
-    pub(super) fn excepts(&self, network: Network) -> bool {
-        self.except_clients.iter().any(|excepted| excepted.contains(network))
+    pub(super) fn excepts(&self, network: IpNet) -> bool {
+        self.except_clients.iter().any(|excepted| excepted.0.contains(&network))
     }
 }
 
@@ -165,14 +162,13 @@ impl BackendName {
 
     /// Finds the backends of all Gateways that may lead to the same endpoints.
     pub fn find_aliases(&mut self, input: &Input) {
-        let objects = &input.snapshot.objects;
         let configs = || input.translation.plans.values().map(|plan| &*plan.config);
         let mut named =
-            Vec::from_iter(configs().flat_map(|config| Destination::all_of(objects, config, &self.object)));
+            Vec::from_iter(configs().flat_map(|config| Destination::all_of(input, config, &self.object)));
         named.retain(|destination| self.names(destination.key()));
         for config in configs() {
             for key in config.backends.keys() {
-                let destination = Destination::new(objects, config, key);
+                let destination = Destination::new(input, config, key);
                 if named.iter().any(|own| own.may_overlap(&destination)) {
                     self.aliases.insert(key.clone());
                 }
@@ -200,25 +196,7 @@ impl TryFrom<String> for BackendName {
 
 impl Network {
     pub fn parse(text: &str) -> Option<Self> {
-        let (address, prefix) = text.split_once('/').unzip();
-        let address: IpAddr = address.unwrap_or(text).parse().ok()?;
-        let bits: u32 = if address.is_ipv4() { 32 } else { 128 };
-        let prefix = prefix.map_or(Ok(bits), str::parse).ok()?;
-        Some(Self { address, free_bits: bits.checked_sub(prefix)? })
-    }
-
-    /// Returns the network that has only the address with which this one is written.
-    pub fn single(self) -> Self {
-        Self { free_bits: 0, ..self }
-    }
-
-    fn contains(self, other: Self) -> bool {
-        let differing = match (self.address, other.address) {
-            (IpAddr::V4(own), IpAddr::V4(other)) => u128::from(own.to_bits() ^ other.to_bits()),
-            (IpAddr::V6(own), IpAddr::V6(other)) => own.to_bits() ^ other.to_bits(),
-            _ => return false,
-        };
-        other.free_bits <= self.free_bits && differing.unbounded_shr(self.free_bits) == 0
+        text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from)).map(Self)
     }
 }
 

@@ -2,9 +2,9 @@
 
 use postern_compare::protection::Place;
 pub(super) use postern_compare::protection::{Exit, Kind};
-use postern_config::{BackendKey, Config, Filter};
+use postern_config::{BackendKey, Config, Filter, RouteRule};
 
-use crate::describe::{self, backend_refs, filters};
+use crate::describe;
 
 /// Returns the exits of a place through which a client can get anything.
 pub(super) fn of(place: Option<Place<'_>>) -> impl Iterator<Item = Exit<'_>> {
@@ -29,17 +29,12 @@ pub(super) fn describe(exit: &Exit<'_>) -> String {
 /// Returns the backends that the Gateway calls with parts of a request, and whose response a refused client can get.
 pub(super) fn called(config: &Config) -> impl Iterator<Item = &BackendKey> {
     let rules = config.routes.values().flat_map(|route| &route.rules);
-    let of_rules = rules.flat_map(|rule| {
-        backend_refs(rule).iter().flat_map(|reference| &reference.filters).chain(filters(rule))
-    });
+    let of_rules = rules.flat_map(RouteRule::all_filters);
     let all_filters = config.listeners.values().flat_map(|listener| &listener.filters).chain(of_rules);
     let of_filters =
         all_filters.filter(|filter| matches!(filter, Filter::ExternalAuth(_))).filter_map(Filter::backend);
     let of_policies =
         config.access_policies.values().filter_map(|policy| Some(policy.external.as_ref()?.backend()));
     let of_pages = config.traffic_policies.values().flat_map(|policy| policy.backends());
-    of_filters.chain(of_policies).chain(of_pages).flat_map(|backend| {
-        let fallback = config.backend_settings.get(backend).and_then(|settings| settings.fallback.as_ref());
-        fallback.map(|fallback| &fallback.backend).into_iter().chain([backend])
-    })
+    describe::with_standbys(config, of_filters.chain(of_policies).chain(of_pages))
 }

@@ -22,7 +22,6 @@ use self::exits::Exit;
 use crate::describe::access::Place;
 use crate::expect::Difference;
 use crate::input::{GatewayError, Input};
-use crate::route::explainer;
 
 /// The most suspected requests that are run through the pipeline of a Gateway for one claim.
 const MAX_SUSPECTS: usize = 500;
@@ -95,7 +94,8 @@ fn grounds(
     }
     let (mut is_selecting, mut obstacle) = (false, None);
     let mut grounds = BTreeSet::new();
-    for (gateway, config) in gateways {
+    for &(gateway, config) in gateways {
+        let plan = &input.translation.plans[gateway];
         let named = entry.every.backend.as_ref();
         if let Some(backend) = named.and_then(|named| exits::called(config).find(|backend| named.is(backend)))
         {
@@ -105,8 +105,8 @@ fn grounds(
         }
         if !is_selecting || grounds.len() < wanted {
             let claims =
-                Vec::from_iter(Claim::all(entry).map(|claim| Scope::new(gateway, config, entry, claim)));
-            let scope = Scope::new(gateway, config, entry, Claim::Unreached);
+                Vec::from_iter(Claim::all(entry).map(|claim| Scope::new(gateway, plan, entry, claim)));
+            let scope = Scope::new(gateway, plan, entry, Claim::Unreached);
             obstacle = obstacle.or(search(input, &scope, &mut |_| (), &mut |_, exit| {
                 is_selecting = true;
                 grounds.extend(claims.iter().flat_map(|scope| scope.grounds(exit)));
@@ -127,10 +127,9 @@ fn refute(
     possible_grounds: &mut BTreeSet<String>,
 ) -> Result<Found, GatewayError> {
     let mut doubt = None;
-    for &(gateway, config) in gateways {
-        let pipeline = explainer(input, gateway, &input.translation.plans[gateway]);
-        let pipeline = pipeline.map_err(|error| GatewayError::Pipeline(gateway.clone(), error))?;
-        let scope = Scope::new(gateway, config, entry, claim);
+    for &(gateway, _) in gateways {
+        let pipeline = input.tables.explainer(input, gateway)?;
+        let scope = Scope::new(gateway, &input.translation.plans[gateway], entry, claim);
         let (mut example, mut suspects) = (None, 0);
         let obstacle = search(
             input,

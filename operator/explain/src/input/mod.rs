@@ -2,13 +2,14 @@
 
 mod clusters;
 pub mod gaps;
+mod pods;
 pub(crate) mod tables;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
-use postern_config::{BackendKind, Config, ObjectKey, SharedMap};
+use postern_config::{BackendKind, Config, ObjectKey, RouteName, SharedMap};
 use postern_translate::Translation;
 use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{self, ManifestError, Origin};
@@ -16,6 +17,7 @@ use postern_translate::shadows::{self, Shadows};
 use postern_translate::snapshot::Snapshot;
 
 pub use self::clusters::Clusters;
+pub use self::pods::Pods;
 pub use self::tables::Tables;
 use crate::conditions::Finding;
 
@@ -59,6 +61,12 @@ pub struct Input {
     pub duplicates: Vec<manifest::Duplicate>,
     /// The clusters whose files are mixed in the input.
     pub clusters: Clusters,
+    /// The pods of the workloads in files.
+    pub pods: Pods,
+    /// The Gateways of a cluster that routes name, and that its user may not read.
+    pub unreadable_gateways: BTreeSet<ObjectKey>,
+    /// The namespace that is [selected](Self::select), if any.
+    pub namespace: Option<String>,
     /// The routing tables of the Gateways.
     pub tables: Tables,
 }
@@ -118,9 +126,40 @@ impl Input {
         }
     }
 
-    /// Leaves out the Gateways of all other namespaces.
-    pub fn keep_gateways_of(&mut self, namespace: &str) {
-        self.translation.plans.retain(|gateway, _| gateway.namespace == namespace);
+    /// Returns the Gateways of a namespace and those that have its routes, listeners or backends, or else all Gateways.
+    pub fn gateways_of(&self, namespace: Option<&str>) -> BTreeSet<&ObjectKey> {
+        let plans = &self.translation.plans;
+        let Some(only) = namespace else { return plans.keys().collect() };
+        // What a Gateway does not accept is not in its configuration.
+        let objects = &self.snapshot.objects;
+        let routes = objects.routes().filter(|route| route.key.namespace == only);
+        let sets = objects.listener_sets.iter().filter(|(key, _)| key.namespace == only);
+        let mut named = BTreeSet::from_iter(sets.filter_map(|(_, set)| set.spec.parent_ref.gateway(only)));
+        named.extend(routes.flat_map(|route| route.parent_refs).filter_map(|parent| parent.gateway(only)));
+        let mut used = BTreeSet::new();
+        for (gateway, plan) in plans {
+            let routes =
+                plan.config.routes.keys().chain(plan.config.layer4_routes.keys()).map(|route| &route.key);
+            let backends = plan.config.backends.keys().map(|backend| &backend.object);
+            if named.contains(gateway)
+                || routes.chain(backends).chain([gateway]).any(|key| key.namespace == only)
+            {
+                used.insert(gateway);
+            }
+        }
+        used
+    }
+
+    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, since those can take its requests.
+    pub fn select(&mut self, namespace: &str) {
+        let used = BTreeSet::from_iter(self.gateways_of(Some(namespace)).into_iter().cloned());
+        self.translation.plans.retain(|gateway, _| used.contains(gateway));
+        self.namespace = Some(namespace.into());
+    }
+
+    /// Returns whether a route at a Gateway is listed: one of the two has to be in the selected namespace.
+    pub fn shows(&self, gateway: &ObjectKey, route: &RouteName) -> bool {
+        self.namespace.as_ref().is_none_or(|only| gateway.namespace == *only || route.key.namespace == *only)
     }
 
     /// Returns the configuration of every Gateway, or of `chosen` alone. Fails if Postern serves no such Gateway.
@@ -152,9 +191,15 @@ impl Input {
         let hint = self.choice(self.translation.plans.keys());
         let invalid = objects.invalid.iter().find(|((kind, key), _)| *kind == Kind::Gateway && is_meant(key));
         let fact = match (objects.gateways.keys().find(|key| is_meant(key)), invalid) {
+            (Some(key), _) if self.translation.statuses.gateways.contains_key(key) => {
+                format!("the selected namespace does not use Gateway `{key}`")
+            }
             (Some(key), _) => format!("Gateway `{key}` belongs to another controller"),
             (None, Some(((_, key), why))) => format!("Gateway `{key}` is invalid: {why}"),
-            (None, None) => return GatewayError::Missing { name, place: self.place(), hint },
+            (None, None) => match self.unreadable_gateways.iter().find(|key| is_meant(key)) {
+                Some(key) => format!("Gateway `{key}` cannot be read"),
+                None => return GatewayError::Missing { name, place: self.place(), hint },
+            },
         };
         GatewayError::Choice { fact, hint }
     }

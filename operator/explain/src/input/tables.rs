@@ -11,6 +11,9 @@ use postern_dataplane::explain::Explainer;
 use postern_dataplane::{Options, Settings};
 use postern_translate::Plan;
 
+use super::{GatewayError, Input};
+use crate::describe::service_of;
+
 /// The tables by Gateway. Building one takes longer than explaining a request with it, so clones share them.
 #[derive(Clone, Default)]
 pub struct Tables {
@@ -33,19 +36,22 @@ impl Tables {
     /// A backend whose endpoints are unknown is assumed to have one, which decides between it and its standby.
     pub(crate) fn explainer(
         &self,
+        input: &Input,
         gateway: &ObjectKey,
-        plan: &Plan,
-        is_unknown: impl Fn(&BackendKey) -> bool,
-    ) -> io::Result<Arc<Explainer>> {
+    ) -> Result<Arc<Explainer>, GatewayError> {
         let mut explainers = self.explainers.lock().unwrap_or_else(PoisonError::into_inner);
         if !explainers.contains_key(gateway) {
+            let plan = &input.translation.plans[gateway];
+            let is_unknown = |key: &BackendKey| input.unknown_endpoints.contains(&service_of(key));
             let mut config = Config::clone(&plan.config);
             config.backends.for_each_mut(|key, backend| {
                 if backend.endpoints.is_empty() && backend.fault.is_none() && is_unknown(key) {
                     Arc::make_mut(backend).endpoints.push((Ipv4Addr::UNSPECIFIED, 0).into());
                 }
             });
-            explainers.insert(gateway.clone(), Arc::new(Explainer::new(&config, pod_settings(plan)?)?));
+            let started = pod_settings(plan).and_then(|settings| Explainer::new(&config, settings));
+            let explainer = started.map_err(|error| GatewayError::Pipeline(gateway.clone(), error))?;
+            explainers.insert(gateway.clone(), Arc::new(explainer));
         }
         Ok(Arc::clone(&explainers[gateway]))
     }

@@ -28,7 +28,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
 }
 
 fn unkept<'a>(config: &Config, rule: &'a RouteRule) -> BTreeSet<&'a BackendKey> {
-    let backends = describe::backend_refs(rule);
+    let backends = rule.backend_refs();
     let has_sessions = |reference: &&BackendRef| describe::session_persistence(config, reference).is_some();
     let keys = backends.iter().filter(has_sessions).filter_map(|reference| reference.target.backend());
     keys.filter(|key| config.balancing.get(*key).is_some_and(|it| it.is_cluster_ip)).collect()

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use postern_config::{BackendKey, Config, DefaultRetry, ErrorAction, ObjectKey, TrafficPolicy};
+use postern_compare::protection::Kind as ExitKind;
+use postern_config::{Config, DefaultRetry, ErrorAction, ObjectKey, TrafficPolicy};
 use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted, is_converted};
-use crate::describe::access::Protection;
-use crate::describe::policy::Policies;
-use crate::describe::{self, first_few};
+use crate::describe::access::weakest_ways;
+use crate::describe::first_few;
 
 /// The bytes of error pages at one Gateway above which there is a warning. A limit would let one tenant displace the others' pages.
 const LARGE_BODIES: usize = 16 * 1024 * 1024;
@@ -26,7 +26,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
             warnings.extend(repeated_posts(linted, &key, policy).filter(|_| of_listeners.contains(name)));
         }
         warnings.extend(large_bodies(linted, gateway, config));
-        warnings.extend(exposed_standbys(linted, gateway, config));
+        warnings.extend(exposed_standbys(linted, config));
     }
     let mut seen = BTreeSet::new();
     warnings.retain(|warning| seen.insert((warning.object.clone(), warning.fact.clone())));
@@ -78,11 +78,11 @@ fn large_bodies(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option
 }
 
 /// Finds standbys whose own rules all protect them better than a rule of their target does.
-fn exposed_standbys(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Vec<Finding> {
+fn exposed_standbys(linted: &Linted, config: &Config) -> Vec<Finding> {
     if config.backend_settings.values().all(|settings| settings.fallback.is_none()) {
         return Vec::new();
     }
-    let weakest = weakest_protections(&Policies::new(&linted.input.snapshot.objects, gateway, config));
+    let weakest = weakest_ways(config, |exit| exit.kind == ExitKind::Backend);
     let exposed = config.backend_settings.iter().filter_map(|(target, settings)| {
         let standby = &settings.fallback.as_ref()?.backend;
         let policy: ObjectKey = settings.origins.get("fallback")?.parse().ok()?;
@@ -102,29 +102,4 @@ fn exposed_standbys(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Ve
         })
     });
     exposed.collect()
-}
-
-/// Returns the weakest protection among the routes that name each backend.
-fn weakest_protections<'c>(policies: &Policies<'c>) -> BTreeMap<&'c BackendKey, Protection> {
-    let (config, mut weakest) = (policies.config, BTreeMap::new());
-    let mut record = |key: &'c BackendKey, protection: Protection| {
-        let known = weakest.entry(key).or_insert(protection);
-        *known = protection.min(*known);
-    };
-    for (name, route) in &config.routes {
-        for attachment in &route.attachments {
-            for rule in &route.rules {
-                let protection = policies.access(&attachment.listener, Some((name, rule))).protection;
-                let keys = describe::backend_refs(rule).iter().filter_map(|named| named.target.backend());
-                keys.for_each(|key| record(key, protection));
-            }
-        }
-    }
-    for (name, route) in &config.layer4_routes {
-        for attachment in &route.attachments {
-            let protection = policies.layer4_access(&attachment.listener, name).protection;
-            route.backends().for_each(|key| record(key, protection));
-        }
-    }
-    weakest
 }

@@ -14,12 +14,18 @@ const ENVOY: &str = concat!(
     r#"[$postern_start_time] "$request" $status $postern_reason $postern_request_bytes $bytes_sent $postern_milliseconds "#,
     r#"$service_time "$forwarded_for" "$http_user_agent" "$req_id" "$host" "$upstream_addr""#,
 );
+/// The default of Istio, which adds details and the connection to that of Envoy.
+const ISTIO: &str = concat!(
+    r#"[$postern_start_time] "$request" $status $flags $postern_reason $termination "$transport_failure" "#,
+    r#"$postern_request_bytes $bytes_sent $postern_milliseconds $service_time "$forwarded_for" "$http_user_agent" "#,
+    r#""$req_id" "$host" "$upstream_addr" $proxy_upstream_name $source $server_port $remote_addr $ssl_server_name $route"#,
+);
 
 /// Reads lines of access logs.
 #[derive(Debug)]
 pub struct Parser {
     custom: Vec<Template>,
-    known: [Template; 5],
+    known: [Template; 6],
 }
 
 impl Parser {
@@ -77,6 +83,7 @@ impl Default for Parser {
                 r#" $count "$postern_route" "$upstream_addr" ${postern_milliseconds}ms"#,
             ),
             Template::new(Proxy::Envoy, ENVOY),
+            Template::new(Proxy::Envoy, ISTIO),
         ];
         Self { custom: Vec::new(), known }
     }
@@ -99,8 +106,8 @@ fn is_message(line: &[u8]) -> bool {
         ],
         // nginx and its image
         &["0000/00/00 00:00:00 [", "nginx: ", "nginx version:", "/docker-entrypoint.sh", "00-listen-on-"],
-        // Envoy
-        &["[0000-00-00 00:00:00.000]["],
+        // Envoy, and Istio's agent
+        &["[0000-00-00 00:00:00.000][", "0000-00-00T00:00:00.000000Z\t"],
         // Traefik and Postern, after the time or in color
         &[
             "DBG ",

@@ -5,14 +5,14 @@ use std::sync::{Arc, OnceLock};
 
 use http::HeaderMap;
 use postern_config::routing::{Candidate, Request, RouteTable, path};
-use postern_config::{BackendKey, Config, ObjectKey, Protocol, RouteName, RouteRule, RuleAction, Scheme};
+use postern_config::{BackendKey, Config, ObjectKey, Protocol, RouteName, RouteRule, Scheme};
 use postern_dataplane::explain::Explainer;
 use postern_dataplane::explain::replay::{Attempt, Decision, Evidence, Field, Moment, Outcome};
 use postern_translate::Plan;
 
 use super::names::plain;
 use crate::describe::access::{Place, Protection};
-use crate::describe::{self, service_of, sole_share};
+use crate::describe::{self, sole_share};
 use crate::diff::pair::Taker;
 use crate::input::{GatewayError, Input, Tables};
 
@@ -64,8 +64,6 @@ pub(super) fn compile(input: &Input) -> Result<Vec<Gateway<'_>>, GatewayError> {
     let mut gateways = Vec::new();
     for (index, (key, plan)) in input.translation.plans.iter().enumerate() {
         let config = &*plan.config;
-        let explainer =
-            Tables::default().explainer(key, plan, |backend| unknown.contains(&service_of(backend)));
         let is_unavailable = |backend: &&BackendKey| sole_share(config, backend, unknown).answer.is_some();
         let listeners = Config { listeners: config.listeners.clone(), ..Config::default() };
         gateways.push(Gateway {
@@ -76,7 +74,7 @@ pub(super) fn compile(input: &Input) -> Result<Vec<Gateway<'_>>, GatewayError> {
             plan,
             routes: OnceLock::new(),
             table: RouteTable::build(&listeners, |_, _, _| ()),
-            explainer: explainer.map_err(|error| GatewayError::Pipeline(key.clone(), error))?,
+            explainer: Tables::default().explainer(input, key)?,
             unavailable: config.backends.keys().filter(is_unavailable).map(ToString::to_string).collect(),
         });
     }
@@ -238,7 +236,7 @@ impl Selected<'_> {
     /// Returns whether the backend of an outcome is the only one of the rule, and nothing on the way there is invalid.
     pub(super) fn only_leads_to(&self, outcome: &Outcome) -> bool {
         let rule = self.candidate.rule().rule();
-        let (Outcome::Forward { backend, .. }, [only]) = (outcome, describe::backend_refs(rule)) else {
+        let (Outcome::Forward { backend, .. }, [only]) = (outcome, rule.backend_refs()) else {
             return false;
         };
         let name = only.target.backend().map(ToString::to_string);
@@ -276,9 +274,7 @@ impl<'g> Run<'g> {
 
     /// Returns each outcome with its share of the requests, in millionths.
     pub(super) fn shares(&self) -> Vec<(&Outcome, u64)> {
-        let Some(RuleAction::Forward { backends, .. }) = self.rule().map(|rule| &rule.action) else {
-            return Vec::new();
-        };
+        let backends = self.rule().map(RouteRule::backend_refs).unwrap_or_default();
         let weights = backends.iter().map(|backend| u64::from(backend.weight)).filter(|weight| *weight > 0);
         let total: u64 = weights.clone().sum();
         self.outcomes().zip(weights.map(|weight| weight * 1_000_000 / total)).collect()

@@ -56,12 +56,17 @@ pub(super) fn judge(past: &Past<'_>, sent: &str, new: &Run<'_>, earlier: Option<
         }
         _ => likeness,
     };
+    // A logged backend shows that the request has passed the old checks.
+    let has_passed = || {
+        let both = old.zip(earlier).filter(|_| past.was_forwarded == Some(true));
+        both.is_some_and(|(old, earlier)| earlier.pairs.refuse_alike(old, new))
+    };
     match (likeness, &decision.may_refuse) {
         (Likeness::Same, _) if !has_known_gateway => Likeness::Lacks(GATEWAY),
         (Likeness::Different, _) if decision.may_skip_redirect => {
             Likeness::Lacks(Field::Header("x-forwarded-proto".into()))
         }
-        (Likeness::Same, Some(field)) => Likeness::Lacks(field.clone()),
+        (Likeness::Same, Some(field)) if !has_passed() => Likeness::Lacks(field.clone()),
         (_, Some(field)) if past.may_be_refusal() => Likeness::Lacks(field.clone()),
         (Likeness::Different, None)
             if decision.is_limited && past.may_be_refusal() && past.record.status == Some(429) =>

@@ -176,13 +176,24 @@ impl Few {
     }
 }
 
-/// Removes Traefik's provider from `shop-api-80@kubernetes`, and the filter from Postern's `shop/api@shop.tls:80`.
+/// Removes Traefik's provider from `shop-api-80@kubernetes`, and the filter from Postern's `shop/api@shop.tls:80`. Istio's
+/// names become Postern's.
 pub(super) fn plain(name: &str) -> Cow<'_, str> {
+    if let Some((namespace, service, port)) = of_istio(name) {
+        return format!("{namespace}/{service}:{port}").into();
+    }
     match name.split_once('@').map(|(first, rest)| (first, rest.rsplit_once(':'))) {
         Some((object, Some((_, port)))) => format!("{object}:{port}").into(),
         Some((service, None)) => service.into(),
         None => name.into(),
     }
+}
+
+/// Returns the namespace, the name and the port of the Service in `outbound|80|SUBSET|api.shop.svc.cluster.local`.
+pub(super) fn of_istio(cluster: &str) -> Option<(&str, &str, &str)> {
+    let (port, rest) = cluster.strip_prefix("outbound|")?.split_once('|')?;
+    let (service, namespace) = rest.split_once('|')?.1.split_once(".svc.")?.0.split_once('.')?;
+    Some((namespace, service, port))
 }
 
 /// Returns Postern's name of a backend, and those of ingress-nginx and Traefik with the number, name or target of the port.

@@ -9,7 +9,7 @@ use foldhash::fast::RandomState;
 use postern_dataplane::explain::replay::{Outcome, RuleRef};
 
 use super::gateways::{Run, Selected};
-use crate::diff::pair::{Certificates, Differences, Taker};
+use crate::diff::pair::{Certificates, Differences, Taker, refuse_alike};
 
 /// The most comparisons of one kind that are kept.
 const MAX_PAIRS: usize = 100_000;
@@ -40,19 +40,28 @@ struct Position {
 struct Pair {
     differences: Option<Arc<Differences>>,
     certificates: Option<Arc<Certificates>>,
+    refuses_alike: bool,
 }
 
 impl Pairs {
     /// Returns how two runs with the same outcome differ, at the first Gateway where they do.
     pub(super) fn compare(&self, old: &Run<'_>, new: &Run<'_>, host: &str) -> Option<Arc<Differences>> {
-        new.at_each_gateway().find_map(|new| {
+        self.at_each_gateway(old, new).find_map(|pair| pair?.for_host(host))
+    }
+
+    /// Returns whether a request that the old rule has served passes the checks and limits of the new one.
+    pub(super) fn refuse_alike(&self, old: &Run<'_>, new: &Run<'_>) -> bool {
+        self.at_each_gateway(old, new).all(|pair| pair.is_some_and(|pair| pair.refuses_alike))
+    }
+
+    fn at_each_gateway(&self, old: &Run<'_>, new: &Run<'_>) -> impl Iterator<Item = Option<Pair>> {
+        new.at_each_gateway().map(move |new| {
             let old = old.at_each_gateway().find(|old| old.gateway_key() == new.gateway_key()).unwrap_or(old);
             let is_served = old.decision.rule.is_some()
                 && new.decision.rule.is_some()
                 && !matches!(new.decision.outcome, Outcome::Reply { reason: Some(_), .. });
             let compare = || Some(self.pair([&old.taker()?, &new.taker()?], is_served));
-            remember(&self.of_runs, ([Position::of(old), Position::of(new)], is_served), compare)?
-                .for_host(host)
+            remember(&self.of_runs, ([Position::of(old), Position::of(new)], is_served), compare)
         })
     }
 
@@ -73,6 +82,7 @@ impl Pairs {
         Pair {
             differences: (!differences.is_empty()).then(|| Arc::new(differences)),
             certificates: remember(&self.certificates, listeners, || Certificates::new(takers).map(Arc::new)),
+            refuses_alike: refuse_alike(takers),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use postern_dataplane::explain::replay::{Field, Outcome};
 use smol_str::SmolStr;
 
-use super::names::{Names, plain};
+use super::names::{Names, of_istio, plain};
 use crate::diff::pair::Differences;
 use crate::logs::{Logged, Proxy, Record};
 
@@ -185,6 +185,7 @@ fn is_service(proxy: Proxy, name: &str) -> bool {
         Proxy::Postern => true,
         Proxy::IngressNginx => has_port(name),
         Proxy::Traefik => name.strip_suffix("@kubernetes").is_some_and(has_port),
-        Proxy::Nginx | Proxy::Envoy => false,
+        Proxy::Envoy => of_istio(name).is_some(),
+        Proxy::Nginx => false,
     }
 }

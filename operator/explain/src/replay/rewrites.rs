@@ -6,7 +6,7 @@ use postern_config::{
     Filter, Hostname, PathMatch, PathModifier, RouteName, RouteRule, RuleAction, UrlRewrite,
 };
 
-use super::rewriting::{RewritingHosts, all_filters, rewrites_path};
+use super::rewriting::{RewritingHosts, rewrites_path};
 use crate::input::Input;
 use crate::logs::{Logged, Proxy, Record};
 
@@ -74,7 +74,7 @@ impl<'i> Rewrites<'i> {
         let paths = match rules {
             Some(rules) if named_host.is_none() && hosts(rules).next().is_some() => Vec::new(),
             Some([rule]) if self.are_old => sent_paths(rule, &record.path),
-            Some(rules) if rules.iter().flat_map(all_filters).any(rewrites_path) => Vec::new(),
+            Some(rules) if rules.iter().flat_map(RouteRule::all_filters).any(rewrites_path) => Vec::new(),
             None if self.may_have_written(record, named_host.as_deref()) => Vec::new(),
             _ => vec![record.path.to_string()],
         };
@@ -112,12 +112,12 @@ impl<'a> EnvoyRoute<'a> {
 /// An old rule that Postern cannot serve may have a filter of Envoy Gateway's own.
 fn is_unread(rule: &RouteRule) -> bool {
     matches!(rule.action, RuleAction::Fail(_))
-        || all_filters(rule).any(|filter| matches!(filter, Filter::Fail(_)))
+        || rule.all_filters().any(|filter| matches!(filter, Filter::Fail(_)))
 }
 
 /// Returns the hosts that rules write into requests.
 fn hosts(rules: &[RouteRule]) -> impl Iterator<Item = &Hostname> {
-    rules.iter().flat_map(all_filters).filter_map(|filter| match filter {
+    rules.iter().flat_map(RouteRule::all_filters).filter_map(|filter| match filter {
         Filter::UrlRewrite(rewrite) => rewrite.hostname.as_ref(),
         _ => None,
     })
@@ -125,7 +125,7 @@ fn hosts(rules: &[RouteRule]) -> impl Iterator<Item = &Hostname> {
 
 /// Returns the paths for which a rule logs this one: itself with `enableEnvoyHeaders`, or the one that is rewritten to it.
 fn sent_paths(rule: &RouteRule, logged: &str) -> Vec<String> {
-    let rewrites = Vec::from_iter(all_filters(rule).filter(|filter| rewrites_path(filter)));
+    let rewrites = Vec::from_iter(rule.all_filters().filter(|filter| rewrites_path(filter)));
     let modifier = match rewrites[..] {
         _ if is_unread(rule) => return Vec::new(),
         [] => return vec![logged.to_owned()],

@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashSet};
 use foldhash::fast::RandomState;
 use postern_config::{Filter, Hostname, RouteRule, UrlRewrite, routing};
 
-use crate::describe::{backend_refs, filters};
 use crate::input::Input;
 
 /// The hosts that have a rule which rewrites paths.
@@ -29,7 +28,7 @@ impl<'i> RewritingHosts<'i> {
             hosts.has_all |= config.listeners.values().any(|listener| !listener.filters.is_empty());
             let routes = config.routes.values();
             let rewriting = routes.filter(|route| {
-                route.rules.iter().any(|rule| is_included(rule) || all_filters(rule).any(rewrites_path))
+                route.rules.iter().any(|rule| is_included(rule) || rule.all_filters().any(rewrites_path))
             });
             for attachment in rewriting.flat_map(|route| &route.attachments) {
                 attachment.hostnames.iter().for_each(|hostname| hosts.add(Some(hostname)));
@@ -59,11 +58,6 @@ impl<'i> RewritingHosts<'i> {
             self.exact.contains(&*host) || self.wildcards.iter().any(|wildcard| wildcard.matches(&host))
         })
     }
-}
-
-/// Returns the filters of a rule and of its backendRefs.
-pub(super) fn all_filters(rule: &RouteRule) -> impl Iterator<Item = &Filter> {
-    filters(rule).iter().chain(backend_refs(rule).iter().flat_map(|backend| &backend.filters))
 }
 
 pub(super) fn rewrites_path(filter: &Filter) -> bool {

@@ -118,7 +118,7 @@ impl Rules {
             .map(|((gateway, _), reached)| ((*gateway, reached.rule.route(), reached.rule.index()), reached));
         let (named, mut all) = (BTreeMap::from_iter(named), Vec::new());
         for (position, (key, plan)) in input.translation.plans.iter().enumerate() {
-            let routes = plan.config.routes.iter();
+            let routes = plan.config.routes.iter().filter(|(name, _)| input.shows(key, name));
             for (name, settings) in
                 routes.flat_map(|(name, route)| route.rules.iter().map(move |rule| (name, rule)))
             {

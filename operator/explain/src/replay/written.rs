@@ -2,10 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use postern_config::ExternalCheck;
 use postern_config::access::header_list::covers;
+use postern_config::{ExternalCheck, RouteRule};
 
-use super::rewriting::all_filters;
 use crate::input::Input;
 use crate::logs::{Proxy, Record};
 
@@ -23,7 +22,8 @@ impl WrittenHeaders {
         let mut written = Self::default();
         for config in input.translation.plans.values().map(|plan| &plan.config) {
             let of_listeners = config.listeners.values().flat_map(|listener| &listener.filters);
-            let of_rules = config.routes.values().flat_map(|route| route.rules.iter()).flat_map(all_filters);
+            let of_rules =
+                config.routes.values().flat_map(|route| route.rules.iter()).flat_map(RouteRule::all_filters);
             of_listeners.chain(of_rules).for_each(|filter| written.add(filter.written_request_headers()));
             for policy in config.access_policies.values() {
                 written.add(Some(&policy.written_headers));

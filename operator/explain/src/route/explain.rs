@@ -62,7 +62,7 @@ pub(super) fn explain(
         explained.is_served = run.reply.is_none();
         explained.backends = vec![Share { sent: run.backend_request.clone(), ..share }];
     } else if let Some(rule) = taken.filter(|_| !is_refused) {
-        explained.filters = describe::filters(rule).iter().map(ToString::to_string).collect();
+        explained.filters = rule.filters().iter().map(ToString::to_string).collect();
         let shares = || describe::shares(config, rule, &input.unknown_endpoints);
         explained.forwarded = forwarded(&run.by_rule, request);
         explained.backends = shares();

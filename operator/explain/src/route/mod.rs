@@ -9,15 +9,12 @@ mod request;
 mod settings;
 mod tokens;
 mod trace;
+mod unattached;
 mod view;
 
-use std::io;
-use std::sync::Arc;
-
-use postern_config::routing::PortTable;
+use postern_config::routing::{Candidate, ListenerTable, PortTable};
 use postern_config::{Config, ObjectKey, Port};
 use postern_dataplane::explain::Explainer;
-use postern_translate::Plan;
 
 pub use self::cache::CacheView;
 pub use self::connection::ExplainConnection;
@@ -26,9 +23,9 @@ pub use self::guards::Judged;
 pub use self::request::{ExplainRequest, Header, method};
 pub use self::tokens::{Claim, payload};
 pub use self::trace::Trace;
+pub use self::unattached::Unattached;
 pub use self::view::{Asked, CandidateView, Explained, ListenerView, Replaced, RequestView, Winner};
 use crate::describe::policy::Policies;
-use crate::describe::service_of;
 use crate::input::{GatewayError, Input};
 
 /// What `postern serve` adds to a listener port unless `--bind` gives an address: ports below 1024 need privileges.
@@ -46,22 +43,24 @@ type Outcome = Result<Explained, GatewayError>;
 
 /// Explains a request. Fails if several Gateways could get it, and none of them is named.
 pub fn ask(input: &Input, gateway: Option<&ObjectKey>, request: &ExplainRequest) -> Outcome {
-    enter(input, gateway, Asked::request(request), |entrance, start| explain(entrance, request, start))
+    let explained =
+        enter(input, gateway, Asked::request(request), |entrance, start| explain(entrance, request, start))?;
+    Ok(if request.lists_candidates {
+        explained.with(unattached::find(input, &request.host))
+    } else {
+        explained
+    })
 }
 
 /// Explains a connection or a datagram. Fails as [`ask`] does.
 pub fn ask_connection(input: &Input, gateway: Option<&ObjectKey>, connection: &ExplainConnection) -> Outcome {
-    enter(input, gateway, Asked::Connection(connection.clone()), |entrance, start| {
-        connection.explain(entrance, start)
-    })
-}
-
-/// Returns the pipeline of a Gateway of the input. Fails if it cannot be started.
-pub(crate) fn explainer(input: &Input, gateway: &ObjectKey, plan: &Plan) -> io::Result<Arc<Explainer>> {
-    input.tables.explainer(gateway, plan, |key| input.unknown_endpoints.contains(&service_of(key)))
+    let asked = Asked::Connection(connection.clone());
+    let explained = enter(input, gateway, asked, |entrance, start| connection.explain(entrance, start))?;
+    Ok(explained.with(unattached::find(input, &connection.server_name)))
 }
 
 /// Lets `explain` go on at the Gateway that was named, else the only one with the port and the host, else the only one with the port.
+/// A selected namespace prefers the Gateway that has its routes for the host, and then its own.
 fn enter(
     input: &Input,
     named: Option<&ObjectKey>,
@@ -75,18 +74,30 @@ fn enter(
     let plans = input.plans(named)?;
     let has_port = |config: &Config| config.listeners.values().any(|listener| listener.port == port);
     let mut found = Vec::from_iter(plans.iter().copied().filter(|(_, config)| has_port(config)));
-    let has_host = |(gateway, config): &(&ObjectKey, &Config)| {
-        input.tables.of(gateway, config).port(port).is_some_and(|port| port.listener(host).is_some())
+    let mut prefer = |is_wanted: &dyn Fn(&ObjectKey, Option<&ListenerTable<()>>) -> bool| {
+        let fits = |&(gateway, config): &(&ObjectKey, &Config)| {
+            is_wanted(
+                gateway,
+                input.tables.of(gateway, config).port(port).and_then(|port| port.listener(host)),
+            )
+        };
+        if found.len() > 1 && found.iter().any(fits) {
+            found.retain(fits);
+        }
     };
-    if found.iter().any(has_host) {
-        found.retain(has_host);
+    prefer(&|_, listener| listener.is_some());
+    if let Some(only) = &input.namespace {
+        let names_host = |candidate: &Candidate<()>| {
+            candidate.route().key.namespace == *only
+                && candidate.hostname().is_some_and(|name| name.matches(host))
+        };
+        prefer(&|_, listener| listener.is_some_and(|listener| listener.candidates().any(names_host)));
+        prefer(&|gateway, _| gateway.namespace == *only);
     }
     match found[..] {
         [] => Ok(Explained { asked, ..Explained::default() }.refuse(connection_refused(&plans, port))),
         [(gateway, config)] => {
-            let plan = &input.translation.plans[gateway];
-            let failed = |error| GatewayError::Pipeline(gateway.clone(), error);
-            let explainer = &explainer(input, gateway, plan).map_err(failed)?;
+            let explainer = &*input.tables.explainer(input, gateway)?;
             let policies = Policies::new(&input.snapshot.objects, gateway, config);
             let start = Explained { asked, gateway: Some(gateway.to_string()), ..Explained::default() };
             Ok(match input.tables.of(gateway, config).port(port) {

@@ -14,6 +14,9 @@ pub struct Trace {
     pub steps: Vec<StepTrace>,
     /// What was assumed in place of I/O.
     pub assumptions: Vec<&'static str>,
+    /// Whether some of the given headers stand for the response of the listener's service.
+    #[serde(skip)]
+    pub has_service_headers: bool,
     /// The `reason` in the access log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<&'static str>,
@@ -30,10 +33,11 @@ impl Trace {
     pub(super) fn new(
         Explanation { client, steps, assumptions, reply, backend_request, .. }: Explanation,
     ) -> Self {
+        let has_service_headers = assumptions.contains(&Assumption::ServiceSetsHeaders);
         let assumptions = assumptions.into_iter().map(assumption).collect();
         let reason = reply.as_ref().and_then(|reply| reply.reason);
         let grpc_status = reply.and_then(|reply| reply.grpc_status);
-        Self { client, steps, assumptions, reason, grpc_status, backend_request }
+        Self { client, steps, assumptions, has_service_headers, reason, grpc_status, backend_request }
     }
 }
 
@@ -45,6 +49,9 @@ fn assumption(assumption: Assumption) -> &'static str {
         Assumption::CredentialsAreValid => "the credentials are valid",
         Assumption::LoginSucceeds => "the identity provider does its part of the login",
         Assumption::ServiceAllows => "authorization services allow the request and add no header",
+        Assumption::ServiceSetsHeaders => {
+            "the listener's service allows the request, and responds with the given headers"
+        }
         Assumption::WithinLimits => "the request is within its limits",
         Assumption::ErrorPageIsServed => "the service for error pages responds, and keeps the status",
         Assumption::NotTraced => "the request gets no headers for tracing",

@@ -11,6 +11,7 @@ use super::connection::ExplainConnection;
 use super::guards::Judged;
 use super::request::ExplainRequest;
 use super::trace::Trace;
+use super::unattached::Unattached;
 use crate::describe::policy::Setting;
 use crate::describe::policy::limits::CoveringLimit;
 use crate::describe::{self, Answer, Forwarded, ListenerFacts, Share};
@@ -28,6 +29,9 @@ pub struct Explained {
     /// The listener for the host.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub listener: Option<ListenerView>,
+    /// The routes for the host that their Gateway does not serve.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unattached: Vec<Unattached>,
     /// The matches of that listener, in order of precedence.
     pub candidates: Vec<CandidateView>,
     /// The first candidate that matches.
@@ -227,6 +231,22 @@ impl CandidateView {
 }
 
 impl Explained {
+    /// Adds the unattached routes. If one may take what no other route does, all that was found about other Gateways is beside the point.
+    pub(super) fn with(self, unattached: Vec<Unattached>) -> Self {
+        let explained = Self { unattached, ..self };
+        if !explained.is_unknown() {
+            return explained;
+        }
+        let Self { asked, unattached, .. } = explained;
+        Self { asked, unattached, ..Self::default() }
+            .refuse("the Gateway for this host cannot be read".into())
+    }
+
+    /// Returns whether the response depends on a Gateway that cannot be read.
+    pub fn is_unknown(&self) -> bool {
+        self.winner.is_none() && self.unattached.iter().any(|route| route.is_unknown)
+    }
+
     /// Ends the explanation: the client gets no HTTP response.
     pub fn refuse(self, because: String) -> Self {
         Self { refused: Some(because), ..self }

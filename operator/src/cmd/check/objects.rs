@@ -19,7 +19,7 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
         classes(input),
         conditions("Gateways", input, |it| is_gateway(it.kind) && shows(it.namespace)),
         conditions("routes and policies", input, |it| is_other(it.kind) && shows(it.namespace)),
-        backends(input),
+        backends(input, &shows),
     ];
     if input.is_live() {
         checks.push(changes(input, &shows));
@@ -97,8 +97,13 @@ fn with_advice(of: &Conditions<'_>, Condition { reason, message, .. }: &Conditio
 }
 
 /// Looks for backends that get requests and have no endpoint.
-fn backends(input: &Input) -> Check {
-    let backends = input.translation.plans.values().flat_map(|plan| &plan.config.backends);
+fn backends(input: &Input, shows: &impl Fn(&str) -> bool) -> Check {
+    let backends = input.translation.plans.iter().flat_map(|(gateway, plan)| {
+        plan.config
+            .backends
+            .iter()
+            .filter(move |(key, _)| shows(&gateway.namespace) || shows(&key.object.namespace))
+    });
     let mut backends = Vec::from_iter(backends);
     backends.sort_by_key(|(key, _)| *key);
     backends.dedup_by_key(|(key, _)| *key);
@@ -114,7 +119,7 @@ fn backends(input: &Input) -> Check {
             BackendKind::XBackend => (BackendKind::Service, pod_selector_name(&input.snapshot.settings.controller_name, &key.object)),
             _ => service_of(key),
         };
-        let has_standby = input.translation.plans.values().any(|plan| postern_explain::describe::standby(&plan.config, key).is_some());
+        let has_standby = input.translation.plans.values().any(|plan| plan.config.standby(key).is_some());
         let effect = if has_standby { "depend on its standby" } else { "get 503" };
         let message = format!(
             "no endpoint is ready, so requests {effect}: see `kubectl get endpointslices --namespace {} --selector {}={}`",

@@ -63,7 +63,7 @@ pub struct Args {
     cluster: bool,
     #[command(flatten)]
     access: Access,
-    /// Show only the Gateways of this namespace. With --cluster, it is also the namespace of manifests that have none
+    /// Show only the Gateways and routes of this namespace. With --cluster, it is also the namespace of manifests that have none
     #[arg(short, long, value_name = "NAMESPACE")]
     namespace: Option<String>,
     /// Show all namespaces, which is the default

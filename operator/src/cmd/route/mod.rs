@@ -52,7 +52,7 @@ pub struct Args {
     /// Request method, as with curl
     #[arg(short = 'X', long, value_name = "METHOD", value_parser = route::method)]
     request: Option<Method>,
-    /// Request header. Can be repeated
+    /// Request header, or one that the authorization service of the listener responds with. Can be repeated
     #[arg(short = 'H', long = "header", value_name = "NAME: VALUE")]
     headers: Vec<Header>,
     /// Explain a TCP connection to this port instead of a request
@@ -110,6 +110,9 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     };
     let trace = explained.trace.as_ref().filter(|_| args.trace).map(trace::text).unwrap_or_default();
     output::print(args.output, || &explained, || view::text(&explained) + &trace)?;
+    if explained.is_unknown() {
+        return Ok(Verdict::Incomplete);
+    }
     Ok(Verdict::of(&input, !explained.is_served || input.is_unservable))
 }
 

@@ -3,13 +3,16 @@
 use postern_dataplane::explain::{Judgment, Verdict};
 use postern_explain::describe::Share;
 use postern_explain::route::{
-    Asked, CacheView, ExplainConnection, Explained, Judged, Replaced, RequestView, Winner,
+    Asked, CacheView, ExplainConnection, Explained, Judged, Replaced, RequestView, Unattached, Winner,
 };
 
 use super::trace::list;
 use crate::output::columns::Columns;
 use crate::output::policies::{add_rows, limits};
 use crate::output::{BAD, DIM, GOOD, TITLE, WARN, paint};
+
+/// The most candidates for other hosts that are listed one by one.
+const MAX_OF_OTHER_HOSTS: usize = 3;
 
 /// Renders text for people.
 pub fn text(explained: &Explained) -> String {
@@ -25,6 +28,13 @@ pub fn text(explained: &Explained) -> String {
     text.extend(removed.map(|names| format!("headers removed before routing: {names}\n")));
     let before_routing = explained.listener.as_ref().map_or(&[][..], |listener| &listener.facts.filters);
     text += &section("filters of the listener, before a rule is selected", before_routing);
+    if explained.trace.as_ref().is_some_and(|trace| trace.has_service_headers) {
+        text += "  assumed: the service responds with the values that you gave for its headers\n";
+    }
+    let unattached = explained.unattached.iter().map(|Unattached { route, parent, because, .. }| {
+        format!("{} on {parent}: {because}", paint(WARN, route))
+    });
+    text += &section("\nroutes for this host that are not among the candidates", &Vec::from_iter(unattached));
     if !explained.candidates.is_empty() {
         text += &format!("\ncandidates in precedence order:\n{}", candidate_lines(explained));
     }
@@ -65,7 +75,10 @@ pub fn text(explained: &Explained) -> String {
         text += &format!("answer: {status}, {because}\n");
     }
     if let Some(because) = &explained.refused {
-        text += &format!("answer: {}, {because}\n", paint(BAD, "none"));
+        text += &format!(
+            "answer: {}, {because}\n",
+            paint(BAD, if explained.is_unknown() { "unknown" } else { "none" })
+        );
     }
     text
 }
@@ -94,7 +107,11 @@ fn cache_lines(CacheView { summary, usage }: &CacheView) -> String {
 
 fn candidate_lines(explained: &Explained) -> String {
     let mut columns = Columns::new(2);
-    for (index, candidate) in explained.candidates.iter().enumerate() {
+    let others = explained.candidates.iter().filter(|candidate| candidate.is_for_other_hosts).count();
+    let folds = others > MAX_OF_OTHER_HOSTS;
+    for (index, candidate) in
+        explained.candidates.iter().enumerate().filter(|(_, it)| !(folds && it.is_for_other_hosts))
+    {
         let outcome = match (candidate.outcome, &candidate.because) {
             ("matched", _) => paint(GOOD, format!("takes the {}", explained.asked.noun())),
             ("outranked", Some(because)) => format!("matches, loses on {because}"),
@@ -103,7 +120,11 @@ fn candidate_lines(explained: &Explained) -> String {
         let number = format!("{}.", index + 1);
         columns.row([&number, &candidate.name, &candidate.hostname, &candidate.conditions, &outcome]);
     }
-    columns.render()
+    let mut text = columns.render();
+    text.extend(
+        folds.then(|| format!("  {}\n", paint(DIM, format!("{others} for other hosts: -o yaml lists them")))),
+    );
+    text
 }
 
 fn backend_lines(explained: &Explained) -> String {

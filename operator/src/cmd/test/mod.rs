@@ -208,7 +208,9 @@ fn prove(input: &Input, file: String, entry: &Entry) -> Result<Outcome, Failure>
 
 /// Returns all rules that requests can reach.
 fn rules(input: &Input) -> BTreeSet<String> {
-    let routes = input.translation.plans.values().flat_map(|plan| &plan.config.routes);
+    let routes = input.translation.plans.iter().flat_map(|(gateway, plan)| {
+        plan.config.routes.iter().filter(move |(name, _)| input.shows(gateway, name))
+    });
     let rules = routes.flat_map(|(name, route)| route.rules.iter().map(move |rule| (name, rule.index)));
     rules.map(|(name, index)| describe::rule(name, index)).collect()
 }

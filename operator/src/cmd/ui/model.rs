@@ -48,7 +48,7 @@ impl Model {
         let mut input = Arc::clone(&whole);
         if let Some(only) = &namespace {
             for version in std::iter::once(Arc::make_mut(&mut input)).chain(&mut before) {
-                version.keep_gateways_of(only);
+                version.select(only);
             }
         }
         let Reports { notices, outdated } = reports;

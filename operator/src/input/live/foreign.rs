@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::MAX_CONCURRENT;
 use super::access::Connection;
-use super::list::list;
+use super::list::{list, summary};
 
 /// The domains of the API groups that are searched, in addition to all groups with `gateway` in their name. Asking every group
 /// would take hundreds of requests in a cluster with a cloud provider's CRDs.
@@ -39,7 +39,7 @@ pub const MAY_BE_OPEN: &str = "routes may be shown or served without the protect
 pub struct Reading {
     /// The objects.
     pub objects: Vec<Foreign>,
-    /// One sentence for each kind or group of which objects may be missing.
+    /// Sentences about the kinds and groups of which objects may be missing.
     pub unread: Vec<String>,
 }
 
@@ -74,11 +74,12 @@ pub(super) async fn read_with(
     let lists = kinds
         .map(|(resource, scope)| async move { (resource, list(client, *scope, resource, namespace).await) });
     let lists: Vec<_> = stream::iter(lists).buffered(MAX_CONCURRENT).collect().await;
+    let mut limits = Vec::new();
     for (ApiResource { group, kind, .. }, listed) in lists {
         let name = format!("{kind}.{group}");
         match listed {
             Ok((objects, limit)) => {
-                reading.unread.extend(limit.map(|limit| limit.message(&name, consequence)));
+                limits.extend(limit.map(|limit| (name, limit)));
                 reading.objects.extend(objects.iter().map(|object| Foreign {
                     group: group.clone(),
                     kind: kind.clone(),
@@ -91,6 +92,7 @@ pub(super) async fn read_with(
             Err(error) => reading.unread.push(failure(&name, &error)),
         }
     }
+    reading.unread.extend(summary(limits.iter().map(|(name, limit)| (name.as_str(), limit)), consequence));
     reading
 }
 

@@ -1,5 +1,7 @@
 //! Lists the objects of a kind, as far as they may be read.
 
+use std::collections::BTreeMap;
+
 use kube::Client;
 use kube::api::{Api, DynamicObject, ListParams};
 use kube::core::discovery::ApiResource;
@@ -9,9 +11,11 @@ use super::is_forbidden;
 
 /// Objects in a page of a list.
 const PAGE: u32 = 500;
+/// The most kinds that a message names.
+const MAX_NAMED: usize = 12;
 
 /// How much of a kind may be read.
-#[derive(Clone)]
+#[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Limit {
     /// The objects of one namespace.
     Namespace(String),
@@ -21,19 +25,27 @@ pub enum Limit {
     Failing(String),
 }
 
-impl Limit {
-    /// Says what is missing of a kind, and what follows from that.
-    pub fn message(&self, kind: &str, consequence: &str) -> String {
-        match self {
-            Self::Namespace(only) => {
-                format!("you have permission to list {kind} objects only in namespace {only}: {consequence}")
+/// Says in one sentence what may not be read of some kinds, and what follows from that. Returns `None` without any limit.
+pub fn summary<'l>(
+    limits: impl IntoIterator<Item = (&'l str, &'l Limit)>,
+    consequence: &str,
+) -> Option<String> {
+    let mut kinds = BTreeMap::<_, Vec<_>>::new();
+    limits.into_iter().for_each(|(kind, limit)| kinds.entry(limit).or_default().push(kind));
+    let facts = kinds.iter().map(|(limit, kinds)| {
+        let objects = match kinds.len() {
+            ..=MAX_NAMED => format!("{} objects", kinds.join(", ")),
+            count => format!("{count} kinds of objects"),
+        };
+        match limit {
+            Limit::Namespace(only) => {
+                format!("you have permission to list {objects} only in namespace {only}")
             }
-            Self::Nothing => format!("you lack permission to list {kind} objects: {consequence}"),
-            Self::Failing(why) => {
-                format!("the API server failed to list {kind} objects ({why}): {consequence}")
-            }
+            Limit::Nothing => format!("you lack permission to list {objects}"),
+            Limit::Failing(why) => format!("the API server failed to list {objects} ({why})"),
         }
-    }
+    });
+    (!kinds.is_empty()).then(|| format!("{}: {consequence}", Vec::from_iter(facts).join(", and ")))
 }
 
 /// Lists the objects of a kind: all, else those of one namespace, else none.

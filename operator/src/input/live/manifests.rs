@@ -7,7 +7,7 @@ use postern_translate::manifest::Source;
 use serde_json::json;
 
 use super::access::{Connection, unanswered};
-use super::list::{Limit, list};
+use super::list::{Limit, list, summary};
 use crate::output::failure::Failure;
 use crate::output::notice::Notice;
 
@@ -26,10 +26,9 @@ pub fn read(
         let ApiResource { api_version, kind, .. } = resource;
         let listed = runtime.block_on(list(client, Scope::Namespaced, resource, namespace));
         let (objects, limit) = listed.map_err(|error| unanswered(kind, &error))?;
-        if let Some(limit) = limit {
-            Notice::warning(limit.message(kind, consequence)).print();
-            is_incomplete |= matches!(limit, Limit::Failing(_));
-        }
+        summary(limit.iter().map(|limit| (kind.as_str(), limit)), consequence)
+            .inspect(|it| Notice::warning(it).print());
+        is_incomplete |= matches!(limit, Some(Limit::Failing(_)));
         for mut object in objects {
             // Those in a list have no type.
             object.types = Some(TypeMeta { api_version: api_version.clone(), kind: kind.clone() });

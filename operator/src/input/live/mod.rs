@@ -9,6 +9,7 @@ pub mod foreign;
 mod list;
 pub mod manifests;
 pub mod operators;
+mod parents;
 pub mod pods;
 pub mod stand_ins;
 
@@ -23,6 +24,7 @@ use kube::{Client, ResourceExt};
 use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
 use postern_convert::foreign::kinds::is_watched;
+use postern_explain::describe::first_few;
 use postern_translate::kinds::{Foreign, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
@@ -30,7 +32,7 @@ use postern_translate::unread::{self, NotUnderstood};
 use postern_translate::workload::pod_selector_name;
 
 use self::access::{Connection, unanswered};
-use self::list::{Limit, list};
+use self::list::{Limit, list, summary};
 use self::operators::Operators;
 use self::stand_ins::Crossing;
 use super::ingresses::{self, IngressOptions};
@@ -41,6 +43,9 @@ use crate::status::reported;
 
 /// Requests for single objects at a time.
 const MAX_CONCURRENT: usize = 16;
+/// What follows from kinds that cannot be read in full.
+const LIMITED: &str =
+    "what you cannot read is left out, so rules may seem open, and references to it are assumed to be valid";
 /// The shortest pause between two readings of a cluster.
 const INTERVAL: Duration = Duration::from_secs(2);
 /// The pause is at least this many times as long as the last reading took, so that a large cluster is not listed all the time.
@@ -338,26 +343,13 @@ impl Reading {
                 "objects outside the namespaces that the operator watches are left out: it watches {watched}"
             )));
         }
-        lines.extend(self.limits.iter().map(|(kind, limit)| {
-            let consequence = match *kind {
-                Kind::ClusterTrustBundle
-                | Kind::Parameters
-                | Kind::ReferenceGrant
-                | Kind::Service
-                | Kind::ServiceImport => "references to objects that you cannot read are assumed to be valid",
-                Kind::AccessPolicy => {
-                    "rules are shown without the policies that you cannot read, and may seem open"
-                }
-                Kind::EndpointSlice => "the endpoints of some Services are unknown",
-                Kind::GatewayClass => "every Gateway is assumed to belong to Postern",
-                Kind::OwnFilter => "rules are shown without the filters that you cannot read",
-                Kind::Namespace => {
-                    "namespace selectors can match only the name of a namespace, not its other labels"
-                }
-                _ => "objects that you cannot read are left out",
-            };
-            Notice::warning(limit.message(kind.as_str(), consequence))
-        }));
+        let limited = summary(self.limits.iter().map(|(kind, limit)| (kind.as_str(), limit)), LIMITED)
+            .map(Notice::warning);
+        let gateways = parents::unreadable(&self.objects, &|kind, namespace| self.may_read(kind, namespace));
+        let hint = (!gateways.is_empty()).then(|| {
+            format!("Gateway {} cannot be read, so its routes and policies have the status that the cluster reports", first_few(gateways))
+        });
+        lines.extend(limited.map(|line| Notice { hint, ..line }));
         let pages = self
             .unreadable
             .iter()
@@ -373,7 +365,9 @@ impl Reading {
     fn translate_with_messages(self) -> (Input, Vec<Notice>) {
         let mut lines = self.messages();
         let input = self.translate();
-        lines.extend(note_messages(&input.translation.notes));
+        // Translation takes a parent that it does not get for a missing one.
+        let notes = input.translation.notes.iter().filter(|note| !parents::is_about_unreadable(note, &input));
+        lines.extend(note_messages(notes));
         (input, lines)
     }
 
@@ -391,12 +385,12 @@ impl Reading {
         let has_classes = self.may_read(Kind::GatewayClass, "");
         let settings = Settings {
             claim: if has_classes { Claim::OurClasses } else { Claim::OurAndMissingClasses },
-            ..self.settings
+            ..self.settings.clone()
         };
         let mut snapshot = Snapshot {
             observed: reported::observed(&self.objects, &self.supplied),
-            objects: self.objects,
-            absent_kinds: self.absent_kinds,
+            objects: std::mem::take(&mut self.objects),
+            absent_kinds: std::mem::take(&mut self.absent_kinds),
             settings,
             ..Snapshot::default()
         };
@@ -406,24 +400,21 @@ impl Reading {
             // The problems of Ingresses change the exit code only for users who ask for them.
             translation.statuses.ingresses = Default::default();
         }
+        let may_read = |kind: Kind, namespace: &str| self.may_read(kind, namespace);
+        let unreadable_gateways = parents::unreadable(&snapshot.objects, &may_read);
+        parents::keep_statuses(&mut translation.statuses, &snapshot, &may_read);
         let mut differences = reported::compare(&mut translation.statuses, &snapshot);
         differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));
         Input {
             snapshot,
-            origins: Default::default(),
             translation,
             unknown_endpoints,
             has_errors,
             is_incomplete,
             is_partial: !self.limits.is_empty(),
-            gaps: Vec::new(),
-            is_unservable: false,
             differences,
-            errors: Vec::new(),
-            assumed: BTreeSet::new(),
-            duplicates: Vec::new(),
-            clusters: Default::default(),
-            tables: Default::default(),
+            unreadable_gateways,
+            ..Input::default()
         }
     }
 

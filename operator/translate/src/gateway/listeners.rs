@@ -12,6 +12,7 @@ use postern_config::{
 
 use super::tls_options::{self, TlsOptions};
 use super::{clients, drop_in, unsupported};
+use crate::conditions::UNCOVERED_HOST;
 use crate::filters::PreRoutingFilters;
 use crate::filters::own::{self, OwnFilters};
 use crate::inputs::foreign::ParentGuards;
@@ -119,8 +120,9 @@ pub(crate) fn resolve(
         let (lists, no_lists) = split(lists.unwrap_or(Ok(Vec::new())), Vec::new());
         let unchecked = no_lists.as_ref().map(|why| Reason::NoValidCACertificate.because(&*why.message));
         let insecure = insecure.or(bad_option).or(unchecked);
-        let warnings: Vec<String> =
-            warning.into_iter().chain(replacement).chain(options.warnings.iter().cloned()).collect();
+        let uncovered = hostname.as_ref().and_then(|hostname| uncovered(hostname, &found));
+        let warnings = warning.into_iter().chain(replacement).chain(uncovered);
+        let warnings = Vec::from_iter(warnings.chain(options.warnings.iter().cloned()));
         let exposure = match (&unserved, &insecure) {
             (Some(_), _) => Exposure::None,
             (None, None) if !kinds.is_empty() => Exposure::Full,
@@ -165,6 +167,16 @@ pub(crate) fn resolve(
         })
     });
     listeners.collect()
+}
+
+/// Returns a warning if a listener has certificates, and all of them are for other hosts.
+fn uncovered(hostname: &Hostname, certificates: &[(CertificateKey, Pair)]) -> Option<String> {
+    let (first, _) = certificates.first()?;
+    let misses =
+        |(key, pair): &(CertificateKey, Pair)| key.name != config::SELF_SIGNED && pair.misses(hostname);
+    certificates.iter().all(misses).then(|| {
+        format!("{UNCOVERED_HOST} `{hostname}`, so clients refuse it: add that name to the certificate in `{first}`")
+    })
 }
 
 impl OurListener {

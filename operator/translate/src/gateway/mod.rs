@@ -82,8 +82,6 @@ pub(crate) struct OurGateway {
     pub(crate) warning: Option<String>,
     /// The part of `warning` that is unsafe.
     risk: Option<Arc<ObjectRisk>>,
-    /// Why it does not see the addresses of clients; empty if it does, as far as is known.
-    pub(crate) hidden_clients: Vec<HiddenClients>,
     /// The addresses of its existing Service, which replace those of its own.
     pub(crate) existing_addresses: Option<Vec<GatewayStatusAddress>>,
     /// The certificate that it presents to backends.
@@ -227,9 +225,11 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     warnings.extend(workload::private_address_warning(inputs.settings, spec, &parameters.spec));
     let risk = hidden_clients.as_ref().and_then(|hidden| hidden.of_connection_limit(key, &config));
     warnings.extend(risk.as_ref().map(ToString::to_string));
-    let behind_proxies = HiddenClients::behind_proxies(&parameters.spec)
-        .filter(|_| parameters::without_cluster::is_deployed(inputs));
-    let hidden_clients = Vec::from_iter(hidden_clients.into_iter().chain(behind_proxies));
+    let mut hidden_clients = Vec::from_iter(hidden_clients);
+    if parameters::without_cluster::is_deployed(inputs) {
+        hidden_clients.extend(HiddenClients::behind_proxies(&parameters.spec));
+        hidden_clients.extend(HiddenClients::forged(&parameters.spec));
+    }
     let hidden_ports = HiddenClients::ports(&hidden_clients, &config);
     config.hidden_clients.extend(hidden_ports.map(|ports| ("ports".to_owned(), Arc::new(ports))));
     Some(OurGateway {
@@ -240,7 +240,6 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         refusal,
         unresolved,
         warning: (!warnings.is_empty()).then(|| warnings.join("; ")),
-        hidden_clients,
         existing_addresses,
         client_certificate,
         backends,
@@ -254,6 +253,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
             variables,
             pod_variables,
             client_trust,
+            hidden_clients: hidden_clients.into(),
             parameters: Arc::new(parameters.spec),
         },
         notes,

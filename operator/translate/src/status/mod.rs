@@ -1,6 +1,7 @@
 //! Builds the statuses of objects from the results of the other stages.
 
 mod ancestors;
+mod broken_guards;
 mod classes;
 mod descendants;
 mod expiries;
@@ -17,6 +18,7 @@ mod risks;
 mod routes;
 mod watched;
 
+pub(crate) use broken_guards::BrokenGuards;
 pub(crate) use classes::ClassStatuses;
 pub(crate) use descendants::DescendantStatuses;
 pub(crate) use expiries::Expiries;

@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use jiff::Timestamp;
 use postern_api::types::{GatewaySpec, ListenerTls, Secret, SecretObjectReference};
-use postern_config::{Certificate, CertificateKey, ObjectKey, PrivateKey, SELF_SIGNED};
+use postern_config::{Certificate, CertificateKey, Hostname, ObjectKey, PrivateKey, SELF_SIGNED};
 use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -57,6 +57,13 @@ impl Pair {
         let domain = host.find('.').map(|dot| &host[dot..]);
         let mut names = self.names.iter().chain(self.other_names.iter());
         names.any(|name| name == host || (domain.is_some() && name.strip_prefix('*') == domain))
+    }
+
+    /// Returns whether the certificate is known to be for none of the hosts of a listener. A stand-in has no real name.
+    pub(crate) fn misses(&self, hostname: &Hostname) -> bool {
+        let mut names = self.names.iter().chain(self.other_names.iter());
+        !self.is_for(&hostname.to_string())
+            && names.all(|name| !name.ends_with(".invalid") && !hostname.matches(name))
     }
 }
 

@@ -24,8 +24,9 @@ use crate::route::owners::Owners;
 use crate::snapshot::Snapshot;
 use crate::stage::{AnyStage, Context, Stage};
 use crate::status::{
-    AffectedTargets, BackendTlsMarks, ClassStatuses, DescendantStatuses, Expiries, FilterStatuses,
-    GrantNotes, IngressOutcomes, OwnStatuses, ParentStatuses, RouteRisks, RouteTotals, WrittenStatuses,
+    AffectedTargets, BackendTlsMarks, BrokenGuards, ClassStatuses, DescendantStatuses, Expiries,
+    FilterStatuses, GrantNotes, IngressOutcomes, OwnStatuses, ParentStatuses, RouteRisks, RouteTotals,
+    WrittenStatuses,
 };
 use crate::translation::Translation;
 
@@ -73,6 +74,7 @@ const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
     stage::<BackendTlsMarks>,
     stage::<AffectedTargets<RateLimitPolicy>>,
     stage::<AffectedTargets<TrafficPolicy>>,
+    stage::<BrokenGuards>,
     stage::<Expiries>,
     stage::<GrantNotes>,
 ];

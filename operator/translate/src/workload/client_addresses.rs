@@ -1,10 +1,15 @@
-//! Decides whether the data planes of a Gateway see the addresses of their clients, or those of nodes, a load balancer or proxies.
+//! Decides whether the data planes of a Gateway see the addresses of their clients, or those of nodes, a load balancer or proxies,
+//! or any that a client names.
+
+use std::net::IpAddr;
 
 use k8s_openapi::api::core::v1::Service;
 use postern_api::types::{ClientAddressSource, DataPlaneParameters, PosternParametersSpec};
-use postern_config::{self as config, Config, Listener, ObjectKey, Port, Transport};
+use postern_config::access::has_everybody;
+use postern_config::{self as config, Config, Listener, ObjectKey, Port, RouteName, Transport};
 
 use super::Workload;
+use crate::conditions::FOREIGN_ADDRESS;
 use crate::parameters::client_trust::client_address;
 use crate::risks::{Risk, RiskKind};
 
@@ -21,9 +26,13 @@ fn follows_nginx(parameters: &PosternParametersSpec) -> bool {
     parameters.data_plane.as_ref().is_some_and(|data_plane| data_plane.ingress_headers.is_some())
 }
 
-/// Something in front of a Gateway replaces the source address of its clients' connections.
-#[derive(Debug)]
-pub(crate) struct HiddenClients {
+fn trusts_only_for_ingresses(data_plane: &DataPlaneParameters) -> bool {
+    data_plane.ingress_headers.as_ref().is_some_and(|headers| headers.trust_only_for_ingresses == Some(true))
+}
+
+/// A reason why a Gateway takes another address for that of a client.
+#[derive(Debug, PartialEq)]
+pub struct HiddenClients {
     /// Whether this rests on defaults, because the input does not say what the Gateway's class sets.
     pub(crate) is_assumed: bool,
     /// Whether it is known, and follows from a default that the user has not confirmed. Guards then believe no address.
@@ -45,6 +54,10 @@ enum Peer {
     TrustedProxies,
     /// HTTP proxies whose headers count only for Ingresses.
     ProxiesOfIngresses,
+    /// Any peer, whose header is believed to name the client.
+    AnyByHeader,
+    /// Any peer, whose PROXY protocol is believed to name the client.
+    AnyByProtocol,
 }
 
 impl HiddenClients {
@@ -96,11 +109,11 @@ impl HiddenClients {
     pub(crate) fn behind_proxies(parameters: &PosternParametersSpec) -> Option<Self> {
         let data_plane = parameters.data_plane.as_ref()?;
         data_plane.trusted_proxies.as_ref()?.first()?;
-        let only_for_ingresses =
-            data_plane.ingress_headers.as_ref().and_then(|headers| headers.trust_only_for_ingresses);
         let peer = match client_address(data_plane).map(|address| address.from) {
             None => Peer::TrustedProxies,
-            Some(source) if source != ClientAddressSource::Connection && only_for_ingresses == Some(true) => {
+            Some(source)
+                if source != ClientAddressSource::Connection && trusts_only_for_ingresses(data_plane) =>
+            {
                 Peer::ProxiesOfIngresses
             }
             Some(_) => return None,
@@ -111,9 +124,57 @@ impl HiddenClients {
         Some(Self { is_assumed: false, is_unintended, peer, data_plane: data_plane.clone() })
     }
 
-    /// Returns whether the routes that are made of Ingresses still see their clients.
-    pub(crate) fn spares_ingresses(&self) -> bool {
-        self.peer == Peer::ProxiesOfIngresses
+    /// Returns the ways in which any peer can name a client, because the parameters trust all of them.
+    pub(crate) fn forged(parameters: &PosternParametersSpec) -> Vec<Self> {
+        let Some(data_plane) = &parameters.data_plane else { return Vec::new() };
+        let proxies = data_plane.trusted_proxies.as_deref().unwrap_or_default();
+        let reads_header = client_address(data_plane).is_some_and(|address| match address.from {
+            ClientAddressSource::Connection => false,
+            ClientAddressSource::Hops if proxies.is_empty() => true,
+            _ => has_everybody(proxies),
+        });
+        let by_header = reads_header.then_some(Peer::AnyByHeader);
+        let peers = by_header.into_iter().chain(has_everybody(proxies).then_some(Peer::AnyByProtocol));
+        peers
+            .map(|peer| Self {
+                is_assumed: false,
+                is_unintended: false,
+                peer,
+                data_plane: data_plane.clone(),
+            })
+            .collect()
+    }
+
+    /// Returns whether a client chooses the address.
+    pub(crate) fn is_forged(&self) -> bool {
+        matches!(self.peer, Peer::AnyByHeader | Peer::AnyByProtocol)
+    }
+
+    /// Returns the name and the value of the header with which any client gets an address, if there is one.
+    pub fn forged_header(&self, address: IpAddr) -> Option<(&str, String)> {
+        let source = self.data_plane.client_address.as_ref().filter(|_| self.peer == Peer::AnyByHeader)?;
+        let hops = source.hops.and_then(|hops| usize::try_from(hops).ok()).unwrap_or(1);
+        Some((
+            source.header.as_deref().unwrap_or("x-forwarded-for"),
+            vec![address.to_string(); hops].join(", "),
+        ))
+    }
+
+    /// Returns whether a route still sees its clients, because the proxies of Ingresses are not those of other routes.
+    pub(crate) fn spares(&self, route: &RouteName) -> bool {
+        match self.peer {
+            Peer::ProxiesOfIngresses => route.key.is_converted(),
+            Peer::AnyByHeader => trusts_only_for_ingresses(&self.data_plane) && !route.key.is_converted(),
+            _ => false,
+        }
+    }
+
+    /// Returns whether the guards of a route on a listener are known to believe the wrong address.
+    pub fn misleads(&self, listener: &Listener, route: Option<&RouteName>) -> bool {
+        !self.is_assumed
+            && !self.is_unintended
+            && self.affects(listener)
+            && !route.is_some_and(|route| self.spares(route))
     }
 
     /// Returns the ports on which guards must not believe addresses; `None` if there are none.
@@ -136,8 +197,13 @@ impl HiddenClients {
     }
 
     fn affects_port(&self, port: Port, is_layer4: bool) -> bool {
-        if matches!(self.peer, Peer::TrustedProxies | Peer::ProxiesOfIngresses) {
-            return !is_layer4 && self.affects_connections(port);
+        match self.peer {
+            Peer::TrustedProxies | Peer::ProxiesOfIngresses => {
+                return !is_layer4 && self.affects_connections(port);
+            }
+            Peer::AnyByHeader => return !is_layer4,
+            Peer::AnyByProtocol => return !self.affects_connections(port),
+            Peer::Nodes | Peer::NodesOfExistingService | Peer::LoadBalancer => {}
         }
         // The default source does not count: trusted proxies, such as a CDN, need not include the nodes.
         let reads_header = (self.data_plane.client_address.as_ref())
@@ -163,12 +229,11 @@ impl HiddenClients {
     }
 
     /// Returns the risk of the field at `path`, which has this effect.
-    pub(crate) fn risk(&self, gateway: &ObjectKey, path: String, effect: &str) -> Risk {
+    pub fn risk(&self, gateway: &ObjectKey, path: String, effect: &str) -> Risk {
         let (source, hint) = self.source_and_fix();
         let premise = if self.is_assumed { "in a cluster with default parameters, " } else { "" };
-        let fact = format!(
-            "{premise}Gateway `{gateway}` sees the addresses of {source} instead of the client's address, so {effect}"
-        );
+        let sees = if self.is_forged() { "believes the address that" } else { "sees the addresses of" };
+        let fact = format!("{premise}Gateway `{gateway}` {sees} {source} {FOREIGN_ADDRESS}, so {effect}");
         Risk { path, fact, hint, kind: RiskKind::ForeignAddress }
     }
 
@@ -183,6 +248,10 @@ impl HiddenClients {
             Peer::ProxiesOfIngresses => (
                 "its proxies, on hosts that routes can serve,",
                 "list the networks of the proxies in `proxy-real-ip-cidr` of the ConfigMap, or in `dataPlane.trustedProxies`",
+            ),
+            Peer::AnyByHeader | Peer::AnyByProtocol => (
+                "any peer reports",
+                "list only your proxies in `dataPlane.trustedProxies`, or in `proxy-real-ip-cidr` of the ConfigMap",
             ),
             Peer::LoadBalancer => (
                 "its load balancer",

@@ -49,3 +49,33 @@ fn compare(file: &str, crd: &Value) {
     let parsed = manifest::documents(&Source { name: file.into(), text });
     assert!(parsed.first() == Some(crd), "the validation of manifests reads {file} differently");
 }
+
+/// The chart refuses other entries of `locked`, which would leave all Gateways of its class without valid parameters.
+#[test]
+fn the_chart_knows_the_fields_that_can_be_locked() {
+    fn collect(schema: &Value, prefix: &str, fields: &mut String) {
+        for (name, schema) in schema["properties"].as_object().into_iter().flatten() {
+            *fields += &format!("{prefix}{name}\n");
+            collect(schema, &format!("{prefix}{name}."), fields);
+        }
+    }
+    let crd = api::crds().into_iter().find(|crd| crd["spec"]["names"]["kind"] == "PosternParameters");
+    let crd = crd.expect("there are parameters");
+    let mut fields = String::from(
+        "# Made of operator/api/src/types/parameters: run `UPDATE=1 cargo t --test translation crds`.\n\
+         infrastructure\ninfrastructure.annotations\ninfrastructure.labels\n",
+    );
+    collect(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"], "", &mut fields);
+    let path = "../../charts/postern/files/lockable.txt";
+    if std::env::var_os("UPDATE").is_some() {
+        std::fs::write(path, &fields).expect("writable");
+    }
+    assert!(
+        std::fs::read_to_string(path).is_ok_and(|text| text == fields),
+        "{path} is outdated: run with UPDATE=1"
+    );
+    assert!(
+        fields.lines().any(|field| field == "dataPlane.logLevel"),
+        "the earlier name can still be locked"
+    );
+}

@@ -52,6 +52,11 @@ pub struct Fallback {
 }
 
 impl crate::Config {
+    /// Returns the standby of a backend.
+    pub fn standby(&self, backend: &BackendKey) -> Option<&BackendKey> {
+        Some(&self.backend_settings.get(backend)?.fallback.as_ref()?.backend)
+    }
+
     /// Returns the standby that the HTTP requests of a backendRef can go to. Its own `Credential` is for its backend alone.
     pub fn standby_of(&self, reference: &crate::BackendRef) -> Option<&BackendKey> {
         let fallback = self.backend_settings.get(reference.target.backend()?)?.fallback.as_ref()?;

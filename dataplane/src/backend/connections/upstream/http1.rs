@@ -43,6 +43,9 @@ pub(crate) struct Http1Upstream {
     body: BodyReader,
 }
 
+/// Why the response of an endpoint that sends frames of HTTP/2 cannot be read.
+const SPEAKS_HTTP2: &str = "the endpoint speaks only HTTP/2, as a gRPC server does: use a GRPCRoute, or set \
+     `appProtocol: kubernetes.io/h2c` on the port of its Service";
 /// The largest response head, in bytes.
 const MAX_HEAD: usize = 1024 * 1024;
 /// How many heads a response may have, interim ones included. A server that says every few seconds that it is still working needs as
@@ -87,6 +90,10 @@ impl Http1Upstream {
         }
         let mut searched = 0;
         let length = loop {
+            // A server of HTTP/2 begins with a short frame of the type SETTINGS.
+            if self.buffer.starts_with(&[0, 0]) && self.buffer.get(3) == Some(&4) {
+                return Err(Fault::Unreadable(SPEAKS_HTTP2.into()));
+            }
             let length = response_head::length(&self.buffer, searched);
             searched = self.buffer.len();
             if length.unwrap_or(searched) > MAX_HEAD {

@@ -282,6 +282,14 @@ impl Backend {
         }
     }
 
+    /// Logs why the response of one of the endpoints cannot be read, unless that has just been logged for this backend.
+    #[cold]
+    pub(crate) fn log_unreadable(&self, endpoint: SocketAddr, cause: &str) {
+        if self.health_log.permits("unreadable") {
+            tracing::warn!(backend = &*self.name, %endpoint, cause, "cannot read the response of an endpoint");
+        }
+    }
+
     /// Logs why there is no connection to one of the endpoints, unless that has just been logged for this backend.
     #[cold]
     pub(crate) fn log_unreachable(&self, endpoint: SocketAddr, cause: &DialError) {

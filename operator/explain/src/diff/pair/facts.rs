@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use postern_compare::protection::is_check;
-use postern_config::{BackendKey, BackendRef, Filter};
+use postern_config::{BackendKey, BackendRef, Filter, RouteRule};
 use postern_translate::kinds::Kind;
 use serde::Serialize;
 use serde_json::Value;
@@ -13,7 +13,7 @@ use serde_json::Value;
 use super::{Aspect, Taker, nginx, take, to_value};
 use crate::describe::destination::Destination;
 use crate::describe::policy::Setting;
-use crate::describe::{self, backend_refs, service_of};
+use crate::describe::{self, service_of};
 use crate::diff::fields;
 
 /// The parameters of data planes that no request depends on.
@@ -156,7 +156,7 @@ impl<'t> Facts<'t> {
         if takers.iter().any(|taker| taker.is_unread(Kind::Service, &key.object)) {
             return Value::Null;
         }
-        let destination = Destination::new(&self.own.input.snapshot.objects, self.own.place.config, key);
+        let destination = Destination::new(self.own.input, self.own.place.config, key);
         let (mut fields, endpoints) = (to_value(&destination), destination.written_endpoints());
         let are_known = !takers.iter().any(|taker| taker.input.unknown_endpoints.contains(&service));
         if are_known && !endpoints.is_empty() {
@@ -286,7 +286,7 @@ impl<'t> Facts<'t> {
 }
 
 fn references<'t>(taker: &Taker<'t>) -> &'t [BackendRef] {
-    taker.place.rule.map(backend_refs).unwrap_or_default()
+    taker.place.rule.map(RouteRule::backend_refs).unwrap_or_default()
 }
 
 /// Returns the external host of a backend, or else its name.

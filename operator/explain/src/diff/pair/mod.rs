@@ -11,18 +11,19 @@ mod protection;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use postern_config::{ObjectKey, RouteMatch};
+use postern_config::{ObjectKey, RouteMatch, RouteRule};
 use postern_translate::Plan;
 use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 pub(crate) use self::certificates::Certificates;
 use self::facts::Facts;
+pub(crate) use self::protection::refuse_alike;
 use super::credentials::Credentials;
 use super::fields::{self, Fields};
 use crate::describe::access::Place;
 use crate::describe::policy::{Policies, Setting};
-use crate::describe::{backend_refs, first_few, retry};
+use crate::describe::{first_few, retry};
 use crate::input::Input;
 
 /// What takes a request in one version.
@@ -156,8 +157,8 @@ impl Taker<'_> {
     }
 
     fn credentials(&self) -> Credentials {
-        let references = self.place.rule.into_iter().flat_map(backend_refs);
-        Credentials::new(self.place.filters().chain(references.flat_map(|reference| &reference.filters)))
+        let of_rule = self.place.rule.into_iter().flat_map(RouteRule::all_filters);
+        Credentials::new(self.place.listener.filters.iter().chain(of_rule))
     }
 
     /// Returns whether an object of this kind is a stand-in, whose content says nothing.

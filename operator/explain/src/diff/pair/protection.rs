@@ -1,7 +1,7 @@
 //! Finds the checks and limits that a rule has lost. A log cannot show those unless it happens to have a refusal.
 
 use postern_compare::protection::Check;
-use postern_config::AccessPolicy;
+use postern_config::{AccessPolicy, ObjectKey};
 use postern_translate::kinds::Kind;
 use serde_json::Value;
 
@@ -10,7 +10,9 @@ use super::{Taker, nginx};
 use crate::describe::access::hosts;
 use crate::describe::policy::limits::covering;
 use crate::describe::policy::{Setting, size};
+use crate::describe::shields::Shields;
 use crate::describe::strictness::Requests;
+use crate::describe::timeouts;
 use crate::diff::headline::{Headline, Side, opens_exit};
 use crate::diff::limits;
 
@@ -44,8 +46,30 @@ fn side<'t>(Taker { place, matched, .. }: &Taker<'t>) -> Side<'t> {
     Side { place: place.clone(), wanted: Some(wanted) }
 }
 
+/// Returns whether two rules have the same checks, limits and timeouts, so that a request which one has served passes the other.
+pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
+    let limits = |taker: &Taker<'_>| {
+        let mut settings = taker.settings();
+        settings.retain(|setting| ["requestBody", "timeouts"].contains(&setting.name));
+        (
+            Vec::from_iter(settings.into_iter().map(|setting| setting.described)),
+            taker.place.rule.map(timeouts),
+        )
+    };
+    // The stand-ins for two Secrets that were not read are equal, so the references have to be.
+    let has_same_sources = |key: ObjectKey| {
+        let policies = [old, new].map(|taker| taker.input.snapshot.objects.access_policies.get(&key));
+        let [before, after] = policies.map(|policy| policy.map(|policy| &policy.spec.authentication));
+        before == after
+    };
+    Shields::new(&old.place) == Shields::new(&new.place)
+        && old.place.is_solver == new.place.is_solver
+        && limits(old) == limits(new)
+        && new.place.enforced().filter_map(|guard| guard.name.parse().ok()).all(has_same_sources)
+}
+
 /// Returns whether the policies are equal but for the generated names of backends, and for credentials that were not read. A
-/// request whose credentials are checked is undecided in any case.
+/// request whose credentials are checked is undecided unless the rules [`refuse_alike`].
 fn differ_only_in_stand_ins(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> bool {
     let lacks_secrets = takers.iter().any(|taker| {
         taker.input.is_live() || taker.input.assumed.iter().any(|(kind, _)| *kind == Kind::Secret)

@@ -345,7 +345,7 @@ impl Start<'_> {
         };
         let path = landing.request.path.as_str();
         let leads_to_service = |rule: &RouteRule| {
-            let mut backends = describe::backend_refs(rule).iter().filter_map(|named| named.target.backend());
+            let mut backends = rule.backend_refs().iter().filter_map(|named| named.target.backend());
             backends.any(|backend| backend.object == service.backend().object)
         };
         let names_page = |rule: &RouteRule| {

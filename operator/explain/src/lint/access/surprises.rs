@@ -56,7 +56,7 @@ fn exempt_wider_routes(linted: &Linted, name: &str, policy: &AccessPolicy) -> Op
                         continue;
                     };
                     let hostnames = Vec::from_iter(narrowest(listener, candidate.hostname()));
-                    if !describe::backend_refs(rule).is_empty()
+                    if !rule.backend_refs().is_empty()
                         && place.enforced().any(|guard| guard.name == name)
                         && !skips(
                             policy,

@@ -9,7 +9,7 @@ use postern_config::{Config, Hostname, Listener, ObjectKey, RouteRule, Scheme};
 use postern_dataplane::explain::{Explanation, Verdict};
 
 use crate::input::Input;
-use crate::route::{ExplainRequest, explainer};
+use crate::route::ExplainRequest;
 
 /// The redirects after which browsers give up (Fetch Standard, "HTTP-redirect fetch").
 const REDIRECTS_OF_BROWSERS: usize = 20;
@@ -96,8 +96,7 @@ impl<'i> Site<'i> {
             request.headers.insert(header::ACCEPT, HeaderValue::from_static("text/html"));
         }
         request.user = (visitor == Visitor::User).then(|| "user".into());
-        let plan = self.input.translation.plans.get(self.gateway)?;
-        let run = explainer(self.input, self.gateway, plan).ok()?.request(&request.question());
+        let run = self.input.tables.explainer(self.input, self.gateway).ok()?.request(&request.question());
         Some(Landing { request, run, is_endless: false })
     }
 

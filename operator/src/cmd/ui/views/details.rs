@@ -155,7 +155,7 @@ impl<'a> Details<'a> {
         let rule = config.routes.get(route)?.rules.iter().find(|rule| Some(rule.index) == selection.rule)?;
         self.fact("Name", &rule.name);
         self.fact("Matches", rule.matches.iter().map(describe::conditions));
-        self.fact("Filters", describe::filters(rule));
+        self.fact("Filters", rule.filters());
         self.fact("Responds", describe::answer(rule).map(|it| format!("{}: {}", it.short(), it.because)));
         self.backends = describe::shares(config, rule, unknown);
         self.policy = Some(policies.applied(listener, Some((route, rule))));

@@ -92,7 +92,7 @@ impl AddressUse {
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
         // A guess is worth a warning only where it would open the policy to everyone.
         let mut causes =
-            ours.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
+            ours.plan.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
         let served = (gateway, &*ours.plan.config);
         let hidden = causes
             .find(|hidden| self.is_affected(context, served, (target, section), hidden) == Some(true))?;
@@ -102,6 +102,7 @@ impl AddressUse {
                 "cannot tell clients apart, and the traffic that the policy covers there is refused"
             }
             RiskKind::HiddenExemption => "cannot tell clients apart, and exempts nobody",
+            _ if hidden.is_forged() => "judges an address that the client can choose",
             _ if self.favors_private => "may take every client for one of a private network",
             _ => "cannot tell clients apart",
         };
@@ -121,7 +122,7 @@ impl AddressUse {
             (self.covers_layer4 || !listener.protocol.is_layer4()) && hidden.affects(listener)
         };
         let is_affected = if let Some(name) = target.route_name() {
-            if hidden.spares_ingresses() && name.key.is_converted() {
+            if hidden.spares(&name) {
                 return Some(false);
             }
             let attachments = match context.results::<RouteResults>().peek(&name)?.at(gateway)? {

@@ -13,7 +13,7 @@ use postern_config::{ObjectKey, RouteName};
 
 use super::findings::Findings;
 use super::{OwnPolicy, OwnStatuses};
-use crate::conditions::{ACCESS_AFFECTED, AFFECTED, ConditionType, LIMITS_AFFECTED};
+use crate::conditions::{ACCESS_AFFECTED, AFFECTED, LIMITS_AFFECTED, is_accepted};
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::inputs::{Changes, Input, Inputs};
 use crate::refusal::{Reason, quoted};
@@ -123,9 +123,7 @@ fn marked_route<P: Marking>(
     findings: &Findings,
     mut status: RouteStatus,
 ) -> RouteStatus {
-    let is_accepted =
-        |it: &Condition| it.kind == ConditionType::Accepted.as_str() && it.status == ConditionStatus::True;
-    for parent in status.parents.iter_mut().filter(|parent| parent.conditions.iter().any(is_accepted)) {
+    for parent in status.parents.iter_mut().filter(|parent| is_accepted(&parent.conditions)) {
         let gateway = gateway_of(inputs, name, parent);
         let there = findings.affecting.iter().filter(|(other, ..)| Some(other) == gateway);
         mark::<P>(&mut parent.conditions, &there.map(|(.., policy)| policy).collect());

@@ -159,10 +159,7 @@ impl Ways {
 
 /// Returns the positions of the backendRefs of a rule, in groups that have the same guards.
 fn alike_references(rule: &RouteRule) -> Vec<Range<usize>> {
-    let backends = match &rule.action {
-        RuleAction::Forward { backends, .. } => &backends[..],
-        RuleAction::Fail(_) => &[],
-    };
+    let backends = rule.backend_refs();
     if backends.iter().flat_map(|backend| &backend.filters).any(is_check) {
         return (0..backends.len()).map(|index| index..index + 1).collect();
     }

@@ -1,0 +1,3 @@
+# names `service.typ`, which is not a field
+gatewayClass:
+  parameters: { locked: [replicas, service.typ] }

@@ -1,0 +1,174 @@
+//! The stage that marks a Gateway and its routes while a guard that the routes inherit refuses their requests.
+//!
+//! The status of that policy may be in a namespace that the owners of the routes cannot read. Nothing is marked while it is valid.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_api::kinds::Kind;
+use postern_api::types::{Condition, ConditionStatus, GatewayStatus, RouteStatus};
+use postern_compare::protection::Place;
+use postern_config::{Config, Limit, ObjectKey, PolicyName, RouteName, SharedMap};
+
+use super::marked::Marked;
+use super::routes::gateway_of;
+use crate::conditions::{ACCESS_AFFECTED, LIMITS_AFFECTED, is_accepted};
+use crate::inputs::parents::listener_set_of;
+use crate::inputs::{Changes, Inputs};
+use crate::plan::changed_routes;
+use crate::refusal::Reason;
+use crate::stage::{Context, Stage};
+use crate::translation::Plan;
+
+/// A policy that fails the requests that it covers.
+#[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
+struct Broken {
+    /// The type of the condition that names it.
+    condition: &'static str,
+    kind: Kind,
+    name: PolicyName,
+}
+
+/// The broken guards of all listeners.
+#[derive(Debug, Default)]
+pub(crate) struct BrokenGuards {
+    /// The plans at the last run.
+    plans: SharedMap<ObjectKey, Plan>,
+    /// By Gateway and listener. No inner collection is empty.
+    broken: BTreeMap<ObjectKey, BTreeMap<String, BTreeSet<Broken>>>,
+    gateways: Marked<ObjectKey, GatewayStatus>,
+    routes: Marked<RouteName, RouteStatus>,
+}
+
+impl Stage for BrokenGuards {
+    type Changed = ();
+
+    fn run(&mut self, Context { inputs, translation, .. }: &mut Context<'_>) {
+        let (gateways, routes) = self.follow(&translation.plans);
+        if self.broken.is_empty() {
+            (self.gateways, self.routes) = Default::default();
+            return;
+        }
+        let (statuses, broken, plans) = (&mut translation.statuses, &self.broken, &self.plans);
+        self.gateways.refresh(&mut statuses.gateways, gateways.into_iter(), |key, status| {
+            // The policies of a ListenerSet are no concern of the Gateway's owner.
+            let own = broken.get(key)?.iter().filter(|(listener, _)| listener_set_of(listener).is_none());
+            let mut status = status.clone();
+            own.flat_map(|(_, all)| all).for_each(|guard| guard.mark(&mut status.conditions, key));
+            Some(status)
+        });
+        self.routes.refresh(&mut statuses.routes, routes.into_iter(), |name, plain| {
+            let mut status = plain.clone();
+            for parent in status.parents.iter_mut().filter(|parent| is_accepted(&parent.conditions)) {
+                let Some(gateway) = gateway_of(inputs, name, parent) else { continue };
+                let Some((listeners, plan)) = broken.get(gateway).zip(plans.get(gateway)) else { continue };
+                for guard in inherited(&plan.config, name, listeners) {
+                    guard.mark(&mut parent.conditions, &name.key);
+                }
+            }
+            (status != *plain).then_some(status)
+        });
+    }
+
+    fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
+        // The conditions follow from earlier stages.
+        false
+    }
+}
+
+impl BrokenGuards {
+    /// Takes note of the plans that have changed. Returns the Gateways and the routes whose marks may be outdated.
+    fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> (Vec<ObjectKey>, Vec<RouteName>) {
+        let (before, empty) = (std::mem::replace(&mut self.plans, plans.clone()), Config::default());
+        let (mut gateways, mut routes) = (Vec::new(), Vec::new());
+        for change in before.changes(plans) {
+            let [old, new] = [change.old, change.new].map(|plan| plan.map_or(&empty, |plan| &*plan.config));
+            let was = self.broken.remove(change.key).unwrap_or_default();
+            let is_same = old.listeners == new.listeners
+                && old.access_policies == new.access_policies
+                && old.hidden_clients == new.hidden_clients
+                && old.listener_limits == new.listener_limits
+                && old.rate_limit_policies == new.rate_limit_policies;
+            let now = if is_same { was.clone() } else { of_listeners(new) };
+            if now != was {
+                gateways.push(change.key.clone());
+                routes.extend(new.routes.keys().chain(new.layer4_routes.keys()).cloned());
+            } else if !now.is_empty() {
+                // A policy that begins or ceases to audit may replace the broken one.
+                routes.extend(changed_routes(old, new, |old, new| old != new).into_iter().cloned());
+                routes.extend(old.layer4_routes.changed_keys(&new.layer4_routes).cloned());
+            }
+            if !now.is_empty() {
+                self.broken.insert(change.key.clone(), now);
+            }
+        }
+        (gateways, routes)
+    }
+}
+
+fn of_listeners(config: &Config) -> BTreeMap<String, BTreeSet<Broken>> {
+    let places = config.listeners.keys().filter_map(|name| Place::of_rule(config, name, None));
+    let all = places.map(|place| (place.listener_name.to_owned(), at(&place)));
+    all.filter(|(_, broken)| !broken.is_empty()).collect()
+}
+
+/// Returns the broken guards of `listeners` that the policies of a route do not replace.
+fn inherited(
+    config: &Config,
+    name: &RouteName,
+    listeners: &BTreeMap<String, BTreeSet<Broken>>,
+) -> BTreeSet<Broken> {
+    let mut all = BTreeSet::new();
+    for place in Place::of_route(config, name) {
+        if let Some(of_listener) = listeners.get(place.listener_name) {
+            all.extend(at(&place).intersection(of_listener).cloned());
+        }
+    }
+    all
+}
+
+/// Returns the broken guards of a place. Ingresses report their own policies.
+fn at(place: &Place<'_>) -> BTreeSet<Broken> {
+    let mut all = BTreeSet::new();
+    for guard in place.enforced().filter(|guard| guard.policy.fault.is_some() || guard.obstacle.is_some()) {
+        all.insert(Broken { condition: ACCESS_AFFECTED, kind: Kind::AccessPolicy, name: guard.name.clone() });
+    }
+    for attached in place.config.limits(place.listener_name, None) {
+        let policy = place.config.rate_limit_policies.get(&attached.policy);
+        if policy.is_some_and(|policy| !policy.audits && policy.limits.iter().any(Limit::is_invalid)) {
+            all.insert(Broken {
+                condition: LIMITS_AFFECTED,
+                kind: Kind::RateLimitPolicy,
+                name: attached.policy.clone(),
+            });
+        }
+    }
+    all.retain(|guard| guard.name.parse().is_ok_and(|key: ObjectKey| !key.is_converted()));
+    all
+}
+
+impl Broken {
+    /// Sets its condition on an object, in place of one that says that policies apply.
+    fn mark(&self, conditions: &mut Vec<Condition>, object: &ObjectKey) {
+        let Self { condition, kind, name } = self;
+        // The cause can name the Secrets of another namespace.
+        let fix = match name.split_once('/') {
+            Some((namespace, _)) if namespace != object.namespace => {
+                format!("ask the owner of namespace `{namespace}` to fix it")
+            }
+            _ => "see its conditions".into(),
+        };
+        let marked = Condition {
+            kind: (*condition).into(),
+            status: ConditionStatus::False,
+            reason: Reason::InvalidPolicy.as_str().into(),
+            message: format!(
+                "{kind} `{name}` is invalid, so the traffic that it covers is refused, and requests get 500: {fix}"
+            ),
+            observed_generation: conditions.first().and_then(|first| first.observed_generation),
+            last_transition_time: None,
+        };
+        conditions.retain(|other| other.kind != *condition);
+        conditions.push(marked);
+        conditions.sort_by(|a, b| a.kind.cmp(&b.kind));
+    }
+}
