@@ -318,6 +318,7 @@ export interface Report {
 
 export interface Replay {
   report?: Report;
+  undecided?: Notice[];
   failure?: Notice;
 }
 

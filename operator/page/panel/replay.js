@@ -15,8 +15,8 @@ import { VERDICT_TONES, VerdictBar } from "../parts/verdicts.js";
  * @param {Report} report
  * @returns {Notice[]}
  */
-function caveats({ lines, groups, incomplete, unreadable, ungrouped }) {
-  const facts = [...incomplete, ...unreadable.map((cause) => `${count(cause.count, "line")}, first ${cause.place}: ${cause.because}`)];
+function caveats({ lines, groups, unreadable, ungrouped }) {
+  const facts = unreadable.map((cause) => `${count(cause.count, "line")}, first ${cause.place}: ${cause.because}`);
   if (ungrouped > 0) facts.push(`there are too many groups to list ${count(ungrouped, "further request")}`);
   if (groups.some((group) => group.missing === "host")) {
     facts.push("the log has no hosts: give the old Ingresses or routes with `--against`, or the host with `--log-host`");
@@ -46,7 +46,7 @@ export function ReplayTab({ context, replay: { data, error } }) {
   if (failure) return html`<div class="section"><${Message} notice=${failure} /></div>`;
   if (!data?.report) return html`<${Loading} label="Replaying the log" />`;
   const { lines, formats, groups, refusals, rules } = data.report;
-  const notices = caveats(data.report);
+  const notices = [...(data.undecided ?? []), ...caveats(data.report)];
   const total = (/** @type {keyof typeof VERDICT_TONES} */ name) =>
     html`<${Badge} tone=${lines[name] > 0 ? VERDICT_TONES[name] : "plain"}>${integer(lines[name])} ${name}<//>`;
   /** @type {(title: string, items: string[]) => unknown} */

@@ -24,7 +24,7 @@ pub mod text;
 use std::collections::BTreeSet;
 
 pub use postern_explain::Input;
-use postern_explain::gaps::{Gap, Reach};
+use postern_explain::gaps::{Gap, Reach, parents};
 use postern_explain::{Clusters, Pods};
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Loaded, ManifestError, Placed, Skip, Source};
@@ -224,7 +224,8 @@ pub fn translate_with(
     let guess = || {
         Gap::new(Reach::Doubt, "the listeners of a Gateway are guessed", "add its manifest with another -f")
     };
-    let gaps = Vec::from_iter((!assumed_gateways.is_empty()).then(guess));
+    let mut gaps = parents::of_files(&loaded.objects);
+    gaps.extend((!assumed_gateways.is_empty()).then(guess));
     lines.extend(assumed_gateways.iter().map(repository::gateways::warning).map(Notice::warning));
     let mut assumed = assumed::add(&mut loaded.objects, &loaded.generated);
     let is_unrendered = |reason| [Skip::Values, Skip::Template, Skip::Patch].contains(&reason);

@@ -102,10 +102,6 @@ impl Files {
         let of_path = |path: &PathBuf| {
             refuse_url(path)?;
             let (is_stream, files) = match revision::split(path) {
-                Some(_) if self.options.render => {
-                    let message = Message::new("--render needs files, and cannot read a revision");
-                    return Err(Failure::Usage(message.hint("check it out with `git worktree add`")));
-                }
                 Some((revision, path)) => (true, revision::read(revision, path, &self.options)),
                 None => (is_stream(path), read(path, &self.options)),
             };

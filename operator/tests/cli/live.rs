@@ -113,6 +113,25 @@ spec:
 }
 
 #[test]
+fn diff_is_undecided_about_a_route_whose_gateway_cannot_be_read() {
+    let route = "{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: team, namespace: shop}, \
+                 spec: {parentRefs: [{name: shared, namespace: edge}], rules: [{backendRefs: [{name: blue, port: 8080}]}]}}";
+    let own: fn(&str) -> bool = |path| path.contains("/namespaces/shop/");
+    let rights = [
+        (EVERYTHING, 0, "no request changes"),
+        (own, 3, "undecided: Gateway edge/shared, a parent of HTTPRoute shop/team, cannot be read"),
+    ];
+    for (permits, code, start) in rights {
+        let cluster = Cluster::start("live-parent", &manifests(), permits);
+        let output = run(&format!("diff --cluster - --kubeconfig {}", cluster.kubeconfig.display()), route);
+        assert!(
+            output.status.code() == Some(code) && output.stdout.starts_with(start.as_bytes()),
+            "{output:?}"
+        );
+    }
+}
+
+#[test]
 fn manifests_without_a_namespace_go_where_kubectl_puts_them() {
     let cluster = Cluster::start("live-diff-namespace", &manifests(), EVERYTHING);
     let gateway = "

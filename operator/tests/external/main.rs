@@ -1,5 +1,6 @@
 //! Tests of `postern` that need other programs, such as curl, git and nginx. They run only when named: `cargo t --test external`.
 
+mod deployers;
 mod examples;
 mod ingress_nginx;
 mod ingress_scale;
@@ -10,5 +11,6 @@ mod readme;
 mod render;
 mod revisions;
 mod server;
+mod sources;
 mod system_tools;
 mod witnesses;

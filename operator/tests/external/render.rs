@@ -88,7 +88,7 @@ fn repository(name: &str) -> Folder {
 }
 
 #[track_caller]
-fn expect(folder: &Folder, line: &str, code: u8, parts: &[&str]) -> String {
+pub fn expect(folder: &Folder, line: &str, code: u8, parts: &[&str]) -> String {
     let mut command = postern();
     command.current_dir(&folder.0).env("PATH", &*PATH).args(words(line));
     let seen = transcript(line, &finish(command, ""));
@@ -115,12 +115,7 @@ fn flux_repository_gets_its_patches_components_and_charts() {
         1,
         &["HTTPRoute shop/orders: status: Accepted is False (ForeignGuard)"],
     );
-    let seen = expect(
-        &folder,
-        "table -f . --render",
-        0,
-        &["orders.map.test", "post.test", "without the values in Secret keys"],
-    );
+    let seen = expect(&folder, "table -f . --render", 0, &["orders.map.test", "post.test"]);
     assert!(["Helm values", "Helm template", "replaces"].iter().all(|part| !seen.contains(part)), "{seen}");
     expect(&folder, "status -f apps -k apps", 0, &["patched"]);
 }
@@ -169,5 +164,57 @@ fn name_in_a_kustomization_is_no_option_of_helm() {
             .args(words(line));
         let seen = transcript(line, &finish(command, ""));
         assert!(seen.contains(part), "{seen}");
+    }
+}
+
+#[test]
+fn a_chart_gets_the_values_of_its_deployer_or_the_verdict_is_undecided() {
+    let folder = repository("values");
+    let guard = "{{- if and .Values.office (.Capabilities.APIVersions.Has \"postern.dev/v1alpha1\") }}\n\
+                 apiVersion: postern.dev/v1alpha1\nkind: AccessPolicy\nmetadata: {name: office}\n\
+                 spec: {targetSelectors: [{kind: HTTPRoute}], addresses: {allow: [10.0.0.1]}}\n{{- end }}\n";
+    folder.write("charts/app/templates/guard.yaml", guard);
+    folder.write(
+        "charts/app/values.yaml",
+        "{host: app, domain: test, office: true, parentRefs: [{name: web}]}",
+    );
+    folder.write("charts/app/live.yaml", "{host: live, domain: test, parentRefs: [{name: web}]}");
+    folder.write("charts/app/open.yaml", "office: false");
+    folder.write("proof.yaml", "- {every: {}, expect: {protection: restricted}}");
+    let flux = |chart: &str, spec: &str| {
+        format!(
+            "{{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {{name: app, namespace: shop}}, \
+             spec: {{chart: {{spec: {{chart: ./charts/app, {chart}}}}}, {spec}}}}}"
+        )
+    };
+    let argo = |office: bool, helm: &str, more: &str| {
+        format!(
+            "{{apiVersion: argoproj.io/v1alpha1, kind: ApplicationSet, metadata: {{name: all}}, spec: {{{more} \
+             generators: [{{list: {{elements: [{{office: {office}}}]}}}}], \
+             template: {{metadata: {{name: app}}, spec: {{destination: {{namespace: shop}}, source: {{path: charts/app, helm: {{{helm}}}}}}}}}}}}}"
+        )
+    };
+    let secret = "\n---\n{apiVersion: v1, kind: Secret, metadata: {name: keys, namespace: shop}, stringData: {values.yaml: 'office: false'}}";
+    let parameter = "parameters: [{name: office, value: '{{office}}'}]";
+    for (deployer, code, part) in [
+        (
+            flux("valuesFiles: [charts/app/values.yaml, charts/app/live.yaml]", ""),
+            0,
+            "rests on AccessPolicy shop/office",
+        ),
+        (flux("valuesFiles: [charts/app/live.yaml]", ""), 3, "`valuesFiles` replaces the values.yaml"),
+        (
+            flux("", "valuesFrom: [{kind: Secret, name: keys}]") + secret,
+            1,
+            "names Secret keys, whose values are not read",
+        ),
+        (argo(true, parameter, ""), 0, "rests on"),
+        (argo(false, parameter, ""), 1, "a request without it"),
+        (argo(true, "valueFiles: [open.yaml, values.yaml]", ""), 0, "rests on"),
+        (argo(true, "", "templatePatch: 'spec: {}',"), 1, "`spec.templatePatch` of ApplicationSet all"),
+        (argo(true, &parameter.replace("office}", "office | not}"), ""), 1, "is undecided"),
+    ] {
+        folder.write("deploy.yaml", deployer);
+        expect(&folder, "test -f . proof.yaml --render --assume service/shop/app", code, &[part]);
     }
 }

@@ -55,7 +55,7 @@ pub(super) struct Expected {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(try_from = "String")]
 pub(super) struct BackendName {
-    object: ObjectKey,
+    pub object: ObjectKey,
     port: Option<u16>,
     /// The other backends that may lead to the same endpoints.
     aliases: BTreeSet<BackendKey>,

@@ -19,6 +19,7 @@ use self::claim::{Claim, Scope};
 pub use self::confirm::Counterexample;
 pub use self::entry::Entry;
 use self::exits::Exit;
+use crate::describe;
 use crate::describe::access::Place;
 use crate::expect::Difference;
 use crate::input::{GatewayError, Input};
@@ -79,6 +80,19 @@ pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
         }
     }
     Ok(proof)
+}
+
+/// Returns the rules that serve requests which an entry selects.
+pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
+    let mut rules = BTreeSet::new();
+    for (gateway, plan) in &input.translation.plans {
+        let scope = Scope::new(gateway, &plan.config, entry, Claim::Unreached);
+        search(input, &scope, &mut |_| (), &mut |_, exit| {
+            rules.extend(exit.rule_name().map(|(route, index)| describe::rule(route, index)));
+            false
+        });
+    }
+    rules
 }
 
 /// Returns the `wanted` number of checks that selected requests pass, or all if they are fewer. Fails with the reason if the

@@ -3,7 +3,7 @@
 use std::cell::LazyCell;
 
 use postern_config::{Hostname, ObjectKey, RouteKind, RouteName};
-use postern_translate::api::{Condition, ConditionStatus, GROUP, MAX_ANCESTORS};
+use postern_translate::api::{Condition, ConditionStatus, MAX_ANCESTORS};
 use postern_translate::kinds::Kind;
 use postern_translate::relations::Reference;
 use postern_translate::{Conditions, Part};
@@ -25,31 +25,29 @@ const HARMLESS: [&str; 5] = [
 
 /// Returns why a cluster may serve requests that the input does not, and what to do.
 pub(super) fn find(input: &Input, entry: &Entry) -> Option<String> {
-    let cause = if input.is_live() { of_cluster(input) } else { of_files(input, entry) };
-    cause.map(|cause| format!("it is undecided: {cause}"))
+    let question =
+        Question::Proof { host: entry.every.host.as_ref(), is_of_gateway: entry.every.gateway.is_some() };
+    let gap = gaps::of(input, question).first().map(ToString::to_string);
+    gap.or_else(|| unresolved(input, entry)).map(|cause| format!("it is undecided: {cause}"))
 }
 
-/// What a cluster lacks is really missing, unless it could not be read.
-fn of_cluster(input: &Input) -> Option<String> {
-    let fix = if input.has_errors { "see the errors" } else { "get permission to list all of them" };
-    (input.is_partial || input.is_incomplete || input.has_errors)
-        .then(|| format!("some objects of the cluster were not read: {fix}"))
-}
-
-fn of_files(input: &Input, entry: &Entry) -> Option<String> {
-    let gap = gaps::of(input, Question::Proof(entry.every.host.as_ref())).first().map(ToString::to_string);
+/// Names an object whose status shows that the files lack something. What a cluster lacks is really missing.
+fn unresolved(input: &Input, entry: &Entry) -> Option<String> {
+    if input.is_live() {
+        return None;
+    }
     let selected = LazyCell::new(|| selected_backends(input, entry));
-    gap.or_else(|| missing_parent(input, entry)).or_else(|| {
-        let matters = |of: &Conditions<'_>, condition: &Condition| {
-            may_hide_requests(condition) && !is_unrelated(input, entry, of, condition) && !guards_others(input, entry, of, selected.as_ref())
-        };
-        let Finding { subject, fact, .. } =
-            conditions::findings(&input.translation.statuses, &matters).into_iter().next()?;
-        Some(format!(
-            "a cluster may serve more than these files: {subject}: {fact}. Fix what `postern status` reports, or try --assume and \
-             --assume-secrets for what only the cluster has"
-        ))
-    })
+    let matters = |of: &Conditions<'_>, condition: &Condition| {
+        may_hide_requests(condition)
+            && !is_unrelated(input, entry, of, condition)
+            && !guards_others(input, entry, of, selected.as_ref())
+    };
+    let Finding { subject, fact, .. } =
+        conditions::findings(&input.translation.statuses, &matters).into_iter().next()?;
+    Some(format!(
+        "a cluster may serve more than these files: {subject}: {fact}. Fix what `postern status` reports, or try --assume and \
+         --assume-secrets for what only the cluster has"
+    ))
 }
 
 fn may_hide_requests(condition: &Condition) -> bool {
@@ -61,8 +59,8 @@ fn may_hide_requests(condition: &Condition) -> bool {
     is_problem && !HARMLESS.contains(&condition.reason.as_str())
 }
 
-/// Returns whether a problem is confined to another Gateway or to other hosts than the entry selects. Backends confine nothing,
-/// since a missing Service can be an alias of any other.
+/// Returns whether a problem is confined to another Gateway, other hosts or another namespace than the entry selects. The names of
+/// backends confine nothing, since a missing Service can be an alias of any other.
 fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
     let key = parent.key(of.namespace);
@@ -74,7 +72,21 @@ fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &C
     }
     // Once it is accepted, a route can take hostnames from others.
     condition.kind != "Accepted"
-        && (is_elsewhere || is_for_other_hosts(input, entry, of.kind, ObjectKey::new(of.namespace, of.name)))
+        && (is_elsewhere
+            || is_for_other_hosts(input, entry, of.kind, ObjectKey::new(of.namespace, of.name))
+            || is_kept_out(input, entry, of.namespace))
+}
+
+/// Returns whether the routes of a namespace cannot lead to the selected Service. Even through an alias, they need a grant.
+fn is_kept_out(input: &Input, entry: &Entry, namespace: &str) -> bool {
+    let (Some(named), objects) = (&entry.every.backend, &input.snapshot.objects) else { return false };
+    let own = &named.object.namespace;
+    let selector =
+        objects.services.get(&named.object).and_then(|service| service.spec.as_ref()?.selector.as_ref());
+    let mut grants = objects.reference_grants.iter().filter(|(key, _)| key.namespace == *own);
+    own != namespace
+        && selector.is_some()
+        && !grants.any(|(_, grant)| grant.spec.from.iter().any(|from| from.namespace == namespace))
 }
 
 /// Returns the names of the selected backend and its aliases, unless a policy or a filter leads to one of them too.
@@ -113,34 +125,4 @@ fn is_for_other_hosts(input: &Input, entry: &Entry, kind: Kind, key: ObjectKey) 
     let is_other =
         |host: &String| host.parse::<Hostname>().is_ok_and(|host| host.intersect(selected).is_none());
     !route.hostnames.is_empty() && route.hostnames.iter().all(is_other)
-}
-
-/// Names a route whose parent is not in the input. No status tells of it.
-fn missing_parent(input: &Input, entry: &Entry) -> Option<String> {
-    let objects = &input.snapshot.objects;
-    let key = |namespace: Option<&str>, name: &str, from: &ObjectKey| {
-        ObjectKey::new(namespace.unwrap_or(&from.namespace), name)
-    };
-    let lacks_gateway =
-        |gateway: &ObjectKey| entry.every.gateway.is_none() && !objects.gateways.contains_key(gateway);
-    for route in objects.routes() {
-        for reference in route.parent_refs.iter().filter(|reference| reference.group == GROUP) {
-            let parent = key(reference.namespace.as_deref(), &reference.name, route.key);
-            let is_missing = match Kind::find(&reference.kind) {
-                Some(Kind::Gateway) => lacks_gateway(&parent),
-                Some(Kind::ListenerSet) => objects.listener_sets.get(&parent).is_none_or(|set| {
-                    let gateway = &set.spec.parent_ref;
-                    lacks_gateway(&key(gateway.namespace.as_deref(), &gateway.name, &parent))
-                }),
-                _ => false,
-            };
-            if is_missing {
-                return Some(format!(
-                    "the input lacks a Gateway or ListenerSet of {} {}: add it with another -f",
-                    route.kind, route.key
-                ));
-            }
-        }
-    }
-    None
 }

@@ -49,7 +49,7 @@ pub struct Input {
     pub is_incomplete: bool,
     /// Whether there may be more objects: those of a cluster that its user may not read, or routes that only Helm can render.
     pub is_partial: bool,
-    /// The parts of the files that were not read or not applied.
+    /// The parts of the files or the cluster that were not read or not applied.
     pub gaps: Vec<gaps::Gap>,
     /// Where the statuses in a cluster are not those that follow from its objects.
     pub differences: Vec<Finding>,

@@ -7,9 +7,13 @@ use percent_encoding::percent_encode_byte;
 use serde::Serialize;
 
 use super::groups::OLD_RULE;
+use crate::input::Input;
+use crate::input::gaps::{self, Gap, Reach};
 
 /// The most characters that are kept of a text from a log.
 const MAX_TEXT: usize = 512;
+/// The share of lines that may be unreadable. Every public log has some garbage from scanners.
+const MAX_UNREADABLE_PERCENT: u64 = 1;
 
 /// What the manifests would have done with the requests of some logs.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -34,6 +38,25 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns the gaps that leave it undecided: those of the logs, and those of the old and the new manifests.
+    pub fn gaps(&self, old: Option<&Input>, new: &Input) -> Vec<Gap> {
+        let cut = |fact: &String| {
+            Gap::new(Reach::Unknown, fact, "get a complete copy, or pass only its intact lines")
+        };
+        let mut gaps = Vec::from_iter(self.incomplete.iter().map(cut));
+        let Counts { same, different, undecided, unreadable, .. } = self.lines;
+        if unreadable * 100 > (same + different + undecided + unreadable) * MAX_UNREADABLE_PERCENT {
+            let fact = format!("more than {MAX_UNREADABLE_PERCENT} % of the lines are unreadable");
+            gaps.push(Gap::new(
+                Reach::Unknown,
+                fact,
+                "describe them with --log-format, or remove those that are no requests",
+            ));
+        }
+        gaps.extend(gaps::of_replay(old, new).into_iter().cloned());
+        gaps
+    }
+
     /// Returns whether the old manifests cannot serve some requests. Even a few of them can hide a lost login.
     pub fn lacks_old_rules(&self) -> bool {
         self.groups.iter().any(|group| group.missing.as_deref() == Some(OLD_RULE))

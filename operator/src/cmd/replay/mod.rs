@@ -5,7 +5,6 @@ mod view;
 
 use std::path::PathBuf;
 
-use postern_explain::gaps;
 use postern_explain::replay::{Counts, Replay, Report, Shown, Tests};
 
 use self::files::NewFile;
@@ -15,14 +14,13 @@ use crate::input::name::GatewayName;
 use crate::input::origin::Origin;
 use crate::input::replay::{LogOptions, check_stdin, load_against};
 use crate::output::failure::{Failure, Message, Verdict};
-use crate::output::notice::Notice;
 use crate::output::{self, Format, progress};
 
 const HELP: &str = "\
 No request is sent. A request is the same if it would go to the logged backend, or get the logged response from the gateway \
 itself. With --against, its new rule also has to treat it as the old one did. It is undecided if that depends on something that \
 was not logged. The logs of ingress-nginx, nginx, Envoy Gateway, Traefik and Postern are detected. The exit code is 1 if a request \
-is different. Otherwise it is 3 if most lines could not be decided.
+is different. Otherwise it is 3 if most lines could not be decided, or if a log was read only in part.
 
 Examples:
   postern replay access.log -f manifests/
@@ -97,14 +95,14 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if let Some((path, tests)) = args.write_tests.as_ref().zip(tests) {
         files::write_tests(path, &tests)?;
     }
-    let gaps = gaps::of_replay(against.as_ref(), &input);
+    let gaps = report.gaps(against.as_ref(), &input);
+    let gaps = Vec::from_iter(&gaps);
     output::print(
         args.output,
         || &report,
         || view::text(&report, args.all) + &output::undecided::text(&gaps),
     )?;
     output::undecided::warn(args.output, &gaps);
-    report.incomplete.iter().for_each(|message| Notice::warning(message).print());
     let advice = view::advice(&report, against.is_some());
     let Counts { same, different, undecided, unreadable, .. } = report.lines;
     let has_errors = input.has_errors || against.as_ref().is_some_and(|old| old.has_errors);

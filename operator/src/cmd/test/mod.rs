@@ -89,11 +89,11 @@ pub struct Args {
 #[derive(Serialize)]
 struct Report {
     tests: Vec<Outcome>,
-    /// The rules that take the request of a test.
+    /// The rules that take the request of a test, or one that an entry with `every` selects.
     covered: Vec<String>,
     /// The rules that do not.
     uncovered: Vec<String>,
-    /// Whether any test is a single request. Entries with `every` cover no rule.
+    /// Whether any test is a single request. Otherwise no rule is listed as covered.
     #[serde(skip)]
     has_requests: bool,
 }
@@ -143,15 +143,21 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if cases.iter().any(|(_, case)| matches!(case, Test::Every(_))) {
         warn_of_risks(&whole);
     }
-    let mut tests = Vec::new();
+    let (mut tests, mut tested) = (Vec::new(), BTreeSet::new());
     for (file, case) in cases {
         tests.push(match case {
             Test::Request(case) => judge(&input, file, &case)?,
-            Test::Every(entry) => prove(&whole, file, &entry)?,
+            Test::Every(entry) => {
+                // The search takes as long as the proof, and only a file with requests shows its result.
+                if has_requests {
+                    tested.extend(every::rules(&whole, &entry));
+                }
+                prove(&whole, file, &entry)?
+            }
         });
     }
-    let (covered, uncovered) =
-        rules(&input).into_iter().partition(|rule| tests.iter().any(|test| test.rule.as_ref() == Some(rule)));
+    tested.extend(tests.iter().filter_map(|test| test.rule.clone()));
+    let (covered, uncovered) = rules(&input).into_iter().partition(|rule| tested.contains(rule));
     let report = Report { tests, covered, uncovered, has_requests };
     if let Some(path) = &args.junit {
         let failed = |error| format!("cannot write `{}`: {}", path.display(), source::io_message(&error));

@@ -149,7 +149,7 @@ impl Cluster {
                 follower.reread();
                 let LoadedFiles { loaded, mut lines, outdated, gaps } = follower.load()?.remove(0);
                 let ([before, mut after], more) = live::load_applied(connection, own, &loaded.objects)?;
-                after.gaps = gaps;
+                after.gaps.extend(gaps);
                 lines.extend(more);
                 // The statuses in the cluster cannot follow manifests that are not applied.
                 after.differences.clear();

@@ -25,6 +25,7 @@ use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
 use postern_convert::foreign::kinds::is_watched;
 use postern_explain::describe::first_few;
+use postern_explain::gaps::{Gap, Reach, parents};
 use postern_translate::kinds::{Foreign, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
@@ -381,6 +382,11 @@ impl Reading {
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
+        let mut gaps = parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
+        if has_errors || !self.limits.is_empty() {
+            let hint = if has_errors { "see the errors" } else { "get permission to list all of them" };
+            gaps.push(Gap::new(Reach::Doubt, "some objects of the cluster were not read", hint));
+        }
         let unknown_endpoints = self.unknown_endpoints();
         let has_classes = self.may_read(Kind::GatewayClass, "");
         let settings = Settings {
@@ -412,6 +418,7 @@ impl Reading {
             has_errors,
             is_incomplete,
             is_partial: !self.limits.is_empty(),
+            gaps,
             differences,
             unreadable_gateways,
             ..Input::default()

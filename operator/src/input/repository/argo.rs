@@ -1,70 +1,37 @@
-//! Finds the folders that the Applications and ApplicationSets of Argo CD deploy.
+//! Finds the Applications of Argo CD, also those that ApplicationSets generate.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use postern_convert::json::{items, text};
 use postern_translate::manifest::Placement;
-use serde_json::Value;
+use serde_json::{Value, json};
 
-use super::render::Overlay;
-use super::tree::{Tree, items};
+use super::patterns::Pattern;
+use super::tree::Tree;
 
 /// How the API version of its kinds begins.
 pub const GROUP: &str = "argoproj.io/";
+/// The most Applications of one matrix. A larger one is not evaluated.
+const MAX_APPLICATIONS: usize = 10_000;
 
-/// A folder or file that is deployed.
-pub struct Deployed {
-    /// Its location.
-    pub path: PathBuf,
-    /// The namespace for objects that name none, if that can be told.
-    pub namespace: Option<String>,
-    /// The Application's settings for Kustomize.
-    pub overlay: Overlay,
-}
+/// The values of the expressions in a template.
+type Parameters = BTreeMap<String, String>;
 
-/// Returns what a document in a file deploys.
-pub fn paths(tree: &Tree, file: &Path, document: &Value) -> Vec<Deployed> {
-    let mut deployed = Vec::new();
-    for application in applications(tree, file, document) {
-        let namespace = application["spec"]["destination"]["namespace"].as_str();
-        let namespace = namespace.filter(|name| !name.is_empty() && !name.contains("{{"));
-        for source in sources(&application) {
-            let is_recursive = source["directory"]["recurse"] == true || !source["plugin"].is_null();
-            let folder = source["path"].as_str().and_then(|path| tree.folder_from_top(file, path));
-            for path in folder.into_iter().flat_map(|folder| content(tree, folder, is_recursive)) {
-                let overlay = Overlay::new(&source["kustomize"], &path);
-                deployed.push(Deployed { path, namespace: namespace.map(String::from), overlay });
-            }
+/// Returns the document if it is an Application, or those that it generates. A generator that cannot be evaluated gives one
+/// Application, in which its expressions stay as they are.
+pub fn applications(tree: &Tree, file: &Path, document: &Value) -> Vec<Value> {
+    if !text(&document["apiVersion"]).starts_with(GROUP) {
+        return Vec::new();
+    }
+    match text(&document["kind"]) {
+        "Application" => vec![document.clone()],
+        "ApplicationSet" => {
+            let all = items(&document["spec"]["generators"]).iter().flat_map(|it| generate(tree, file, it));
+            all.map(|parameters| fill(&document["spec"]["template"], &parameters)).collect()
         }
+        _ => Vec::new(),
     }
-    deployed
-}
-
-/// Returns the document if it is an Application, or those that its lists and Git directories generate.
-pub fn applications<'a>(
-    tree: &Tree,
-    file: &Path,
-    document: &'a Value,
-) -> Box<dyn Iterator<Item = Value> + 'a> {
-    let (template, generators) = (&document["spec"]["template"], &document["spec"]["generators"]);
-    if !is_kind(document, "ApplicationSet") {
-        return Box::new(is_kind(document, "Application").then(|| document.clone()).into_iter());
-    }
-    let directories = directories(tree, file, generators).into_iter();
-    let elements = items(generators).iter().flat_map(|generator| items(&generator["list"]["elements"]));
-    let of_lists =
-        elements.map(move |element| fill(template, &|name| element[name].as_str().map(String::from)));
-    let of_git = directories
-        .map(move |directory| fill(template, &|name| parameter(&directory, name).map(String::from)));
-    Box::new(of_git.chain(of_lists))
-}
-
-/// Returns whether a document generates Applications that [`applications`] does not return.
-pub fn has_other_generators(document: &Value) -> bool {
-    let is_other = |generator: &Value| {
-        generator["list"]["elements"].is_null() && generator["git"]["directories"].is_null()
-    };
-    is_kind(document, "ApplicationSet") && items(&document["spec"]["generators"]).iter().any(is_other)
 }
 
 /// Returns the sources of an Application.
@@ -72,110 +39,120 @@ pub fn sources(application: &Value) -> impl Iterator<Item = &Value> {
     application["spec"].get("source").into_iter().chain(items(&application["spec"]["sources"]))
 }
 
-fn is_kind(document: &Value, kind: &str) -> bool {
-    document["kind"] == kind
-        && document["apiVersion"].as_str().is_some_and(|version| version.starts_with(GROUP))
+/// Returns whether a source in a file is a Helm chart.
+pub fn is_chart(tree: &Tree, file: &Path, source: &Value) -> bool {
+    let chart = format!("{}/Chart.yaml", text(&source["path"]));
+    source.get("chart").or(source.get("helm")).is_some()
+        || source.get("path").is_some() && tree.file_from_top(file, &chart).is_some()
 }
 
-/// Returns the folders of the files that the Git `files` generators in a file match, each with the `namespace` that its file sets.
-///
-/// The text is searched, because an ApplicationSet with templates is often a Helm template itself.
-pub fn of_parameter_files(tree: &Tree, file: &Path) -> Vec<Deployed> {
-    let text =
-        tree.text(file).filter(|text| text.contains("kind: ApplicationSet") && text.contains("files:"));
-    let lines = || text.into_iter().flat_map(str::lines).map(str::trim);
-    let mut namespaces = lines().filter_map(|line| line.strip_prefix("namespace:"));
-    if !namespaces.any(|value| value.contains("{{") && value.contains("namespace")) {
-        return Vec::new();
-    }
-    let mut found = Vec::new();
-    for pattern in lines().filter_map(|line| line.strip_prefix("- path:")) {
-        let pattern = pattern.trim_matches([' ', '"', '\'']);
-        let Some((top, name)) = pattern.split_once("/*").map(|it| it.0).zip(pattern.rsplit('/').next())
-        else {
-            continue;
-        };
-        let Some(top) = tree.folder_from_top(file, top) else { continue };
-        for parameters in tree.below(&top).filter(|it| it.ends_with(name)) {
-            let documents = tree.documents(parameters, &Placement::default());
-            let namespace = documents.first().and_then(|it| it["namespace"].as_str());
-            let both = parameters.parent().zip(namespace);
-            found.extend(both.map(|(folder, namespace)| Deployed {
-                path: folder.to_owned(),
-                namespace: Some(namespace.into()),
-                overlay: Overlay::default(),
-            }));
+/// Returns the name that the release of a chart gets.
+pub fn release_name<'a>(application: &'a Value, source: &'a Value) -> &'a str {
+    text(source["helm"].get("releaseName").unwrap_or(&application["metadata"]["name"]))
+}
+
+/// Returns whether no expression of an ApplicationSet is left in what decides the objects of a source.
+pub fn is_filled(application: &Value, source: &Value, is_chart: bool) -> bool {
+    let name = is_chart.then(|| release_name(application, source));
+    let deciding = json!([name, application["spec"]["destination"]["namespace"], source]);
+    application["kind"] == "Application" || !deciding.to_string().contains("{{")
+}
+
+fn generate(tree: &Tree, file: &Path, generator: &Value) -> Vec<Parameters> {
+    let found = if let Some(elements) = generator["list"]["elements"].as_array() {
+        Some(elements.iter().map(|element| flatten("", element)).collect())
+    } else if let [first, second] = items(&generator["matrix"]["generators"]) {
+        let (first, second) = (generate(tree, file, first), generate(tree, file, second));
+        let pairs = first.iter().flat_map(|one| second.iter().map(move |other| other.iter().chain(one)));
+        let merged = pairs.map(|pair| pair.map(|(name, value)| (name.clone(), value.clone())).collect());
+        (first.len() * second.len() <= MAX_APPLICATIONS).then(|| merged.collect())
+    } else {
+        of_git(tree, file, &generator["git"]).filter(|found| !found.is_empty())
+    };
+    found.unwrap_or_else(|| vec![Parameters::new()])
+}
+
+/// Returns the parameters of the `directories` or `files` of a Git generator, or `None` if some are not in the input.
+fn of_git(tree: &Tree, file: &Path, git: &Value) -> Option<Vec<Parameters>> {
+    let of_files = git.get("files");
+    let entries = items(of_files.unwrap_or(&git["directories"]));
+    let pattern = |entry: &Value| {
+        let text = text(&entry["path"]).trim_start_matches("./");
+        if of_files.is_some() { Pattern::of_paths(text) } else { Pattern::of_names(text) }
+    };
+    let excluded =
+        entries.iter().filter(|entry| entry["exclude"] == true).map(pattern).collect::<Option<Vec<_>>>()?;
+    let mut found = BTreeMap::<PathBuf, Vec<Parameters>>::new();
+    for entry in entries.iter().filter(|entry| entry["exclude"] != true) {
+        let (first, _) = text(&entry["path"]).trim_start_matches("./").split_once('/')?;
+        let (folder, included) = (tree.folder_from_top(file, first)?, pattern(entry)?);
+        let is_selected =
+            |path: &&Path| included.matches(path) && !excluded.iter().any(|it| it.matches(path));
+        for manifest in tree.below(&folder) {
+            let path = manifest.strip_prefix(folder.parent()?).ok()?;
+            if of_files.is_none() {
+                let directories = path.ancestors().skip(1).filter(is_selected);
+                found.extend(
+                    directories.map(|directory| (directory.to_owned(), vec![of_directory(directory)])),
+                );
+            } else if is_selected(&path) {
+                let (documents, own) =
+                    (tree.documents(manifest, &Placement::default()), of_directory(path.parent()?));
+                let each =
+                    documents.iter().map(|it| flatten("", it).into_iter().chain(own.clone()).collect());
+                found.insert(path.to_owned(), each.collect());
+            }
         }
     }
-    found
+    Some(found.into_values().flatten().collect())
 }
 
-/// Returns what is deployed of a folder. Without a kustomization or a chart, Argo CD enters subfolders only if it is told to.
-fn content(tree: &Tree, folder: PathBuf, is_recursive: bool) -> Vec<PathBuf> {
-    if is_recursive
-        || tree.kustomization(&folder).is_some()
-        || tree.text(&folder.join("Chart.yaml")).is_some()
-    {
-        return vec![folder];
-    }
-    tree.below(&folder).filter(|file| file.parent() == Some(&folder)).map(Path::to_owned).collect()
-}
-
-/// Returns the directories of the Git generators, as paths from the top of the repository.
-fn directories(tree: &Tree, file: &Path, generators: &Value) -> BTreeSet<String> {
-    let (mut included, mut excluded) = (BTreeSet::new(), BTreeSet::new());
-    let nested = items(generators).iter().flat_map(|it| items(&it["matrix"]["generators"]));
-    for entry in items(generators).iter().chain(nested).flat_map(|it| items(&it["git"]["directories"])) {
-        let found = if entry["exclude"] == true { &mut excluded } else { &mut included };
-        found.extend(
-            entry["path"].as_str().and_then(|pattern| matching(tree, file, pattern)).unwrap_or_default(),
+/// Returns the parameters of a directory, in the forms for both kinds of templates.
+fn of_directory(directory: &Path) -> Parameters {
+    let path = directory.to_string_lossy();
+    let name = path.rsplit('/').next().unwrap_or_default();
+    let whole =
+        [("path", &*path), ("path.path", &*path), ("path.basename", name), ("path.basenameNormalized", name)];
+    let mut all = Parameters::from(whole.map(|(parameter, value)| (parameter.into(), value.into())));
+    for (index, segment) in path.split('/').enumerate() {
+        all.extend(
+            [format!("path[{index}]"), format!("index .path.segments {index}")]
+                .map(|it| (it, segment.into())),
         );
     }
-    &included - &excluded
+    all
 }
 
-/// Returns the directories that match a pattern in which whole segments can be `*`.
-fn matching(tree: &Tree, file: &Path, pattern: &str) -> Option<BTreeSet<String>> {
-    let segments = Vec::from_iter(pattern.split('/').filter(|it| !["", "."].contains(it)));
-    let (fixed, rest) =
-        segments.split_at(segments.iter().position(|it| *it == "*").unwrap_or(segments.len()));
-    let folder = tree.folder_from_top(file, &fixed.join("/"))?;
-    let directory = |path: &Path| {
-        let names = path.parent()?.strip_prefix(&folder).ok()?.iter().take(rest.len());
-        let names = names.map(|name| name.to_str()).collect::<Option<Vec<_>>>()?;
-        let fits =
-            names.len() == rest.len() && names.iter().zip(rest).all(|(name, it)| *it == "*" || it == name);
-        fits.then(|| [fixed, &names[..]].concat().join("/"))
+/// Returns the scalars in a value by their paths.
+fn flatten(path: &str, value: &Value) -> Parameters {
+    let scalar = match value {
+        Value::Object(fields) => {
+            return fields
+                .iter()
+                .flat_map(|(name, field)| flatten(&format!("{path}.{name}"), field))
+                .collect();
+        }
+        Value::Array(_) | Value::Null => return Parameters::new(),
+        Value::String(text) => text.clone(),
+        Value::Bool(_) | Value::Number(_) => value.to_string(),
     };
-    Some(tree.below(&folder).filter_map(directory).collect())
+    Parameters::from([(path.trim_start_matches('.').into(), scalar)])
 }
 
 /// Fills parameters into all strings of a template. Other expressions stay as they are.
-fn fill(template: &Value, parameter: &dyn Fn(&str) -> Option<String>) -> Value {
+fn fill(template: &Value, parameters: &Parameters) -> Value {
     let filled = |part: &str| {
         let (before, expression) = part.strip_suffix("}}")?.rsplit_once("{{")?;
-        Some(format!("{before}{}", parameter(expression.trim().trim_start_matches('.'))?))
+        Some(format!("{before}{}", parameters.get(expression.trim().trim_start_matches('.'))?))
     };
     match template {
         Value::String(text) => Value::String(
             text.split_inclusive("}}").map(|part| filled(part).unwrap_or_else(|| part.to_owned())).collect(),
         ),
-        Value::Array(list) => list.iter().map(|item| fill(item, parameter)).collect(),
-        Value::Object(fields) => {
-            Value::Object(fields.iter().map(|(name, value)| (name.clone(), fill(value, parameter))).collect())
-        }
+        Value::Array(list) => list.iter().map(|item| fill(item, parameters)).collect(),
+        Value::Object(fields) => Value::Object(
+            fields.iter().map(|(name, value)| (name.clone(), fill(value, parameters))).collect(),
+        ),
         other => other.clone(),
-    }
-}
-
-/// Returns a parameter of a Git directory.
-fn parameter<'a>(directory: &'a str, name: &str) -> Option<&'a str> {
-    match name {
-        "path" | "path.path" => Some(directory),
-        "path.basename" | "path.basenameNormalized" => directory.rsplit('/').next(),
-        other => {
-            let old = other.strip_prefix("path[").and_then(|index| index.strip_suffix(']'));
-            directory.split('/').nth(old.or(other.strip_prefix("index .path.segments "))?.parse().ok()?)
-        }
     }
 }

@@ -3,52 +3,83 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use postern_convert::json::{items, text};
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Placement, Source, Variables};
 use serde_json::Value;
 
-use super::tree::{Tree, items};
+use super::tree::{Tree, closeness};
 
 /// The API group of Flux Kustomizations.
 pub const GROUP: &str = "kustomize.toolkit.fluxcd.io";
 
-/// The ConfigMaps of a repository by name, each with its file and its data.
-pub struct ConfigMaps(BTreeMap<String, Vec<(PathBuf, Variables)>>);
+/// The variables of a `postBuild`, or of one of its sources.
+#[derive(Clone, Default, Eq, Ord, PartialEq, PartialOrd)]
+pub struct Substitution {
+    /// Those that are substituted.
+    pub values: Variables,
+    /// Those that are encrypted or in Secrets, as they are written. They are left out, because they would appear in the output.
+    pub hidden: Variables,
+    /// Whether a source is not in the input, so that any other variable may have a value.
+    pub is_partial: bool,
+}
 
-impl ConfigMaps {
-    /// Finds those that variables can come from. Secrets are left out, because their values would appear in the output.
-    pub fn find(tree: &Tree) -> Self {
-        let mut maps: BTreeMap<String, Vec<_>> = BTreeMap::new();
-        let is_needed = tree.files().any(|(_, text)| text.contains("substituteFrom"));
-        for (file, _) in tree.files().filter(|(_, text)| is_needed && text.contains("kind: ConfigMap")) {
-            for map in tree.documents(file, &Placement::default()) {
-                if let Some(name) =
-                    map["metadata"]["name"].as_str().filter(|_| map["kind"] == Kind::ConfigMap)
-                {
-                    maps.entry(name.into()).or_default().push((file.to_owned(), values(&map["data"])));
-                }
-            }
-        }
-        Self(maps)
+impl Substitution {
+    /// Returns one with these values.
+    pub fn new(values: Variables) -> Self {
+        Self { values, ..Self::default() }
     }
 
-    /// Returns the variables of a `postBuild`, or `None` if it has none. Where clusters have ConfigMaps of the same name, the one
-    /// that is closest to `entry`, the file or folder from which the cluster is deployed, counts.
-    pub fn variables(&self, post_build: &Value, entry: &Path) -> Option<Variables> {
-        post_build.as_object()?;
-        let closeness = |file: &Path| file.iter().zip(entry).take_while(|(a, b)| a == b).count();
-        let mut variables = Variables::new();
-        for source in items(&post_build["substituteFrom"]).iter().filter(|it| it["kind"] == Kind::ConfigMap) {
-            let maps = source["name"].as_str().and_then(|name| self.0.get(name));
-            let closest = maps.into_iter().flatten().max_by_key(|(file, _)| closeness(file));
-            variables.extend(closest.into_iter().flat_map(|(_, data)| data.clone()));
+    /// Adds variables that take precedence.
+    pub fn then(mut self, later: Self) -> Self {
+        self.hidden.retain(|name, _| !later.values.contains_key(name));
+        self.values.extend(later.values);
+        self.hidden.extend(later.hidden);
+        Self { is_partial: self.is_partial || later.is_partial, ..self }
+    }
+}
+
+/// The ConfigMaps and Secrets of a repository by kind and name, each with its file and its variables.
+pub struct VariableSources(BTreeMap<[String; 2], Vec<(PathBuf, Substitution)>>);
+
+impl VariableSources {
+    /// Finds those that variables can come from.
+    pub fn find(tree: &Tree) -> Self {
+        let mut sources: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        let is_needed = tree.files().any(|(_, text)| text.contains("substituteFrom"));
+        let may_have = |text: &str| is_needed && (text.contains("ConfigMap") || text.contains("Secret"));
+        for (file, _) in tree.files().filter(|(_, text)| may_have(text)) {
+            for source in tree.documents(file, &Placement::default()) {
+                let entries = values(&source["data"]).into_iter().chain(values(&source["stringData"]));
+                let (hidden, values) =
+                    entries.partition(|(_, it)| source["kind"] == Kind::Secret || it.starts_with("ENC["));
+                let name = [&source["kind"], &source["metadata"]["name"]].map(|part| text(part).to_owned());
+                sources
+                    .entry(name)
+                    .or_default()
+                    .push((file.to_owned(), Substitution { values, hidden, is_partial: false }));
+            }
         }
-        variables.extend(values(&post_build["substitute"]));
-        Some(variables)
+        Self(sources)
+    }
+
+    /// Returns the variables of a `postBuild`, or `None` if it has none. Where clusters have sources of the same name, the one
+    /// that is closest to `entry`, the file or folder from which the cluster is deployed, counts.
+    pub fn variables(&self, post_build: &Value, entry: &Path) -> Option<Substitution> {
+        post_build.as_object()?;
+        let of_source = |source: &Value| {
+            let all = self.0.get(&["kind", "name"].map(|field| text(&source[field]).to_owned()));
+            match all.into_iter().flatten().max_by_key(|(file, _)| closeness(file, entry)) {
+                Some((_, closest)) => closest.clone(),
+                None => Substitution { is_partial: true, ..Substitution::default() },
+            }
+        };
+        let own = Substitution::new(values(&post_build["substitute"]));
+        items(&post_build["substituteFrom"]).iter().map(of_source).chain([own]).reduce(Substitution::then)
     }
 
     /// Returns the variables that the patches of a Kustomization give to all Kustomizations that it deploys.
-    pub fn for_children(&self, spec: &Value, entry: &Path) -> Option<Variables> {
+    pub fn for_children(&self, spec: &Value, entry: &Path) -> Option<Substitution> {
         let is_for_all = |patch: &&Value| {
             let target = &patch["target"];
             // `notin` is the usual way to let single ones opt out.
@@ -58,12 +89,9 @@ impl ConfigMaps {
         let texts = items(&spec["patches"]).iter().filter(is_for_all).filter_map(|it| it["patch"].as_str());
         let patches =
             texts.flat_map(|text| manifest::documents(&Source { name: String::new(), text: text.into() }));
-        patches.filter_map(|patch| self.variables(&patch["spec"]["postBuild"], entry)).reduce(
-            |mut all, more| {
-                all.extend(more);
-                all
-            },
-        )
+        patches
+            .filter_map(|patch| self.variables(&patch["spec"]["postBuild"], entry))
+            .reduce(Substitution::then)
     }
 }
 
@@ -73,12 +101,9 @@ pub fn is_kustomization(document: &Value) -> bool {
         && document["apiVersion"].as_str().is_some_and(|it| it.starts_with(GROUP))
 }
 
-/// Returns the entries of a mapping, except those that SOPS has encrypted.
+/// Returns the entries of a mapping as texts.
 fn values(mapping: &Value) -> Variables {
     let entries = mapping.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), String::from);
-    entries
-        .map(|(name, value)| (name.clone(), text(value)))
-        .filter(|(_, it)| !it.starts_with("ENC["))
-        .collect()
+    entries.map(|(name, value)| (name.clone(), text(value))).collect()
 }

@@ -3,11 +3,15 @@
 mod argo;
 pub mod assumed;
 mod classes;
+mod disk;
+mod documents;
 mod flux;
 mod gaps;
 pub mod gateways;
 mod layout;
+mod patterns;
 mod render;
+mod scratch;
 mod served;
 mod tree;
 
@@ -24,6 +28,7 @@ use postern_translate::manifest::{
     self, Cache, Generated, Loaded, Placed, Placement, Skip, Source, Treatment,
 };
 
+use self::disk::Disk;
 use self::layout::Layout;
 use self::render::Rendering;
 use self::tree::Tree;
@@ -52,7 +57,9 @@ pub enum Purpose {
 pub struct Texts {
     /// Each text with the kind of the argument that stands for it.
     texts: Vec<(Arc<Source>, ArgumentKind)>,
-    /// The folders of the command line.
+    /// The folders of the command line, as they are written there.
+    arguments: Vec<PathBuf>,
+    /// Their locations.
     folders: Vec<PathBuf>,
     /// The files that git-crypt has encrypted.
     encrypted: Vec<Encrypted>,
@@ -103,14 +110,15 @@ impl Texts {
             let kind = kinds.get(Path::new(&source.name)).copied().unwrap_or(ArgumentKind::File);
             (Arc::new(source), kind)
         };
-        let folders =
-            arguments.iter().filter(|it| it.kind == ArgumentKind::Folder).map(|it| location(&it.path));
+        let folders = arguments.iter().filter(|it| it.kind == ArgumentKind::Folder).map(|it| it.path.clone());
+        let folders = Vec::from_iter(folders);
         let files = arguments.iter().flat_map(|argument| &argument.files);
         let encrypted = files.filter(|file| file.text.as_ref().is_err_and(|reason| reason == ENCRYPTED));
         Self {
             encrypted: encrypted.map(|file| Encrypted::new(&file.path)).collect(),
             texts: sources.into_iter().map(with_kind).collect(),
-            folders: folders.collect(),
+            folders: folders.iter().map(|folder| location(folder)).collect(),
+            arguments: folders,
             cache: None,
         }
     }
@@ -133,19 +141,32 @@ impl Texts {
         self.texts.iter().map(place).collect()
     }
 
+    /// Opens the folders if other files than manifests can matter, which takes time for a revision.
+    fn disk(&self, options: &Options) -> Result<Disk, Failure> {
+        let has_tools = |(source, _): &(Arc<Source>, ArgumentKind)| {
+            source.name.ends_with("Chart.yaml")
+                || documents::MARKS.iter().any(|mark| source.text.contains(mark))
+        };
+        if options.render || self.texts.iter().any(has_tools) {
+            Disk::open(&self.arguments)
+        } else {
+            Ok(Disk::default())
+        }
+    }
+
     /// Fails if a root is not among the folders, or if they deploy too much.
-    fn as_deployed(&self, options: &Options) -> Result<(Vec<Placed>, Rendering), Failure> {
+    fn as_deployed(&self, disk: &Disk, options: &Options) -> Result<(Vec<Placed>, Rendering), Failure> {
         let found = self.texts.iter().filter(|(_, kind)| *kind == ArgumentKind::Folder);
         let tree = Tree::new(found.map(|(source, _)| source));
         let roots =
             options.root.iter().map(|root| self.find_root(&tree, root)).collect::<Result<Vec<_>, _>>()?;
-        let mut layout = layout::find(&tree, &roots, options)?;
+        let mut layout = layout::find(&tree, disk, &roots, options)?;
         if !options.render {
             return Ok((self.place(&layout, options)?, std::mem::take(layout.rendering())));
         }
         for _ in 0..MAX_NESTED_CHARTS {
             let mut placed = self.place(&layout, options)?;
-            let rendered = layout.rendering().new_releases(&tree, &placed, options);
+            let rendered = layout.rendering().new_releases(&tree, disk, &placed, options);
             if rendered.is_empty() {
                 layout.rendering().settle(&tree, &mut placed);
                 return Ok((placed, std::mem::take(layout.rendering())));
@@ -243,11 +264,11 @@ pub fn analyze(
     problems: fn(&Loaded) -> usize,
 ) -> Result<Vec<Reading>, Failure> {
     let read = |texts: &Texts| -> Result<Reading, Failure> {
-        let (placed, rendering) = texts.as_deployed(options)?;
+        let disk = texts.disk(options)?;
+        let (placed, rendering) = texts.as_deployed(&disk, options)?;
         let mut reading = Reading::new(texts, placed, options, namespace);
-        reading.warnings.extend(rendering.warnings);
-        reading.failures.extend(rendering.failures);
-        reading.gaps = gaps::find(texts, &reading, &rendering.unbuilt, options);
+        reading.failures.extend(rendering.failures.iter().cloned());
+        reading.gaps = gaps::find(texts, &reading, &rendering, &disk, options);
         Ok(reading)
     };
     if options.render {

@@ -29,6 +29,11 @@ impl Tree {
         self.0.iter().map(|(path, source)| (path.as_path(), source.text.as_str()))
     }
 
+    /// Returns a file.
+    pub fn source(&self, file: &Path) -> Option<&Arc<Source>> {
+        self.0.get(file)
+    }
+
     /// Returns the text of a file.
     pub fn text(&self, file: &Path) -> Option<&str> {
         self.0.get(file).map(|source| source.text.as_str())
@@ -65,7 +70,17 @@ impl Tree {
     /// Returns the folder of the Helm chart of which a file is a template.
     pub fn chart_of<'a>(&self, file: &'a Path) -> Option<&'a Path> {
         let charts = file.ancestors().filter(|it| it.ends_with("templates")).filter_map(Path::parent);
-        charts.into_iter().find(|chart| self.0.contains_key(&chart.join("Chart.yaml")))
+        charts.into_iter().find(|chart| self.is_chart(chart))
+    }
+
+    /// Returns whether a folder is a Helm chart.
+    pub fn is_chart(&self, folder: &Path) -> bool {
+        self.0.contains_key(&folder.join("Chart.yaml"))
+    }
+
+    /// Returns whether a folder has manifests that are deployed as they are.
+    pub fn is_plain(&self, folder: &Path) -> bool {
+        !self.is_chart(folder) && self.kustomization(folder).is_none()
     }
 
     /// Returns the folder that a file means by a path from the top of its repository, which can be any folder above the file.
@@ -76,6 +91,12 @@ impl Tree {
         path.file_name()?;
         let tops = Vec::from_iter(file.ancestors().skip(1));
         tops.into_iter().rev().map(|top| join(top, path)).find(|folder| self.has_folder(folder))
+    }
+
+    /// Does the same for the path of a file.
+    pub fn file_from_top(&self, file: &Path, path: &str) -> Option<PathBuf> {
+        let candidates = file.ancestors().skip(1).map(|top| join(top, path.trim_start_matches('/')));
+        candidates.filter(|candidate| self.0.contains_key(candidate)).last()
     }
 }
 
@@ -103,7 +124,7 @@ pub fn join(folder: &Path, path: impl AsRef<Path>) -> PathBuf {
     joined
 }
 
-/// Returns the items of a list, or none.
-pub fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
+/// Returns how many leading names two paths share.
+pub fn closeness(one: &Path, other: &Path) -> usize {
+    one.iter().zip(other).take_while(|(own, theirs)| own == theirs).count()
 }

@@ -209,7 +209,7 @@ cases:
     objects: &orphan [{kind: HTTPRoute, name: side, spec: {parentRefs: [{name: gone}], rules: [{backendRefs: [*web]}]}}]
     test: *login
     code: 1
-    prints: [lacks a Gateway or ListenerSet of HTTPRoute shop/side]
+    prints: ["Gateway shop/gone, a parent of HTTPRoute shop/side, is not in the input"]
   - {name: one Gateway, objects: *orphan, test: {every: {gateway: shop/edge}, expect: {namespace: shop}}, code: 0}
   - {name: guessed Gateway, objects: *orphan, options: --assume-gateways, test: *login, code: 1, prints: [of a Gateway are guessed]}
   - name: missing labels of a namespace

@@ -35,16 +35,33 @@ fn queries_clients_and_control_characters_stay_out() {
 #[test]
 fn overlong_line_and_cut_archive_are_reported_and_the_rest_is_read() {
     let folder = folder("damaged", &[line("/a"), line(&"/a".repeat(200_000)), line("/a")].concat());
-    expect(&folder, "replay log -f new.yaml FORMAT", 0, &["first log:2: the line is longer", "2 same"]);
+    expect(&folder, "replay log -f new.yaml FORMAT", 3, &["first log:2: the line is longer", "2 same"]);
     // The header of gzip, and that of a stored block of 4,096 bytes.
     folder.write(
         "cut.gz",
         [&b"\x1f\x8b\x08\0\0\0\0\0\0\x03\x01\x00\x10\xff\xef"[..], line("/a").as_bytes()].concat(),
     );
     let parts = ["cannot read `cut.gz` to its end", "3 same"];
-    expect(&folder, "replay cut.gz log -f new.yaml FORMAT --write-verdicts all", 0, &parts);
+    expect(&folder, "replay cut.gz log -f new.yaml FORMAT --write-verdicts all", 3, &parts);
     let verdicts = fs::read_to_string(folder.0.join("all")).expect("it is written");
     assert_eq!(verdicts, "cut.gz:1 same\nlog:1 same\nlog:2 unreadable\nlog:3 same\n");
+    folder.write("log", line("/a"));
+    expect(
+        &folder,
+        "replay cut.gz log -f new.yaml FORMAT",
+        3,
+        &["undecided: cannot read `cut.gz` to its end"],
+    );
+}
+
+#[test]
+fn one_line_in_a_hundred_may_be_unreadable() {
+    for (readable, code, part) in
+        [(99, 0, "1 unreadable"), (98, 3, "undecided: more than 1 % of the lines are unreadable")]
+    {
+        let folder = folder("dirty", &(line("/a").repeat(readable) + "garbage\n"));
+        expect(&folder, "replay log -f new.yaml FORMAT", code, &[part]);
+    }
 }
 
 #[test]

@@ -139,7 +139,7 @@ fn kustomizations_that_nest_too_deep_are_refused() {
 fn argo_reads_namespaces_from_parameter_files_and_enters_subfolders_only_on_request() {
     let folder = repository("argo-files");
     let set = "apiVersion: argoproj.io/v1alpha1\nkind: ApplicationSet\nmetadata: {name: all}\nspec:\n  generators:\n  \
-               - git:\n      files:\n      - path: apps/*/config.json\n  template:\n    spec:\n      destination:\n        \
+               - git:\n      files:\n      - path: apps/*/config.json\n  template:\n    spec:\n      source: {path: '{{ .path.path }}'}\n      destination:\n        \
                namespace: '{{ .namespace }}'\n";
     let top = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: top}\n\
                spec: {source: {path: apps}, destination: {namespace: argocd}}\n";

@@ -1,6 +1,7 @@
 //! Repositories as they are: other files, kustomizations, variables, encodings, limits, and input with nothing to examine.
 
 mod assumed;
+mod deployers;
 mod examined;
 mod files;
 mod layout;

@@ -4,7 +4,7 @@ use postern_support::folder::Folder;
 
 use super::{GATEWAY, ROUTE, SERVICE, expect};
 
-const POLICY: &str = "\
+pub(super) const POLICY: &str = "\
 apiVersion: postern.dev/v1alpha1
 kind: AccessPolicy
 metadata: {name: office}
@@ -21,7 +21,7 @@ const AUDIT: &str =
     "patches: [{target: {name: office}, patch: '[{op: add, path: /spec/mode, value: Audit}]'}]";
 
 /// Returns a folder with the equal versions `old` and `new`, which have a restricted application, an open blog and these files.
-fn versions(name: &str, files: &[(&str, &str)]) -> Folder {
+pub(super) fn versions(name: &str, files: &[(&str, &str)]) -> Folder {
     let tests = [
         ("proof.yaml", "- {every: {backend: default/app}, expect: {protection: restricted}}"),
         ("request.yaml", "- {request: 'GET http://app.test/', expect: {protection: restricted}}"),
@@ -44,7 +44,7 @@ fn versions(name: &str, files: &[(&str, &str)]) -> Folder {
 
 /// Asserts the exit code of `diff` for one edit, and that standard output agrees with it.
 #[track_caller]
-fn edit(folder: &Folder, file: &str, [from, to]: [&str; 2], code: u8) {
+pub(super) fn edit(folder: &Folder, file: &str, [from, to]: [&str; 2], code: u8) {
     let text = std::fs::read_to_string(folder.0.join("old").join(file)).expect(file);
     assert!(text.contains(from), "{file} lacks `{from}`");
     folder.write(&format!("new/{file}"), text.replace(from, to));
@@ -317,4 +317,70 @@ fn an_unrelated_broken_object_blocks_no_proof() {
         folder.write("new/more.yaml", SERVICE.replace("app", name).replace("80", "eighty"));
         expect(&folder, "test -f new proof.yaml", 1, &[part]);
     }
+}
+
+#[test]
+fn an_edit_below_a_missing_parent_is_undecided() {
+    let (route, guard) = (
+        ROUTE.replace("app", "team").replace("web", "shared"),
+        POLICY.replace("app", "team").replace("office", "staff"),
+    );
+    let team = [route, SERVICE.replace("app", "team"), guard].join("---\n");
+    let folder = versions("parent", &[("team.yaml", &team)]);
+    edit(&folder, "team.yaml", ["team.test", "other.test"], 3);
+    edit(&folder, "team.yaml", ["10.0.0.1", "10.0.0.2"], 3);
+    edit(&folder, "team.yaml", ["[{port: 80}]", "[{port: 80, targetPort: 81}]"], 3);
+    edit(&folder, "team.yaml", [&team, ""], 3);
+    edit(&folder, "team.yaml", ["metadata: {", "metadata: {labels: {version: two}, "], 0);
+    edit(&folder, "app.yaml", ["port: 80, protocol", "port: 81, protocol"], 1);
+    let cause = "Gateway default/shared, a parent of HTTPRoute default/team, is not in the input";
+    expect(&folder, "lint -f new --open", 3, &[cause]);
+    expect(&folder, "test -f new proof.yaml", 1, &[cause]);
+    expect(&folder, "test -f new request.yaml", 0, &[]);
+    folder.write("new/team.yaml", team.replace("10.0.0.1", "10.0.0.2"));
+    expect(&folder, "replay access.log -f new --against old", 3, &[cause]);
+    expect(&folder, "diff old new --assume-gateways", 1, &["10.0.0.2"]);
+    folder.write("old/shared.yaml", GATEWAY.replace("web", "shared"));
+    expect(&folder, "diff old new", 1, &["Gateway default/shared"]);
+}
+
+#[test]
+fn a_missing_service_blocks_only_the_proofs_that_it_can_reach() {
+    let selecting =
+        [GATEWAY, ROUTE, &SERVICE.replace("{ports", "{selector: {run: shop}, ports")].join("---\n");
+    let route = ROUTE
+        .replace("app", "db")
+        .replace("db}", "db, namespace: data}")
+        .replace("web}", "web, namespace: default}");
+    let folder = versions("operated", &[("app.yaml", &selecting), ("blog.yaml", &route)]);
+    for (from, code) in [("other", 0), ("data", 1)] {
+        let from = format!("{{group: gateway.networking.k8s.io, kind: HTTPRoute, namespace: {from}}}");
+        let head = "apiVersion: gateway.networking.k8s.io/v1\nkind: ReferenceGrant\nmetadata: {name: all}";
+        folder.write(
+            "new/grant.yaml",
+            format!("{head}\nspec: {{from: [{from}], to: [{{group: '', kind: Service}}]}}"),
+        );
+        expect(&folder, "test -f new proof.yaml", code, &[]);
+    }
+}
+
+#[test]
+fn an_ingress_of_another_controller_blocks_a_proof_only_as_a_second_way() {
+    for (class, service, code) in
+        [("alb", "docs", 0), ("alb", "app", 1), ("nginx", "docs", 1), ("internal", "docs", 1)]
+    {
+        let spec = format!("{{ingressClassName: {class}, defaultBackend: {{service: {{name: {service}}}}}}}");
+        let ingress = format!(
+            "{{apiVersion: networking.k8s.io/v1, kind: Ingress, metadata: {{name: side}}, spec: {spec}}}"
+        );
+        expect(&versions("class", &[("side.yaml", &ingress)]), "test -f new proof.yaml", code, &[]);
+    }
+}
+
+#[test]
+fn a_proof_tests_the_rules_that_it_selects() {
+    let folder = versions("covered", &[]);
+    folder.write("blog.yaml", "- {request: 'GET http://blog.test/', expect: {protection: open}}");
+    expect(&folder, "test -f new blog.yaml proof.yaml", 0, &["2 of 2 rules tested"]);
+    expect(&folder, "test -f new request.yaml proof.yaml", 0, &["not tested:\n  default/blog rule 0"]);
 }

@@ -66,7 +66,6 @@ fn helm_is_told_where_a_chart_is() {
     fails("--version=4.5.6 -- shop-orders oci://charts.test/one");
     expect(&folder, "status -f .", 0, &[]);
     expect(&folder, "serve -f . --render", 2, &["cannot be served"]);
-    expect(&folder, "table -f HEAD:. --render", 2, &["git worktree"]);
 }
 
 #[test]

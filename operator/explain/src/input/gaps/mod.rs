@@ -1,6 +1,7 @@
-//! Decides whether an input is complete enough for a verdict. All commands ask here.
+//! Decides whether an input is complete enough for a verdict. What is not known to be harmless is a gap, and all commands ask here.
 
 mod edits;
+pub mod parents;
 pub mod words;
 
 use std::cell::LazyCell;
@@ -8,12 +9,13 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use postern_config::Hostname;
+use postern_translate::kinds::{Kind, ObjectRef};
 
 use self::edits::Edits;
 use self::words::Words;
 use super::Input;
 
-/// A part of the files that was not read or not applied.
+/// A part of the input that was not read or not applied.
 #[derive(Clone, Debug)]
 pub struct Gap {
     /// What it is. It quotes no content, which may be secret.
@@ -24,6 +26,10 @@ pub struct Gap {
     pub reach: Reach,
     /// A hash of its content, wherever that stands. `None` if two versions cannot be compared.
     pub digest: Option<u64>,
+    /// The setting whose value the `digest` is. It differs only between versions that both have this setting.
+    pub setting: Option<String>,
+    /// The Gateway or ListenerSet that was not read.
+    pub parent: Option<ObjectRef>,
     /// The names of the objects that it changes, and of the targets of those.
     pub objects: Words,
     /// The names and hosts that it or those objects mention.
@@ -43,6 +49,8 @@ pub enum Reach {
     Adds,
     /// Nothing shows that it concerns a Gateway, or that it does not, as with an encrypted file.
     Unknown,
+    /// It is the `parent` of routes, so that they are in no routing table.
+    Parent,
     /// It sets what only a comparison shows, such as one more label in a selector.
     Details,
     /// The files may be deployed otherwise than they were read. Only a proof has to rule that out.
@@ -58,15 +66,31 @@ pub enum Question<'a> {
     Requests(Option<&'a Hostname>),
     /// All that clients can reach.
     Openings,
-    /// All possible requests, for this host or for any.
-    Proof(Option<&'a Hostname>),
+    /// All possible requests.
+    Proof {
+        /// Their only host.
+        host: Option<&'a Hostname>,
+        /// Whether they are those of one Gateway of the input.
+        is_of_gateway: bool,
+    },
 }
 
 impl Gap {
     /// Returns a gap of which nothing more is known.
     pub fn new(reach: Reach, fact: impl Into<String>, hint: &'static str) -> Self {
-        let (objects, words, hosts) = Default::default();
-        Self { fact: fact.into(), hint, reach, digest: None, objects, words, is_wide: false, hosts }
+        let (digest, setting, parent, objects, words, hosts) = Default::default();
+        Self {
+            fact: fact.into(),
+            hint,
+            reach,
+            digest,
+            setting,
+            parent,
+            objects,
+            words,
+            is_wide: false,
+            hosts,
+        }
     }
 
     fn reaches(&self, question: Question<'_>) -> bool {
@@ -75,10 +99,14 @@ impl Gap {
         };
         match (self.reach, question) {
             (Reach::Changes | Reach::Adds, Question::Requests(host))
-            | (Reach::Changes, Question::Proof(host)) => host.is_none_or(concerns),
+            | (Reach::Changes, Question::Proof { host, .. }) => host.is_none_or(concerns),
+            // A ListenerSet can belong to any Gateway.
+            (Reach::Parent, Question::Proof { is_of_gateway: true, .. }) => {
+                matches!(self.parent, Some((Kind::ListenerSet, _)))
+            }
             (Reach::Changes, _)
-            | (Reach::Adds | Reach::Unknown, Question::Openings | Question::Proof(_))
-            | (Reach::Doubt, Question::Proof(_)) => true,
+            | (Reach::Adds | Reach::Unknown | Reach::Parent, Question::Openings | Question::Proof { .. })
+            | (Reach::Doubt, Question::Proof { .. }) => true,
             _ => false,
         }
     }
@@ -100,21 +128,26 @@ pub fn between([old, new]: [&Input; 2]) -> Vec<&Gap> {
     let edits = LazyCell::new(|| Edits::new([old, new]));
     let touched =
         new.gaps.iter().filter(|gap| matches!(gap.reach, Reach::Changes | Reach::Adds) && edits.touch(gap));
-    distinct(differing([old, new]).chain(touched))
+    distinct(differing([old, new]).chain(touched).chain(parents::edited([old, new])))
 }
 
 /// Returns the gaps that leave a replay undecided, with or without the manifests under which the log was written.
-pub fn of_replay<'i>(old: Option<&'i Input>, new: &'i Input) -> Vec<&'i Gap> {
+pub(crate) fn of_replay<'i>(old: Option<&'i Input>, new: &'i Input) -> Vec<&'i Gap> {
     let of_requests = old.into_iter().chain([new]).flat_map(|version| of(version, Question::Requests(None)));
     let compared = old.into_iter().flat_map(|old| differing([old, new]));
-    distinct(of_requests.chain(compared.filter(|gap| gap.reach == Reach::Details)))
+    let parents = old.into_iter().flat_map(|old| parents::edited([old, new]));
+    distinct(of_requests.chain(compared.filter(|gap| gap.reach == Reach::Details)).chain(parents))
 }
 
 fn differing([old, new]: [&Input; 2]) -> impl Iterator<Item = &Gap> {
     [(new, old), (old, new)].into_iter().flat_map(|(own, other)| {
-        let known = BTreeSet::from_iter(other.gaps.iter().filter_map(|gap| gap.digest));
+        let known =
+            BTreeSet::from_iter(other.gaps.iter().filter_map(|gap| Some((&gap.setting, gap.digest?))));
+        let settings = BTreeSet::from_iter(other.gaps.iter().flat_map(|gap| &gap.setting));
         own.gaps.iter().filter(move |gap| {
-            gap.reach != Reach::Doubt && gap.digest.is_none_or(|digest| !known.contains(&digest))
+            !matches!(gap.reach, Reach::Doubt | Reach::Parent)
+                && gap.setting.as_ref().is_none_or(|setting| settings.contains(setting))
+                && gap.digest.is_none_or(|digest| !known.contains(&(&gap.setting, digest)))
         })
     })
 }

@@ -11,6 +11,7 @@ use crate::input::replay::{LogOptions, load_against, report};
 use crate::input::source::{Files, is_stream};
 use crate::output::failure::{Failure, Message};
 use crate::output::notice::Notice;
+use crate::output::undecided;
 
 /// The access logs that each model is compared with.
 pub struct Logs {
@@ -22,12 +23,16 @@ pub struct Logs {
 
 /// What the page shows of a replay.
 #[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
+#[serde(untagged)]
 pub enum View {
-    /// The output of `postern replay -o json`.
-    Report(Box<Report>),
+    /// The output of `postern replay -o json`, and what may hide differences.
+    Report {
+        report: Box<Report>,
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        undecided: Vec<Notice>,
+    },
     /// Why there is none.
-    Failure(Notice),
+    Failure { failure: Notice },
 }
 
 impl Logs {
@@ -60,14 +65,13 @@ impl Logs {
 
     /// Reads the logs, and decides their requests.
     pub fn view(&self, model: &Model) -> View {
-        match report(
-            &model.input,
-            self.against.as_ref().or(model.before.as_ref()),
-            &self.paths,
-            &self.options,
-        ) {
-            Ok(report) => View::Report(Box::new(report)),
-            Err(failure) => View::Failure(failure.into()),
+        let old = self.against.as_ref().or(model.before.as_ref());
+        match report(&model.input, old, &self.paths, &self.options) {
+            Ok(report) => {
+                let undecided = undecided::notices(&Vec::from_iter(&report.gaps(old, &model.input)));
+                View::Report { report: Box::new(report), undecided }
+            }
+            Err(failure) => View::Failure { failure: failure.into() },
         }
     }
 }

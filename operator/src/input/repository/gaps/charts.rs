@@ -1,18 +1,20 @@
 //! Finds the Helm charts and values that were not rendered, and that show a sign of Gateways, routes or policies.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use postern_config::Hostname;
 use postern_convert::json::text;
 use postern_explain::gaps::words;
 use postern_explain::gaps::{Gap, Reach};
-use postern_translate::manifest::{self, Skip};
+use postern_translate::manifest::{self, Placed, Skip};
 use serde_json::Value;
 
 use super::used::is_routing;
-use super::{Located, RENDER, Search, digest, values, without_pods};
+use super::{Located, RENDER, Search, digest, mentions_routes, values, without_pods};
+use crate::input::repository::documents::Document;
 use crate::input::repository::location;
+use crate::input::repository::render::RELEASE;
 
 /// One of these is in every text that installs a chart.
 const MARKS: [&str; 4] = ["HelmChart", "HelmRelease", "argoproj.io/", "helmChart"];
@@ -24,15 +26,14 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
             search.reading.loaded.skipped.iter().filter(|file| file.reason == reason && file.has_routing);
         BTreeSet::from_iter(files.map(|file| file.origin.source.as_str()))
     };
-    let (mut found, mut charts) = (Vec::new(), Vec::new());
-    let mut folders = BTreeSet::new();
-    for name in skipped(Skip::Template) {
+    let (mut found, mut charts) = (Vec::new(), BTreeMap::new());
+    // `--root` does not deploy the templates of a chart, but a release that it deploys can install them.
+    let (templates, elsewhere) = (skipped(Skip::Template), skipped(Skip::Elsewhere));
+    for name in templates.iter().chain(&elsewhere) {
         let file = location(Path::new(name));
-        let folder = search.tree.chart_of(&file).unwrap_or(&file).to_owned();
-        if folders.insert(folder.clone()) {
-            let gap = of_chart(search, name, &folder);
-            charts.extend(folder.file_name().map(|name| (name.display().to_string(), gap.reach)));
-            found.push(Located { gap, file });
+        if let Some(folder) = search.tree.chart_of(&file).map(Path::to_owned) {
+            let chart = || (Located { gap: of_chart(search, name, &folder), file }, templates.contains(name));
+            charts.entry(folder.clone()).or_insert_with(chart);
         }
     }
     let values = skipped(Skip::Values);
@@ -51,10 +52,15 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
         });
         let content = Value::from_iter(parts.map(|part| values::of(search, &file, part)));
         let words = words::all(&content);
-        let installs =
-            |reach: Reach| charts.iter().any(|(chart, own)| *own == reach && words.contains(chart));
-        let adds = values.contains(name) || installs(Reach::Adds) || has_sign(search, &content);
-        if adds || installs(Reach::Unknown) {
+        let mut installed = Vec::new();
+        for (folder, (chart, counts)) in &mut charts {
+            if folder.file_name().is_some_and(|name| words.contains(&*name.to_string_lossy())) {
+                *counts = true;
+                installed.push(chart.gap.reach);
+            }
+        }
+        let adds = values.contains(name) || installed.contains(&Reach::Adds) || has_sign(search, &content);
+        if adds || !installed.is_empty() {
             let reach = if adds { Reach::Adds } else { Reach::Unknown };
             let gap = Gap {
                 digest: Some(digest((&content, &placement.namespace))),
@@ -65,7 +71,23 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
             found.push(Located { file, gap });
         }
     }
-    found
+    let charts = charts.into_values().filter_map(|(chart, counts)| counts.then_some(chart));
+    charts.chain(found).collect()
+}
+
+/// Returns whether the charts that a document installs, their values or their output show a sign of routes.
+pub(super) fn may_have_routes(search: &Search<'_>, document: &Document) -> bool {
+    let (file, release) = (document.file(), &document.value);
+    let charts = values::charts(search, &file, release);
+    let mut own_texts =
+        charts.iter().flat_map(|chart| search.tree.below(chart)).filter_map(|it| search.tree.text(it));
+    let prefix = [&document.source.name, RELEASE].concat();
+    let name = words::fields(release, "releaseName").first().map_or(document.name(), |name| text(name));
+    let is_output =
+        |placed: &&Placed| placed.source.name.strip_prefix(&prefix).is_some_and(|rest| rest.contains(name));
+    own_texts.any(mentions_routes)
+        || has_sign(search, &values::of(search, &file, release))
+        || search.reading.placed.iter().filter(is_output).any(|output| mentions_routes(&output.source.text))
 }
 
 /// Returns the part of a document that installs charts.
@@ -134,11 +156,17 @@ fn of_chart(search: &Search<'_>, template: &str, folder: &Path) -> Gap {
             kinds.extend(declared.into_iter().filter(|kind| is_routing(kind)));
         }
     }
+    let helpers = search
+        .disk
+        .below(folder)
+        .into_iter()
+        .filter(|file| file.ends_with(".helmignore") || file.extension().is_some_and(|end| end == "tpl"));
+    let helpers = Vec::from_iter(helpers.map(|file| search.disk.text(&file)));
     let is_for_others = !search.options.ingresses.ingress && kinds == BTreeSet::from(["Ingress"]);
     let (reach, content) = (if is_for_others { Reach::Unknown } else { Reach::Adds }, Value::from(content));
     let hint = "add --render if a release installs the chart, or else --exclude it and pass the output of `helm template`";
     Gap {
-        digest: Some(digest(&content)),
+        digest: Some(digest((&content, helpers))),
         words: words::all(&content),
         ..Gap::new(reach, format!("the Helm template `{template}` is not rendered"), hint)
     }

@@ -163,7 +163,7 @@ impl Step<'_> {
         for generator in generators {
             let has_secrets = |path: &Value| {
                 let documents = self.load(path);
-                !documents.is_empty() && documents.iter().all(|document| document["kind"] == "Secret")
+                !documents.is_empty() && documents.iter().all(|document| document["kind"] == Kind::Secret)
             };
             let mut inline = generator.clone();
             inline["name"] = generator["metadata"]["name"].clone();

@@ -12,6 +12,7 @@ use postern_translate::manifest::{Placement, object_name};
 use serde_json::{Value, json};
 
 use super::charts::is_key_of_routes;
+use super::known::{Effect, Fields};
 use super::patches::Patch;
 use super::used::{self, is_routing};
 use super::{RENDER, Search, digest, without_pods};
@@ -89,10 +90,10 @@ impl Scope<'_> {
 
 /// Returns the gaps of all layers. The files of `unread` have gaps of their own.
 pub(super) fn find(search: &Search<'_>, unread: &BTreeSet<&Path>) -> Vec<Gap> {
-    let of_files = search.layers.iter().filter(|layer| is_kustomization(&layer.file));
+    let of_files = search.rendering.unbuilt.iter().filter(|layer| is_kustomization(&layer.file));
     let by_file = BTreeMap::from_iter(of_files.map(|layer| (&*layer.file, layer)));
     let (mut all, looks) = (Vec::new(), Cell::new(0));
-    for owner in search.layers.iter().filter(|layer| layer.settings["kind"] != "Component") {
+    for owner in search.rendering.unbuilt.iter().filter(|layer| layer.settings["kind"] != "Component") {
         let files = match owner.members {
             Some(_) => BTreeSet::from_iter(closure(&by_file, owner, |layer| {
                 layer.members.as_deref().unwrap_or_default()
@@ -236,11 +237,20 @@ impl<'a> Step<'a> {
             patch.may_select_kind("Ingress")
                 && patch.paths.iter().any(|path| self.search.used().reads(Kind::Ingress, path))
         };
+        // The applied fields of a release matter only if the release is a gap itself.
+        let writes_unread = |kind: &str, fields: &Fields| {
+            let mut paths = patch.paths.iter().filter_map(|path| path.strip_prefix(&["spec".to_owned()]));
+            paths.any(|path| match fields.effect(&path.join(".")) {
+                Some(Effect::Harmless) => false,
+                Some(Effect::Compared | Effect::Unknown) => true,
+                Some(Effect::Applied) | None => kind != "HelmRelease",
+            })
+        };
         if is_of_deployer && patch.writes(&DEPLOYING)
             || (is_of_deployer || names(&"HelmRelease")) && has_routing()
         {
             self.note(Reach::Adds, &content);
-        } else if is_of_deployer && patch.writes(&["commonMetadata", "patches", "postBuild", "template"]) {
+        } else if Fields::all().any(|(kind, fields)| names(&kind) && writes_unread(kind, fields)) {
             self.note(Reach::Details, &content);
         } else if patch.may_select_kind("HelmRelease")
             && patch.writes(&["chart", "chartRef", "postRenderers", "values", "valuesFrom"])

@@ -1,12 +1,17 @@
 //! Finds the parts of a repository that were not read or not applied. [`postern_explain::gaps`] decides which of them matter.
 
 mod charts;
+mod deployers;
 mod fields;
+mod folders;
+mod known;
 mod layers;
 mod patches;
 mod skipped;
+mod sources;
 mod used;
 mod values;
+mod variables;
 pub mod written;
 
 use std::cell::OnceCell;
@@ -15,11 +20,15 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
 use postern_explain::gaps::{Gap, words};
+use postern_translate::api::OWN_GROUP;
 use postern_translate::manifest::Placement;
 use serde_json::Value;
 
 pub use self::layers::Layer;
 use self::used::Used;
+use super::disk::Disk;
+use super::documents::{self, Document};
+use super::render::Rendering;
 use super::tree::{Tree, is_kustomization, join};
 use super::{Reading, Texts};
 use crate::input::options::Options;
@@ -33,9 +42,12 @@ const OF_PODS: [&str; 6] = ["env", "image", "images", "replicaCount", "replicas"
 struct Search<'a> {
     texts: &'a Texts,
     reading: &'a Reading,
-    layers: &'a [Layer],
+    rendering: &'a Rendering,
+    disk: &'a Disk,
     options: &'a Options,
     tree: Tree,
+    /// The deployed objects of Flux and Argo CD, and those that they refer to.
+    documents: Vec<Document>,
     used: OnceCell<Used>,
     /// The selectors by which patches choose their targets.
     selectors: BTreeSet<&'a str>,
@@ -47,14 +59,21 @@ struct Located {
     gap: Gap,
 }
 
-/// Returns the gaps of a reading. `layers` are the kustomizations that were not built.
-pub(super) fn find(texts: &Texts, reading: &Reading, layers: &[Layer], options: &Options) -> Vec<Gap> {
-    let search = Search::new(texts, reading, layers, options);
+/// Returns the gaps of a reading.
+pub(super) fn find(
+    texts: &Texts,
+    reading: &Reading,
+    rendering: &Rendering,
+    disk: &Disk,
+    options: &Options,
+) -> Vec<Gap> {
+    let search = Search::new(texts, reading, rendering, disk, options);
     let mut unread = charts::find(&search);
     unread.extend(skipped::ingresses(&search));
     let mut gaps = layers::find(&search, &unread.iter().map(|found| &*found.file).collect());
     gaps.extend(unread.into_iter().map(|found| found.gap));
-    gaps.extend(skipped::other_repositories(&search));
+    gaps.extend(deployers::find(&search));
+    gaps.extend(variables::find(&search));
     gaps.extend(skipped::others(&search));
     for gap in gaps.iter_mut().filter(|gap| options.render && gap.hint == RENDER) {
         gap.hint = "--render cannot build it, so pass its output with -f and --exclude the file";
@@ -63,13 +82,20 @@ pub(super) fn find(texts: &Texts, reading: &Reading, layers: &[Layer], options: 
 }
 
 impl<'a> Search<'a> {
-    fn new(texts: &'a Texts, reading: &'a Reading, layers: &'a [Layer], options: &'a Options) -> Self {
+    fn new(
+        texts: &'a Texts,
+        reading: &'a Reading,
+        rendering: &'a Rendering,
+        disk: &'a Disk,
+        options: &'a Options,
+    ) -> Self {
         let tree = Tree::new(texts.texts.iter().map(|(source, _)| source));
-        let selectors = layers.iter().flat_map(|layer| {
+        let selectors = rendering.unbuilt.iter().flat_map(|layer| {
             ["annotationSelector", "labelSelector"].map(|field| words::fields(&layer.settings, field))
         });
         let selectors = selectors.flatten().filter_map(Value::as_str).collect();
-        Self { texts, reading, layers, options, tree, used: OnceCell::new(), selectors }
+        let documents = documents::of(&reading.placed);
+        Self { texts, reading, rendering, disk, options, tree, documents, used: OnceCell::new(), selectors }
     }
 
     /// Returns whether a field is a label or an annotation that may decide which objects a patch changes.
@@ -84,6 +110,14 @@ impl<'a> Search<'a> {
 
     fn excludes(&self, file: &Path) -> bool {
         self.texts.folders.iter().any(|folder| self.options.excludes(folder, file))
+    }
+
+    /// Returns whether `--root` names a folder.
+    fn has_root(&self, folder: &Path) -> bool {
+        self.options
+            .root
+            .iter()
+            .any(|root| self.texts.find_root(&self.tree, root).is_ok_and(|root| root == folder))
     }
 
     fn documents(&self, file: &Path) -> Vec<Value> {
@@ -110,6 +144,16 @@ impl<'a> Search<'a> {
         );
         all.into()
     }
+}
+
+/// Returns whether a text names the group of the Gateway API or our own.
+fn mentions_routes(text: &str) -> bool {
+    text.contains("gateway.networking.") || text.contains(OWN_GROUP)
+}
+
+/// Returns whether a value sets nothing.
+fn is_blank(value: &Value) -> bool {
+    value.is_null() || value == "" || value.as_object().is_some_and(|fields| fields.values().all(is_blank))
 }
 
 fn without_pods(value: &Value) -> Value {

@@ -1,16 +1,16 @@
-//! The gaps that loading leaves: Ingresses, other repositories, encrypted and unlisted files, and objects that are invalid or replaced.
+//! The gaps that loading leaves: Ingresses, encrypted and unlisted files, and objects that are invalid or replaced.
 
 use std::path::Path;
 
-use postern_explain::gaps::{Gap, Reach};
+use postern_convert::json::text;
+use postern_explain::gaps::{Gap, Reach, words};
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Duplicate, ManifestError, Skip, Skipped};
 use serde_json::{Value, json};
 
 use super::used::is_routing;
-use super::{Located, Search, digest, without_pods};
-use crate::input::repository::tree::join;
-use crate::input::repository::{argo, flux, location};
+use super::{Located, Search, digest};
+use crate::input::repository::location;
 
 /// How SOPS, Ansible Vault, age and PGP mark a text whose kind cannot be seen.
 const CIPHERTEXTS: [&str; 6] = [
@@ -22,10 +22,22 @@ const CIPHERTEXTS: [&str; 6] = [
     "-----BEGIN PGP MESSAGE",
 ];
 
-/// The fields that say only when Flux or Argo CD deploy.
-const OF_TIMING: [&str; 6] = ["dependsOn", "interval", "retryInterval", "syncPolicy", "timeout", "wait"];
+/// The classes that other controllers install. Postern can serve any other class, even that of ingress-nginx.
+const OTHER_CLASSES: [&str; 11] = [
+    "alb",
+    "azure-application-gateway",
+    "cilium",
+    "contour",
+    "gce",
+    "gce-internal",
+    "haproxy",
+    "istio",
+    "kong",
+    "tailscale",
+    "traefik",
+];
 
-/// Returns a gap for each Ingress that was ignored.
+/// Returns a gap for each Ingress that was ignored, and that may concern a Gateway.
 pub(super) fn ingresses(search: &Search<'_>) -> Vec<Located> {
     const VERSION: &str = "networking.k8s.io/v1";
     let mut found = Vec::new();
@@ -36,7 +48,10 @@ pub(super) fn ingresses(search: &Search<'_>) -> Vec<Located> {
     let loaded = search.reading.placed.iter().filter(|text| text.placement.treatment.is_loaded());
     for text in loaded.filter(|text| text.source.text.contains("Ingress")) {
         for ingress in manifest::documents(text) {
-            if ingress["kind"] == "Ingress" && ingress["apiVersion"] == VERSION {
+            if ingress["kind"] == Kind::Ingress
+                && ingress["apiVersion"] == VERSION
+                && !is_of_others(search, &ingress)
+            {
                 let metadata = ["namespace", "name", "annotations"].map(|field| &ingress["metadata"][field]);
                 let gap = Gap { digest: Some(digest((metadata, &ingress["spec"]))), ..unread_ingresses() };
                 found.push(Located { file: location(Path::new(&text.source.name)), gap });
@@ -46,51 +61,17 @@ pub(super) fn ingresses(search: &Search<'_>) -> Vec<Located> {
     found
 }
 
-fn unread_ingresses() -> Gap {
-    Gap::new(Reach::Unknown, "Ingresses were not read", "add --ingress, or --exclude their files")
+/// Returns whether another controller serves an Ingress, and it is no second way to a Service of a route.
+fn is_of_others(search: &Search<'_>, ingress: &Value) -> bool {
+    let annotation = &ingress["metadata"]["annotations"]["kubernetes.io/ingress.class"];
+    OTHER_CLASSES.contains(&text(ingress["spec"].get("ingressClassName").unwrap_or(annotation)))
+        && !words::fields(ingress, "service")
+            .iter()
+            .any(|it| search.used().has(Kind::Service, text(&it["name"])))
 }
 
-/// Returns a gap for each folder that Flux or Argo CD deploy, and that is not in the input.
-pub(super) fn other_repositories(search: &Search<'_>) -> Vec<Gap> {
-    let mut gaps = Vec::new();
-    let deploying = search.reading.placed.iter().filter(|text| {
-        text.placement.treatment.is_loaded()
-            && !text.placement.is_rendered
-            && [flux::GROUP, argo::GROUP].iter().any(|group| text.source.text.contains(group))
-    });
-    for text in deploying {
-        let file = location(Path::new(&text.source.name));
-        let is_missing = |path: &&str| {
-            !file.ancestors().skip(1).any(|top| {
-                let folder = join(top, path.trim_start_matches('/'));
-                search.tree.has_folder(&folder)
-                    || search.excludes(&folder)
-                    || search.options.excludes(top, &folder)
-            })
-        };
-        for document in manifest::documents(text) {
-            let of_flux = flux::is_kustomization(&document).then(|| document.clone());
-            for deployer in argo::applications(&search.tree, &file, &document).chain(of_flux) {
-                let spec = &deployer["spec"];
-                let paths =
-                    argo::sources(&deployer).chain([spec]).filter_map(|source| source["path"].as_str());
-                let Some(path) = paths.filter(|path| !path.contains("{{")).find(is_missing) else { continue };
-                let fact = format!(
-                    "`{}` deploys `{}`, which is not in the input",
-                    text.source.name,
-                    path.escape_debug()
-                );
-                let fields = spec.as_object().into_iter().flatten();
-                let deciding = fields.filter(|(name, _)| !OF_TIMING.contains(&name.as_str()));
-                let content = Value::from_iter(deciding.map(|(name, field)| (name, field.clone())));
-                gaps.push(Gap {
-                    digest: Some(digest(without_pods(&content))),
-                    ..Gap::new(Reach::Unknown, fact, "--exclude that path, and add its routes with -f")
-                });
-            }
-        }
-    }
-    gaps
+fn unread_ingresses() -> Gap {
+    Gap::new(Reach::Unknown, "Ingresses were not read", "add --ingress, or --exclude their files")
 }
 
 /// Returns the other gaps.
@@ -144,7 +125,7 @@ fn of_file(search: &Search<'_>, skipped: &Skipped) -> Option<Gap> {
             })
         }
         Skip::Unlisted if skipped.has_routing => {
-            let fact = format!("`{file}` was skipped as a file that no kustomization lists");
+            let fact = format!("`{file}` was skipped, because no kustomization, Flux or Argo CD deploys it");
             Some(Gap::new(Reach::Doubt, fact, "fix that, or --exclude it"))
         }
         _ => None,

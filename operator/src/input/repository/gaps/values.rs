@@ -2,11 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
+use postern_config::ObjectKey;
 use postern_convert::json::{items, text};
 use postern_explain::gaps::words;
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Source};
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::known::Fields;
 use super::{Search, without_pods};
 use crate::input::repository::tree::join;
 
@@ -16,64 +19,96 @@ const DEPTH: usize = 32;
 /// Returns a release of a file together with its values, each in the form of a values.yaml.
 pub(super) fn of(search: &Search<'_>, file: &Path, release: &Value) -> Value {
     let fields = |name: &str| words::fields(release, name).into_iter();
-    let mut all = vec![search.with_files(file, release)];
+    let deciding =
+        Fields::of(release).map(|known| json!([release["metadata"], known.deciding(&release["spec"])]));
+    let mut all = vec![search.with_files(file, deciding.as_ref().unwrap_or(release))];
     all.extend(fields("values").chain(fields("valuesContent")).filter_map(Value::as_str).flat_map(parse));
     for parameter in fields("helm").flat_map(|helm| items(&helm["parameters"])) {
         all.push(nested(text(&parameter["name"]), text(&parameter["value"])));
     }
     // The value is in another object, and may turn a route on.
     all.extend(fields("targetPath").map(|path| nested(text(path), "true")));
-    all.extend(of_sources(search, release));
-    all.extend(files(search, file, release).iter().flat_map(|named| search.documents(named)));
+    let references = items(&release["spec"]["valuesFrom"]).iter();
+    all.extend(references.filter_map(|reference| of_reference(search, release, reference)).flatten());
+    // The version of a chart can be in an object of its own.
+    let chart = &release["spec"]["chartRef"];
+    let holders =
+        search.documents.iter().filter(|it| it.value["kind"] == chart["kind"] && chart["name"] == it.name());
+    all.extend(
+        holders
+            .flat_map(|it| ["chart", "ref", "url", "version"].map(|field| it.value["spec"][field].clone())),
+    );
+    let charts = charts(search, file, release);
+    for chart in &charts {
+        all.extend(search.documents(&chart.join("values.yaml")));
+        all.extend(search.documents(&chart.join("Chart.yaml")).iter().map(|it| it["dependencies"].clone()));
+    }
+    for entry in fields("valueFiles").flat_map(words::strings) {
+        all.extend(files(search, file, &charts, entry).iter().flat_map(|named| search.documents(named)));
+    }
     without_pods(&all.into())
 }
 
-/// Returns the folders of the charts in the input that an Application installs.
-pub(super) fn charts(search: &Search<'_>, file: &Path, application: &Value) -> Vec<PathBuf> {
-    let paths = words::fields(application, "path").into_iter();
+/// Returns the folders of the charts in the input that a release installs.
+pub(super) fn charts(search: &Search<'_>, file: &Path, release: &Value) -> Vec<PathBuf> {
+    let paths =
+        words::fields(release, "path").into_iter().chain([&release["spec"]["chart"]["spec"]["chart"]]);
     let folders = paths.filter_map(|path| search.tree.folder_from_top(file, text(path)));
-    folders.filter(|folder| search.tree.text(&folder.join("Chart.yaml")).is_some()).collect()
+    folders.filter(|folder| search.tree.is_chart(folder)).collect()
 }
 
-/// Returns the default values of an Application's charts, and its `valueFiles`. A pattern stands for its whole folder.
-fn files(search: &Search<'_>, file: &Path, release: &Value) -> Vec<PathBuf> {
-    if !text(&release["kind"]).starts_with("Application") {
-        return Vec::new();
-    }
-    let charts = charts(search, file, release);
-    let mut files = Vec::from_iter(charts.iter().map(|chart| chart.join("values.yaml")));
-    for entry in words::fields(release, "valueFiles").into_iter().flat_map(words::strings) {
-        let fixed = Vec::from_iter(entry.split('/').take_while(|part| !part.contains(['*', '?', '[', '{'])));
-        let places = match fixed.split_first().filter(|_| entry.starts_with(['$', '/'])) {
-            Some((_, from_top)) => Vec::from_iter(search.tree.folder_from_top(file, &from_top.join("/"))),
-            None => charts.iter().map(|chart| join(chart, fixed.join("/"))).collect(),
-        };
-        for place in places {
-            files.extend(search.tree.below(&place).chain([&*place]).map(Path::to_owned));
+/// Returns the files of an entry of `valueFiles`. A pattern stands for its whole folder.
+fn files(search: &Search<'_>, file: &Path, charts: &[PathBuf], entry: &str) -> Vec<PathBuf> {
+    let fixed = Vec::from_iter(entry.split('/').take_while(|part| !part.contains(['*', '?', '[', '{'])));
+    let places = match fixed.split_first().filter(|_| entry.starts_with(['$', '/'])) {
+        Some((_, from_top)) => {
+            let path = from_top.join("/");
+            Vec::from_iter(
+                search.tree.file_from_top(file, &path).or_else(|| search.tree.folder_from_top(file, &path)),
+            )
         }
-    }
-    files
+        None => charts.iter().map(|chart| join(chart, fixed.join("/"))).collect(),
+    };
+    let files = places.iter().flat_map(|place| search.tree.below(place).chain([place.as_path()]));
+    files.filter(|file| search.tree.text(file).is_some()).map(Path::to_owned).collect()
 }
 
-/// Returns the values that a HelmRelease takes from ConfigMaps and generators.
-fn of_sources(search: &Search<'_>, release: &Value) -> Vec<Value> {
-    let (names, mut all) = (words::names(&release["spec"]["valuesFrom"]), Vec::new());
-    if names.is_empty() {
-        return all;
+/// Returns the entries of `valueFiles` that a source of an Application needs, and that are not in the input.
+pub(super) fn missing_files<'v>(search: &Search<'_>, file: &Path, source: &'v Value) -> Vec<&'v Value> {
+    let charts = charts(search, file, source);
+    let is_missing =
+        |entry: &&Value| **entry != "values.yaml" && files(search, file, &charts, text(entry)).is_empty();
+    let entries = items(&source["helm"]["valueFiles"]).iter();
+    entries.filter(|_| source["helm"]["ignoreMissingValueFiles"] != true).filter(is_missing).collect()
+}
+
+/// Returns the values that an entry of `valuesFrom` gives to a HelmRelease, or `None` if they are encrypted or not in the input.
+pub(super) fn of_reference(search: &Search<'_>, release: &Value, reference: &Value) -> Option<Vec<Value>> {
+    let (name, objects) = (text(&reference["name"]), &search.reading.loaded.objects);
+    let namespace = release["metadata"]["namespace"].as_str();
+    let is_meant = |key: &ObjectKey| key.name == name && namespace.is_none_or(|own| own == key.namespace);
+    let (mut all, is_secret) = (Vec::<Value>::new(), reference["kind"] == Kind::Secret);
+    for (_, map) in objects.config_maps.iter().filter(|(key, _)| !is_secret && is_meant(key)) {
+        all.push(map.data.iter().flatten().flat_map(|(_, values)| parse(values)).collect());
     }
-    for (key, map) in search.reading.loaded.objects.config_maps.iter() {
-        if names.contains(&key.name) {
-            for (_, values) in map.data.iter().flatten() {
-                all.extend(parse(values));
-            }
-        }
+    for (_, secret) in objects.secrets.iter().filter(|(key, _)| is_secret && is_meant(key)) {
+        all.push(
+            secret
+                .data
+                .iter()
+                .flatten()
+                .flat_map(|(_, values)| parse(&String::from_utf8_lossy(&values.0)))
+                .collect(),
+        );
     }
-    for layer in search.layers {
-        let generators = ["configMapGenerator", "secretGenerator"].map(|field| items(&layer.settings[field]));
-        let named = generators.into_iter().flatten().filter(|entry| names.contains(text(&entry["name"])));
+    for layer in &search.rendering.unbuilt {
+        let generators =
+            items(&layer.settings[if is_secret { "secretGenerator" } else { "configMapGenerator" }]);
+        let named = generators.iter().filter(|generator| generator["name"] == name);
         all.extend(named.map(|generator| search.with_files(&layer.file, generator)));
     }
-    all
+    let is_encrypted = all.iter().flat_map(words::strings).any(|value| value.starts_with("ENC["));
+    (!all.is_empty() && !is_encrypted).then_some(all)
 }
 
 fn parse(values: &str) -> Vec<Value> {

@@ -47,9 +47,20 @@ impl Layout<'_> {
 }
 
 impl Walk<'_> {
-    /// Deploys a path with the settings of Flux or Argo CD. Without a build, only the objects of their components are added.
-    pub(super) fn deploy(&mut self, file: &Path, path: &Path, overlay: &Overlay, context: &Context) {
-        let files = self.files_of(path);
+    /// Deploys the files of a folder with the `settings` of Flux or Argo CD. Without a build, only the objects of their components
+    /// are added.
+    pub(super) fn deploy(
+        &mut self,
+        file: &Path,
+        folder: &Path,
+        files: Vec<PathBuf>,
+        settings: &Value,
+        context: &Context,
+    ) {
+        if self.tree.is_plain(folder) {
+            self.close(folder);
+        }
+        let overlay = &Overlay::new(settings, folder);
         if !(self.builds && !overlay.is_empty() && self.build(&files, overlay, context)) {
             files.iter().chain(&overlay.components).for_each(|path| self.path(path, context));
             if !overlay.is_empty() {
@@ -104,7 +115,7 @@ impl Walk<'_> {
             true => file.parent().map(Path::to_owned),
             false => tree.text(file)?.contains("apiVersion").then(|| file.clone()),
         });
-        let built = overlay.build(&Vec::from_iter(resources));
+        let built = overlay.build(&Vec::from_iter(resources), self.disk);
         let Ok(text) = built.map_err(|why| self.rendering.fail(&name, why)) else { return false };
         let replaced = Context { is_built: true, ..context.clone() };
         files.iter().chain(&overlay.components).for_each(|path| self.path(path, &replaced));
@@ -123,6 +134,9 @@ impl Walk<'_> {
             return;
         }
         self.outputs.push(placed.clone());
+        self.rendering
+            .deployed
+            .extend(context.deployer.clone().map(|deployer| (placed.source.clone(), deployer)));
         if self.chain.len() >= MAX_CHAIN {
             self.visits = MAX_VISITS + 1;
         } else if has_deployer(&placed.source.text) {

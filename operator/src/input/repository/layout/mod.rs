@@ -8,13 +8,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use postern_convert::json::items;
 use postern_translate::manifest::{Placed, Placement, Treatment, Variables};
 use serde_json::Value;
 
 use super::argo;
-use super::flux::{self, ConfigMaps};
+use super::disk::Disk;
+use super::flux::{self, Substitution, VariableSources};
 use super::render::{Overlay, Rendering};
-use super::tree::{Tree, is_kustomization, items, join, location};
+use super::tree::{Tree, is_kustomization, join, location};
 use crate::input::options::Options;
 use crate::output::failure::{Failure, Message};
 
@@ -47,18 +49,28 @@ pub struct Layout<'a> {
 struct Context {
     placement: Placement,
     /// The variables that a patch gives to the Flux Kustomizations here.
-    for_children: Option<Arc<Variables>>,
+    for_children: Option<Arc<Substitution>>,
     /// Whether a replacement sets the `targetNamespace` of the Flux Kustomizations here to their own namespace.
     targets_own_namespace: bool,
-    /// Whether Flux deploys it.
-    is_of_flux: bool,
+    /// The tool that deploys it, if any.
+    deployer: Option<Deployer>,
     /// Whether the output of Kustomize takes the place of the file.
     is_built: bool,
 }
 
+/// A tool that deploys files.
+#[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
+pub enum Deployer {
+    /// Flux, with its variables.
+    Flux(Arc<Substitution>),
+    /// Argo CD.
+    Argo,
+}
+
 struct Walk<'a> {
     tree: &'a Tree,
-    config_maps: Arc<ConfigMaps>,
+    disk: &'a Disk,
+    variable_sources: Arc<VariableSources>,
     /// Those of the command line, which take precedence.
     variables: Option<Arc<Variables>>,
     /// The file or folder at which the walk has begun.
@@ -74,8 +86,8 @@ struct Walk<'a> {
     inputs: BTreeSet<PathBuf>,
     /// The folders of the files that kustomizations list. The other files in them are not deployed.
     listed_folders: BTreeSet<PathBuf>,
-    /// The kustomizations that Flux deploys. Nothing else below their folders is deployed.
-    flux_folders: BTreeSet<PathBuf>,
+    /// The folders that Flux or Argo CD deploy, and those of the kustomizations that Flux does. Nothing else below them is deployed.
+    closed_folders: BTreeSet<PathBuf>,
     /// Whether kustomizations are built.
     builds: bool,
     rendering: Rendering,
@@ -86,10 +98,15 @@ struct Walk<'a> {
 /// Follows everything that the `roots` deploy. Without any, it begins at each file that deploys others and is not deployed itself.
 ///
 /// Fails if that is too much.
-pub fn find<'a>(tree: &'a Tree, roots: &[PathBuf], options: &Options) -> Result<Layout<'a>, Failure> {
+pub fn find<'a>(
+    tree: &'a Tree,
+    disk: &'a Disk,
+    roots: &[PathBuf],
+    options: &Options,
+) -> Result<Layout<'a>, Failure> {
     let variables = options.variables();
-    let config_maps = Arc::new(ConfigMaps::find(tree));
-    let mut walk = Walk::new(tree, config_maps.clone(), variables.clone());
+    let sources = Arc::new(VariableSources::find(tree));
+    let mut walk = Walk::new(tree, disk, sources.clone(), variables.clone());
     walk.builds = options.render;
     roots.iter().for_each(|root| walk.begin(root));
     if roots.is_empty() {
@@ -98,7 +115,7 @@ pub fn find<'a>(tree: &'a Tree, roots: &[PathBuf], options: &Options) -> Result<
             false => has_deployer(text),
         };
         let entries = Vec::from_iter(tree.files().filter(deploys).map(|(file, _)| file));
-        let mut trial = Walk::new(tree, config_maps, variables);
+        let mut trial = Walk::new(tree, disk, sources, variables);
         for entry in &entries {
             if !trial.reached.contains(*entry) {
                 trial.begin(entry);
@@ -173,10 +190,16 @@ impl Layout<'_> {
 }
 
 impl<'a> Walk<'a> {
-    fn new(tree: &'a Tree, config_maps: Arc<ConfigMaps>, variables: Option<Arc<Variables>>) -> Self {
+    fn new(
+        tree: &'a Tree,
+        disk: &'a Disk,
+        variable_sources: Arc<VariableSources>,
+        variables: Option<Arc<Variables>>,
+    ) -> Self {
         Self {
             tree,
-            config_maps,
+            disk,
+            variable_sources,
             variables,
             entry: PathBuf::new(),
             chain: Vec::new(),
@@ -185,16 +208,22 @@ impl<'a> Walk<'a> {
             reached: BTreeSet::new(),
             inputs: BTreeSet::new(),
             listed_folders: BTreeSet::new(),
-            flux_folders: BTreeSet::new(),
+            closed_folders: BTreeSet::new(),
             builds: false,
             rendering: Rendering::default(),
             outputs: Vec::new(),
         }
     }
 
-    /// Returns whether a file that nothing deploys lies where Flux would be the one to do so, as an application that is commented out.
+    /// Returns whether a file that nothing deploys lies where Flux or Argo CD would do so, as an application that is commented out.
     fn is_disabled(&self, file: &Path) -> bool {
-        file.ancestors().any(|folder| self.flux_folders.contains(folder))
+        file.ancestors().any(|folder| self.closed_folders.contains(folder))
+    }
+
+    fn close(&mut self, folder: &Path) {
+        if !self.entry.starts_with(folder) {
+            self.closed_folders.insert(folder.to_owned());
+        }
     }
 
     fn begin(&mut self, entry: &Path) {
@@ -253,6 +282,7 @@ impl<'a> Walk<'a> {
             return;
         }
         let tree = self.tree;
+        self.rendering.deployed.extend(tree.source(file).cloned().zip(context.deployer.clone()));
         self.chain.push(file.to_owned());
         if is_kustomization(file) {
             let documents = tree.documents(file, &Placement::default());
@@ -265,16 +295,33 @@ impl<'a> Walk<'a> {
 
     /// Follows the objects of Flux and Argo CD among the documents of a file.
     fn deployers(&mut self, file: &Path, documents: &[Value], context: &Context) {
-        let mut deployed = argo::of_parameter_files(self.tree, file);
         for document in documents {
             self.flux(file, document, context);
-            deployed.extend(argo::paths(self.tree, file, document));
+            for application in argo::applications(self.tree, file, document) {
+                argo::sources(&application).for_each(|source| self.argo(file, &application, source));
+            }
         }
-        for argo::Deployed { path, namespace, overlay } in deployed {
-            let mut context = self.fresh();
-            context.placement.default_namespace = namespace;
-            self.deploy(file, &path, &overlay, &context);
-        }
+    }
+
+    /// Follows a source of an Application. Of a plain folder, Argo CD enters subfolders only if it is told to.
+    fn argo(&mut self, file: &Path, application: &Value, source: &Value) {
+        let Some(folder) = source["path"].as_str().and_then(|path| self.tree.folder_from_top(file, path))
+        else {
+            return;
+        };
+        let files = if self.tree.is_plain(&folder)
+            && source["directory"]["recurse"] != true
+            && source["plugin"].is_null()
+        {
+            self.tree.below(&folder).filter(|it| it.parent() == Some(&folder)).map(Path::to_owned).collect()
+        } else {
+            self.files_of(&folder)
+        };
+        let namespace = application["spec"]["destination"]["namespace"].as_str();
+        let mut context = Context { deployer: Some(Deployer::Argo), ..self.fresh() };
+        context.placement.default_namespace =
+            namespace.filter(|it| !it.is_empty() && !it.contains("{{")).map(Into::into);
+        self.deploy(file, &folder, files, &source["kustomize"], &context);
     }
 
     fn kustomization(&mut self, file: &Path, settings: &Value, context: &Context) {
@@ -297,8 +344,8 @@ impl<'a> Walk<'a> {
             std::iter::once(file.to_owned()).chain(paths(&["replacements"])).chain(components);
         context.targets_own_namespace |= replacements
             .any(|it| self.tree.text(&it).is_some_and(|text| text.contains("spec.targetNamespace")));
-        if context.is_of_flux && !self.entry.starts_with(folder) {
-            self.flux_folders.insert(folder.to_owned());
+        if matches!(context.deployer, Some(Deployer::Flux(_))) {
+            self.close(folder);
         }
         self.inputs.extend(paths(&INPUTS));
         if context.is_built {
@@ -345,17 +392,22 @@ impl<'a> Walk<'a> {
         };
         let own_namespace = parent.placement.namespace.as_deref().filter(|_| parent.targets_own_namespace);
         let namespace = own_namespace.or(spec["targetNamespace"].as_str()).map(String::from);
-        let own = self.config_maps.variables(&spec["postBuild"], &self.entry);
-        let layers = [own.as_ref(), parent.for_children.as_deref(), self.variables.as_deref()];
-        let merged = layers.iter().flatten().flat_map(|layer| Variables::clone(layer));
-        let variables = layers.iter().any(Option::is_some).then(|| Arc::new(merged.collect()));
+        let own = self.variable_sources.variables(&spec["postBuild"], &self.entry);
+        let given = self.variables.as_deref().cloned().map(Substitution::new);
+        let merged = [own, parent.for_children.as_deref().cloned(), given]
+            .into_iter()
+            .flatten()
+            .reduce(Substitution::then);
+        let variables = merged.as_ref().map(|merged| Arc::new(merged.values.clone()));
         let context = Context {
             placement: Placement { namespace, variables, ..Placement::default() },
-            for_children: self.config_maps.for_children(spec, &self.entry).map(Arc::new),
-            targets_own_namespace: false,
-            is_of_flux: true,
-            is_built: false,
+            for_children: self.variable_sources.for_children(spec, &self.entry).map(Arc::new),
+            deployer: Some(Deployer::Flux(Arc::new(merged.unwrap_or_default()))),
+            ..Context::default()
         };
-        self.deploy(file, &folder, &Overlay::new(spec, &folder), &context);
+        // Flux takes no JSON unless a kustomization lists it.
+        let mut files = self.files_of(&folder);
+        files.retain(|file| file.extension().is_some_and(|end| end == "yaml" || end == "yml"));
+        self.deploy(file, &folder, files, spec, &context);
     }
 }

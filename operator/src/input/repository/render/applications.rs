@@ -11,26 +11,17 @@ use super::{Document, Surroundings, Unrendered};
 use crate::input::repository::argo;
 use crate::input::repository::tree::join;
 
-/// Returns a release for each source of a document that is a chart.
+/// Returns a release for each source of a document that is a chart. The gaps have those with unfilled expressions.
 pub(super) fn releases(
     surroundings: &Surroundings<'_>,
     document: &Document,
 ) -> Vec<Result<Release, Unrendered>> {
-    let is_chart = |source: &&Value| {
-        source.get("chart").or(source.get("helm")).is_some()
-            || source["path"]
-                .as_str()
-                .is_some_and(|path| surroundings.file(document, &format!("{path}/Chart.yaml")).is_some())
-    };
-    let mut releases = Vec::new();
-    for application in argo::applications(surroundings.tree, &document.file(), &document.value) {
-        let sources = argo::sources(&application).filter(is_chart);
+    let (tree, file, mut releases) = (surroundings.tree, document.file(), Vec::new());
+    for application in argo::applications(tree, &file, &document.value) {
+        let sources = argo::sources(&application).filter(|source| {
+            argo::is_chart(tree, &file, source) && argo::is_filled(&application, source, true)
+        });
         releases.extend(sources.map(|source| read(surroundings, document, &application, source)));
-    }
-    if argo::has_other_generators(&document.value) {
-        let why = "only the generators `list` and Git `directories` are evaluated: pass the output of `argocd appset generate` \
-                   with -f, and this file with --exclude";
-        releases.push(Err(Unrendered(why.into())));
     }
     releases
 }
@@ -42,11 +33,11 @@ fn read(
     source: &Value,
 ) -> Result<Release, Unrendered> {
     let helm = &source["helm"];
-    let name = text(helm.get("releaseName").unwrap_or(&application["metadata"]["name"]));
+    let name = argo::release_name(application, source);
     let namespace = application["spec"]["destination"]["namespace"].as_str().filter(|name| !name.is_empty());
     let mut release =
         Release::new(name, namespace.unwrap_or(DEFAULT_NAMESPACE), chart(surroundings, document, source)?);
-    for path in items(&helm["valueFiles"]).iter().map(text).filter(|path| *path != "values.yaml") {
+    for path in items(&helm["valueFiles"]).iter().map(text).skip_while(|path| *path == "values.yaml") {
         match value_file(surroundings, document, &release.chart, path) {
             Some(file) => release.files.push(file),
             None if helm["ignoreMissingValueFiles"] == true => {}
@@ -89,7 +80,7 @@ fn value_file(
     path: &str,
 ) -> Option<PathBuf> {
     if path.starts_with(['$', '/']) {
-        return surroundings.file(document, path.split_once('/')?.1);
+        return surroundings.tree.file_from_top(&document.file(), path.split_once('/')?.1);
     }
     let Chart::Folder(folder) = chart else { return None };
     Some(join(folder, path)).filter(|file| surroundings.tree.text(file).is_some())

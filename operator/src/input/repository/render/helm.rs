@@ -3,14 +3,15 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use postern_translate::api::GROUP;
+use postern_translate::api::{GROUP, OWN_GROUP};
 use postern_translate::kinds::Kind;
 
-use super::scratch::Scratch;
 use super::{Overlay, Unrendered};
 use crate::input::program;
+use crate::input::repository::disk::Disk;
+use crate::input::repository::scratch::Scratch;
 
-/// Charts that ask the cluster for these APIs get the answer that it has them, as it has the Gateway API.
+/// Charts that ask the cluster for these APIs get the answer that it has them, as it has the Gateway API and our own.
 const APIS: [&str; 3] = ["cert-manager.io/v1", "gateway.envoyproxy.io/v1alpha1", "monitoring.coreos.com/v1"];
 
 /// Where a chart is.
@@ -37,8 +38,6 @@ pub struct Release {
     pub values: Vec<String>,
     /// Single values, as options of Helm.
     pub parameters: Vec<String>,
-    /// The Secrets with further values. They are left out, because they would appear in the output.
-    pub secrets: Vec<String>,
     /// The `kustomize` of each post-renderer, as JSON.
     pub post_renderers: Vec<String>,
 }
@@ -73,27 +72,35 @@ impl Release {
             files: Vec::new(),
             values: Vec::new(),
             parameters: Vec::new(),
-            secrets: Vec::new(),
             post_renderers: Vec::new(),
         }
     }
 
     /// Returns its manifests. Fails with the message of Helm, or if that is not installed.
-    pub fn render(&self) -> Result<String, Unrendered> {
+    pub fn render(&self, disk: &Disk) -> Result<String, Unrendered> {
         let scratch = Scratch::new()?;
         let mut command = Command::new("helm");
         command.current_dir(scratch.path()).args(["template", "--skip-tests"]);
         command
             .arg(format!("--namespace={}", self.namespace))
             .arg(format!("--api-versions={}", api_versions()));
-        let files = self.files.iter().map(std::fs::read_to_string).collect::<Result<Vec<_>, _>>()?;
+        let files = self
+            .files
+            .iter()
+            .map(|file| std::fs::read_to_string(disk.path(file)))
+            .collect::<Result<Vec<_>, _>>()?;
         for (index, text) in files.iter().chain(&self.values).enumerate() {
             command.arg("--values").arg(scratch.write(&format!("values-{index}.yaml"), text)?);
         }
         command.args(&self.parameters);
         // After `--`, no name in a manifest can pass for an option.
         match &self.chart {
-            Chart::Folder(path) => command.args(["--dependency-update", "--"]).arg(&self.name).arg(path),
+            Chart::Folder(folder) => {
+                // A revision need not have the folder of `--chart`.
+                let path =
+                    Some(disk.path(folder)).filter(|path| path.exists()).unwrap_or_else(|| folder.clone());
+                command.args(["--dependency-update", "--"]).arg(&self.name).arg(path)
+            }
             Chart::Remote { name, repository, version } => {
                 command.args(repository.iter().map(|url| format!("--repo={url}")));
                 command.arg(format!("--version={version}")).arg("--").arg(&self.name).arg(name)
@@ -106,14 +113,20 @@ impl Release {
             String::from_iter(output.split_inclusive('\n').skip_while(|line| !line.starts_with("---")));
         for settings in &self.post_renderers {
             let overlay = Overlay::new(&serde_json::from_str(settings).unwrap_or_default(), scratch.path());
-            text = overlay.build(&[scratch.write("rendered.yaml", &text)?])?;
+            text = overlay.build(&[scratch.write("rendered.yaml", &text)?], &Disk::default())?;
         }
         Ok(text)
     }
 }
 
 fn api_versions() -> String {
-    let kinds = Kind::all().filter(|kind| kind.group() == GROUP).map(|kind| format!("{GROUP}/v1/{}", kind));
-    let others = [format!("{GROUP}/v1"), "networking.k8s.io/v1/Ingress".into()];
-    Vec::from_iter(kinds.chain(others).chain(APIS.map(String::from))).join(",")
+    let mut all = Vec::from(APIS.map(String::from));
+    all.push("networking.k8s.io/v1/Ingress".into());
+    for (group, version) in [(GROUP, "v1"), (OWN_GROUP, "v1alpha1")] {
+        all.push(format!("{group}/{version}"));
+        all.extend(
+            Kind::all().filter(|kind| kind.group() == group).map(|kind| format!("{group}/{version}/{kind}")),
+        );
+    }
+    all.join(",")
 }

@@ -1,8 +1,10 @@
 //! Reads the chart and the values of a Flux HelmRelease.
 
+use std::path::PathBuf;
+
 use postern_convert::json::{items, text};
 use postern_translate::kinds::Kind;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::helm::{Chart, Release};
 use super::{Document, Surroundings, Unrendered};
@@ -30,21 +32,13 @@ fn read(surroundings: &Surroundings<'_>, document: &Document) -> Result<Release,
     let name = spec["releaseName"].as_str().unwrap_or(&default_name);
     let mut release =
         Release::new(name, target.unwrap_or(document.namespace()), chart(surroundings, owner, template)?);
-    for path in items(&template["valuesFiles"]).iter().map(text).filter(|path| *path != "values.yaml") {
-        match surroundings.file(owner, path) {
-            Some(file) => release.files.push(file),
-            None if template["ignoreMissingValuesFiles"] == true => {}
-            None => return Err(Unrendered(format!("the values file `{path}` is not in the input"))),
-        }
-    }
+    release.files = values_files(surroundings, owner, template, &release.chart)?;
     for reference in items(&spec["valuesFrom"]) {
         let (name, key) =
             (text(&reference["name"]), reference["valuesKey"].as_str().unwrap_or("values.yaml"));
         let values = match find(surroundings, document, reference) {
-            _ if reference["kind"] == Kind::Secret => {
-                release.secrets.push(name.into());
-                continue;
-            }
+            // Its values would appear in the output. The gaps have it.
+            _ if reference["kind"] == Kind::Secret => continue,
             Err(_) if reference["optional"] == true => continue,
             found => found?.value["data"][key].as_str(),
         };
@@ -58,7 +52,40 @@ fn read(surroundings: &Surroundings<'_>, document: &Document) -> Result<Release,
     let post_renderers =
         items(&spec["postRenderers"]).iter().filter_map(|renderer| renderer.get("kustomize"));
     release.post_renderers = post_renderers.map(Value::to_string).collect();
+    release
+        .post_renderers
+        .extend(spec.get("commonMetadata").map(|it| json!({ "commonMetadata": it }).to_string()));
     Ok(release)
+}
+
+/// Finds the `valuesFiles`. Flux puts them in the place of the chart's values.yaml, which Helm always reads.
+fn values_files(
+    surroundings: &Surroundings<'_>,
+    owner: &Document,
+    template: &Value,
+    chart: &Chart,
+) -> Result<Vec<PathBuf>, Unrendered> {
+    let (paths, mut files) = (items(&template["valuesFiles"]), Vec::new());
+    if paths.is_empty() {
+        return Ok(files);
+    }
+    let is_default_first = paths[0] == "values.yaml";
+    for path in paths.iter().skip(is_default_first.into()).map(text) {
+        match surroundings.tree.file_from_top(&owner.file(), path) {
+            Some(file) => files.push(file),
+            None if template["ignoreMissingValuesFiles"] == true => {}
+            None => return Err(Unrendered(format!("the values file `{path}` is not in the input"))),
+        }
+    }
+    if is_default_first
+        || matches!(chart, Chart::Folder(folder) if files.contains(&folder.join("values.yaml")))
+    {
+        return Ok(files);
+    }
+    Err(Unrendered(
+        "`valuesFiles` replaces the values.yaml of the chart, which Helm cannot do: list that file first"
+            .into(),
+    ))
 }
 
 /// Reads the `spec` of an OCIRepository, of a HelmChart, or of the template for one.
@@ -81,22 +108,14 @@ fn chart(surroundings: &Surroundings<'_>, owner: &Document, spec: &Value) -> Res
     Chart::remote(text(&repository.value["spec"]["url"]), name, text(&spec["version"]))
 }
 
-/// Follows a reference. Where clusters have objects of the same name, the one whose file is closest counts.
 fn find<'a>(
     surroundings: &Surroundings<'a>,
     from: &Document,
     reference: &Value,
 ) -> Result<&'a Document, Unrendered> {
-    let (kind, name) = (text(&reference["kind"]), text(&reference["name"]));
-    let (namespace, file) = (reference["namespace"].as_str().unwrap_or(from.namespace()), from.file());
-    let found = surroundings.documents.iter().filter(|other| {
-        other.value["kind"] == kind
-            && other.value["metadata"]["name"] == name
-            && other.namespace() == namespace
-    });
-    let closeness =
-        |other: &&Document| other.file().iter().zip(&file).take_while(|(theirs, own)| theirs == own).count();
-    found.max_by_key(closeness).ok_or_else(|| {
+    from.follow(reference, surroundings.documents).ok_or_else(|| {
+        let (kind, name) = (text(&reference["kind"]), text(&reference["name"]));
+        let namespace = reference["namespace"].as_str().unwrap_or(from.namespace());
         Unrendered(format!("{kind} {namespace}/{name} is not in the input: add it with another -f"))
     })
 }

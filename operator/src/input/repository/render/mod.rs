@@ -4,30 +4,31 @@ mod applications;
 mod helm;
 mod helm_releases;
 mod overlay;
-mod scratch;
 
 use std::collections::BTreeSet;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use postern_translate::manifest::{self, Placed, Placement, Source};
-use serde_json::Value;
+use postern_translate::manifest::{Placed, Placement, Source};
 
 use self::helm::{Chart, Release};
 pub use self::overlay::Overlay;
+use super::disk::Disk;
+use super::documents::{self, Document};
 use super::gaps::Layer;
-use super::tree::{Tree, join, location};
+use super::layout::Deployer;
+use super::tree::{Tree, location};
 use crate::input::options::Options;
 use crate::input::source::io_message;
 use crate::output::progress;
 
+/// What follows the file in the name of a release's output.
+pub const RELEASE: &str = " (release ";
 /// The most releases of one input. Charts can install further releases without end.
 const MAX_RELEASES: usize = 2000;
 /// How many charts are rendered at the same time.
 const PARALLEL: usize = 4;
-/// One of these is in every text that has a release, or an object that a release refers to.
-const MARKS: [&str; 3] = ["toolkit.fluxcd.io", super::argo::GROUP, "ConfigMap"];
 
 /// Why something cannot be rendered.
 #[derive(Debug)]
@@ -44,8 +45,8 @@ impl From<io::Error> for Unrendered {
 pub struct Rendering {
     /// A message for each kustomization or release whose objects are missing.
     pub failures: BTreeSet<String>,
-    /// What else the user should know.
-    pub warnings: BTreeSet<String>,
+    /// The files and builds that Flux or Argo CD deploy.
+    pub deployed: Vec<(Arc<Source>, Deployer)>,
     /// The kustomizations that were followed without being built.
     pub unbuilt: Vec<Layer>,
     /// The files with the values of rendered releases.
@@ -53,12 +54,6 @@ pub struct Rendering {
     /// The folders of the rendered charts.
     charts: BTreeSet<PathBuf>,
     releases: BTreeSet<Release>,
-}
-
-/// A deployed object with its file.
-struct Document {
-    source: Arc<Source>,
-    value: Value,
 }
 
 /// Where releases find their charts and values.
@@ -75,8 +70,14 @@ impl Rendering {
     }
 
     /// Renders the releases among the texts that are not rendered yet.
-    pub fn new_releases(&mut self, tree: &Tree, placed: &[Placed], options: &Options) -> Vec<Placed> {
-        let documents = documents(placed);
+    pub fn new_releases(
+        &mut self,
+        tree: &Tree,
+        disk: &Disk,
+        placed: &[Placed],
+        options: &Options,
+    ) -> Vec<Placed> {
+        let documents = documents::of(placed);
         let surroundings = Surroundings { tree, documents: &documents, options };
         let mut pending = Vec::new();
         for document in &documents {
@@ -98,7 +99,7 @@ impl Rendering {
             }
         }
         let texts = progress::during(&format!("rendering {} Helm releases", pending.len()), || {
-            Vec::from_iter(pending.chunks(PARALLEL).flat_map(render_together))
+            Vec::from_iter(pending.chunks(PARALLEL).flat_map(|chunk| render_together(chunk, disk)))
         });
         let rendered = pending.into_iter().zip(texts);
         rendered.filter_map(|((document, release), text)| self.record(document, release, text)).collect()
@@ -110,14 +111,12 @@ impl Rendering {
         release: Release,
         text: Result<String, Unrendered>,
     ) -> Option<Placed> {
-        let name = format!("{} (release {})", document.source.name, release.name);
+        let name = format!("{}{RELEASE}{})", document.source.name, release.name);
         let text = text.map_err(|why| self.fail(&name, why)).ok()?;
         self.values.extend(release.files.into_iter().chain([document.file()]));
         if let Chart::Folder(folder) = release.chart {
             self.charts.insert(folder);
         }
-        let without = |secret: &String| format!("`{name}` is rendered without the values in Secret {secret}");
-        self.warnings.extend(release.secrets.iter().map(without));
         let placement = Placement { default_namespace: Some(release.namespace), ..Placement::default() };
         Some(Placed { source: Arc::new(Source { name, text }), placement })
     }
@@ -133,24 +132,7 @@ impl Rendering {
     }
 }
 
-impl Document {
-    fn file(&self) -> PathBuf {
-        location(Path::new(&self.source.name))
-    }
-
-    fn namespace(&self) -> &str {
-        self.value["metadata"]["namespace"].as_str().unwrap_or(manifest::DEFAULT_NAMESPACE)
-    }
-}
-
 impl Surroundings<'_> {
-    /// Finds a file of the input by its path from the top of the repository, which can be any folder above the document.
-    fn file(&self, document: &Document, path: &str) -> Option<PathBuf> {
-        let file = document.file();
-        let candidates = file.ancestors().skip(1).map(|top| join(top, path.trim_start_matches('/')));
-        candidates.filter(|candidate| self.tree.text(candidate).is_some()).last()
-    }
-
     /// Returns the chart that `--chart` gives for the last segment of a name, path or URL.
     fn given_chart(&self, name: &str) -> Option<Chart> {
         let name = name.trim_end_matches('/').rsplit('/').next()?;
@@ -160,30 +142,18 @@ impl Surroundings<'_> {
 
     /// Returns the chart at a path of a Git repository.
     fn chart_in_git(&self, document: &Document, path: &str) -> Result<Chart, Unrendered> {
-        let own =
-            || Some(Chart::Folder(self.file(document, &format!("{path}/Chart.yaml"))?.parent()?.to_owned()));
+        let manifest = self.tree.file_from_top(&document.file(), &format!("{path}/Chart.yaml"));
+        let own = || Some(Chart::Folder(manifest?.parent()?.to_owned()));
         self.given_chart(path).or_else(own).ok_or_else(|| {
             Unrendered(format!("the chart `{path}` is not in the input: name a copy with --chart NAME=PATH"))
         })
     }
 }
 
-fn documents(placed: &[Placed]) -> Vec<Document> {
-    let is_searched = |file: &&Placed| {
-        file.placement.treatment.is_loaded() && MARKS.iter().any(|mark| file.source.text.contains(mark))
-    };
-    let mut documents = Vec::new();
-    for file in placed.iter().filter(is_searched) {
-        let values = manifest::documents(file).into_iter();
-        documents.extend(values.map(|value| Document { source: file.source.clone(), value }));
-    }
-    documents
-}
-
-fn render_together(releases: &[(&Document, Release)]) -> Vec<Result<String, Unrendered>> {
+fn render_together(releases: &[(&Document, Release)], disk: &Disk) -> Vec<Result<String, Unrendered>> {
     std::thread::scope(|scope| {
         let threads =
-            Vec::from_iter(releases.iter().map(|(_, release)| scope.spawn(move || release.render())));
+            Vec::from_iter(releases.iter().map(|(_, release)| scope.spawn(move || release.render(disk))));
         threads.into_iter().map(|thread| thread.join().expect("rendering does not panic")).collect()
     })
 }

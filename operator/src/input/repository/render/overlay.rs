@@ -4,12 +4,14 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use postern_convert::json::items;
 use serde_json::{Map, Value, json};
 
 use super::Unrendered;
-use super::scratch::Scratch;
 use crate::input::kustomize;
-use crate::input::repository::tree::{items, join};
+use crate::input::repository::disk::Disk;
+use crate::input::repository::scratch::Scratch;
+use crate::input::repository::tree::join;
 
 /// The settings that have the same form in a kustomization.
 const COPIED: [&str; 6] =
@@ -46,11 +48,11 @@ impl Overlay {
     }
 
     /// Returns the objects of files and kustomizations, which are given by absolute paths.
-    pub fn build(&self, resources: &[PathBuf]) -> Result<String, Unrendered> {
+    pub fn build(&self, resources: &[PathBuf], disk: &Disk) -> Result<String, Unrendered> {
         let scratch = Scratch::new()?;
         // Kustomize takes no absolute path of a folder.
         let to_root = "../".repeat(scratch.path().components().count() - 1);
-        let relative = |path: &PathBuf| format!("{to_root}.{}", path.display());
+        let relative = |path: &PathBuf| format!("{to_root}.{}", disk.path(path).display());
         let mut settings = self.settings.clone();
         settings.insert("resources".into(), resources.iter().map(relative).collect());
         settings.insert("components".into(), self.components.iter().map(relative).collect());

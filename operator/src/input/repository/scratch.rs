@@ -1,4 +1,4 @@
-//! A private temporary folder for the files that Helm and Kustomize are given.
+//! A private temporary folder for the files that Git writes, and that Helm and Kustomize are given.
 
 use std::hash::{BuildHasher, RandomState};
 use std::os::unix::fs::DirBuilderExt;

@@ -1,0 +1,104 @@
+//! The Gateways and ListenerSets that objects attach to, and that were not read. No routing table has those objects.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use postern_config::ObjectKey;
+use postern_translate::api::OWN_GROUP;
+use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
+use postern_translate::relations::Reference;
+use serde_json::{Value, json};
+
+use super::{Gap, Reach};
+use crate::input::Input;
+
+/// Returns a gap for each parent that the objects of files lack.
+pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
+    find(objects, "is not in the input", "add its manifest to the files, or add --assume-gateways")
+}
+
+/// Returns the gaps of a cluster whose user may not read everything. A parent that is missing although it may be read is none.
+pub fn of_cluster(objects: &ObjectSet, may_read: impl Fn(Kind, &str) -> bool) -> Vec<Gap> {
+    let mut gaps =
+        find(objects, "cannot be read", "get permission to list it, or use files that have its manifest");
+    gaps.retain(|gap| gap.parent.as_ref().is_some_and(|(kind, key)| !may_read(*kind, &key.namespace)));
+    gaps
+}
+
+fn find(objects: &ObjectSet, why: &str, hint: &'static str) -> Vec<Gap> {
+    let mut gaps = BTreeMap::new();
+    for ((kind, key), parent) in attachments(objects) {
+        if objects.get(parent.0, &parent.1).is_none() {
+            let fact = format!("{} {}, a parent of {kind} {key}, {why}", parent.0, parent.1);
+            gaps.entry(parent.clone())
+                .or_insert(Gap { parent: Some(parent), ..Gap::new(Reach::Parent, fact, hint) });
+        }
+    }
+    gaps.into_values().collect()
+}
+
+/// Returns each route and ListenerSet with each of its parents.
+fn attachments(objects: &ObjectSet) -> Vec<(ObjectRef, ObjectRef)> {
+    let mut all = Vec::new();
+    for (kind, key) in objects.names() {
+        if kind.is_route() || kind == Kind::ListenerSet {
+            let parents = objects.relations(kind, &key).parents.into_iter();
+            let parents = parents.filter(|parent| matches!(parent.kind, Kind::Gateway | Kind::ListenerSet));
+            all.extend(parents.map(|parent| ((kind, key.clone()), (parent.kind, parent.key))));
+        }
+    }
+    all
+}
+
+/// Returns the gaps of the parents that neither version has, if anything below them differs. A parent that one version has was
+/// really added or removed.
+pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
+    let is_unknown = |(kind, key): &ObjectRef| {
+        [old, new].iter().all(|input| input.snapshot.objects.get(*kind, key).is_none())
+    };
+    let gaps = new.gaps.iter().chain(&old.gaps).filter(|gap| gap.parent.as_ref().is_some_and(is_unknown));
+    let gaps = Vec::from_iter(gaps);
+    let parents = BTreeSet::from_iter(gaps.iter().filter_map(|gap| gap.parent.clone()));
+    if parents.is_empty() || below(&old.snapshot.objects, &parents) == below(&new.snapshot.objects, &parents)
+    {
+        return Vec::new();
+    }
+    gaps
+}
+
+/// Returns the objects that attach to the parents, what they use, and the policies of all of those.
+fn below(objects: &ObjectSet, parents: &BTreeSet<ObjectRef>) -> BTreeMap<ObjectRef, Value> {
+    let name = |reference: &Reference| (reference.kind, reference.key.clone());
+    let all = Vec::from_iter(
+        objects.names().into_iter().map(|(kind, key)| (objects.relations(kind, &key), (kind, key))),
+    );
+    let (mut reached, mut known) = (parents.clone(), 0);
+    while reached.len() > known {
+        known = reached.len();
+        for (relations, own @ (kind, key)) in &all {
+            let namespace = (Kind::Namespace, ObjectKey::new("", &*key.namespace));
+            let may_select = *kind == Kind::ReferenceGrant || !relations.selected_kinds.is_empty();
+            if reached.contains(own)
+                || relations.parents.iter().chain(&relations.targets).any(|it| reached.contains(&name(it)))
+                || may_select && reached.contains(&namespace)
+            {
+                reached.extend(relations.used().map(name).chain([own.clone(), namespace]));
+            }
+        }
+    }
+    let selected = BTreeSet::from_iter(all.iter().flat_map(|(relations, _)| &relations.labels));
+    let content = |(kind, key): ObjectRef| {
+        let object = objects.get(kind, &key)?;
+        let (metadata, mut content) = (object.metadata(), json!(object));
+        // The listeners of the parents may select namespaces by any label.
+        let labels = metadata
+            .labels
+            .iter()
+            .flatten()
+            .filter(|(label, _)| kind == Kind::Namespace || selected.contains(label));
+        let annotations = metadata.annotations.iter().flatten().filter(|(name, _)| name.contains(OWN_GROUP));
+        content["metadata"] = json!(Vec::from_iter(labels.chain(annotations)));
+        content["status"] = Value::Null;
+        Some(((kind, key), content))
+    };
+    reached.into_iter().filter_map(content).collect()
+}

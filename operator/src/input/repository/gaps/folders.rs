@@ -1,0 +1,238 @@
+//! Finds where Flux and Argo CD deploy other files of a folder than those that were read.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Component, Path, PathBuf};
+
+use postern_convert::json::{items, text};
+use postern_explain::gaps::{Gap, Reach};
+use postern_translate::manifest::{self, Source, object_name};
+use postern_translate::relations::GUARD_KINDS;
+use serde_json::Value;
+
+use super::deployers::Deployer;
+use super::used::{self, is_routing};
+use super::{OF_PODS, Search, digest, is_blank, mentions_routes, without_pods};
+use crate::input::folder::{is_hidden, is_manifest};
+use crate::input::repository::documents::{Document, MARKS};
+use crate::input::repository::patterns::{Pattern, first_ignored};
+use crate::input::repository::render::RELEASE;
+use crate::input::repository::tree::is_kustomization;
+use crate::input::repository::{layout, location};
+
+/// The annotations and labels with which an object tells Flux or Argo CD to leave it out.
+const SKIPS: [(&str, &str); 3] = [
+    ("argocd.argoproj.io/hook", "Skip"),
+    ("kustomize.toolkit.fluxcd.io/reconcile", "disabled"),
+    ("kustomize.toolkit.fluxcd.io/ssa", "Ignore"),
+];
+/// The comment with which a file does the same.
+const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
+
+/// What is known about the deployed folders once all deployers are examined.
+#[derive(Default)]
+pub(super) struct Folders {
+    /// Whether a deployer may deploy files that the layout has not followed.
+    pub may_be_any: bool,
+    /// The tops of the repositories of Flux.
+    tops: BTreeSet<PathBuf>,
+    /// The charts that Flux takes from them.
+    charts: BTreeSet<PathBuf>,
+    /// The words for each `ignore` of a source, by its top and its text.
+    ignores: BTreeMap<(PathBuf, String), String>,
+}
+
+impl Deployer<'_> {
+    /// Examines a folder that Flux deploys from this path of a source.
+    pub fn folder_of_flux(&mut self, folder: &Path, path: &str, source: Option<&Document>) {
+        let depth = Path::new(path).components().filter(|part| matches!(part, Component::Normal(_))).count();
+        let top = folder.ancestors().nth(depth).unwrap_or(folder).to_owned();
+        if let Some(source) = source
+            && let Some(list) = source.value["spec"]["ignore"].as_str()
+        {
+            self.folders
+                .ignores
+                .insert((top.clone(), list.into()), format!("`spec.ignore` in `{}`", source.source.name));
+        }
+        self.folders.tops.insert(top);
+        if self.search.tree.is_chart(folder) {
+            self.folders.charts.insert(folder.to_owned());
+        } else if self.search.tree.is_plain(folder) {
+            for file in self.search.disk.below(folder) {
+                self.unread_manifest("spec.path", folder, &file);
+            }
+        }
+    }
+
+    /// Examines the folder of an Application's source.
+    pub fn folder_of_argo(&mut self, folder: &Path, source: &Value) {
+        let (search, directory) = (self.search, &source["directory"]);
+        let is_entered = |file: &Path| directory["recurse"] == true || file.parent() == Some(folder);
+        for file in search.disk.below(folder).iter().filter(|file| is_entered(file)) {
+            let name = file.file_name().unwrap_or_default().to_string_lossy();
+            if name.starts_with(".argocd-source") {
+                self.unread("spec.source.path", folder, file, |text| !sets_only_pods(text));
+            } else if search.tree.is_plain(folder) && name.ends_with(".jsonnet") {
+                self.unread("spec.source.path", folder, file, |_| true);
+            } else if search.tree.is_plain(folder) {
+                self.unread_manifest("spec.source.path", folder, file);
+            }
+        }
+        for (field, keeps_matches) in [("exclude", false), ("include", true)] {
+            let Some(pattern) =
+                directory[field].as_str().filter(|text| !text.is_empty()).map(Pattern::of_paths)
+            else {
+                continue;
+            };
+            let is_kept = |path: &Path| pattern.as_ref().is_some_and(|it| it.matches(path) == keeps_matches);
+            let files = search.tree.below(folder).filter(|file| is_entered(file) && search.matters(file));
+            for path in files.filter_map(|file| file.strip_prefix(folder).ok()).filter(|path| !is_kept(path))
+            {
+                let (field, path) = (format!("spec.source.directory.{field}"), path.display().to_string());
+                let hint = "--exclude the files that it leaves out";
+                self.note(
+                    Reach::Adds,
+                    &field,
+                    &format!("may leave out `{path}`"),
+                    hint,
+                    &path.as_str().into(),
+                );
+            }
+        }
+    }
+
+    /// Records a file of a plain folder that is hidden, or is a kustomization under a name that is not read.
+    fn unread_manifest(&mut self, field: &str, folder: &Path, file: &Path) {
+        let is_hidden = file.strip_prefix(folder).is_ok_and(|path| path.iter().any(is_hidden));
+        if file.ends_with("Kustomization") || is_hidden && is_kustomization(file) {
+            self.unread(field, folder, file, |_| true);
+        } else if is_hidden && is_manifest(file) {
+            self.unread(field, folder, file, |text| text.contains("apiVersion") && may_route(text));
+        }
+    }
+
+    /// Records a file that only the deployer reads, unless its text shows that it does not matter.
+    fn unread(&mut self, field: &str, folder: &Path, file: &Path, matters: fn(&str) -> bool) {
+        let text = self.search.disk.text(file);
+        if text.as_deref().is_none_or(matters) && !self.search.excludes(file) {
+            let predicate =
+                format!("has `{}`, which is not read", file.strip_prefix(folder).unwrap_or(file).display());
+            self.note(Reach::Adds, field, &predicate, self.fields.hint, &text.into());
+        }
+    }
+}
+
+/// Returns whether the overrides of a source only choose images, as those that the Argo CD Image Updater writes.
+fn sets_only_pods(overrides: &str) -> bool {
+    let is_of_pods =
+        |parameter: &Value| text(&parameter["name"]).split('.').any(|key| OF_PODS.contains(&key));
+    manifest::documents(&Source { name: String::new(), text: overrides.into() }).iter().all(|document| {
+        let (mut rest, parameters) = (without_pods(document), items(&document["helm"]["parameters"]));
+        if let Some(listed) = rest.pointer_mut("/helm/parameters") {
+            listed.take();
+        }
+        parameters.iter().all(is_of_pods) && is_blank(&rest)
+    })
+}
+
+/// Returns whether a text may have routing objects, or deploy some.
+fn may_route(text: &str) -> bool {
+    mentions_routes(text) || MARKS.iter().any(|mark| text.contains(mark))
+}
+
+impl Search<'_> {
+    /// Returns whether a Gateway can depend on a file.
+    fn matters(&self, file: &Path) -> bool {
+        let mut objects = self.used().files.get(file).into_iter().flatten();
+        is_kustomization(file)
+            || self.tree.text(file).is_some_and(may_route)
+            || objects.any(|(kind, key)| self.used().has(*kind, &key.name))
+    }
+}
+
+impl Folders {
+    /// Returns the gaps for files and objects that were read, but may not be deployed.
+    pub fn gaps(self, search: &Search<'_>) -> Vec<Gap> {
+        let mut gaps = skipped(search);
+        if search.options.root.is_empty() && !self.may_be_any {
+            gaps.extend(unreached(search));
+        }
+        gaps.extend(self.ignored(search));
+        gaps
+    }
+
+    /// Returns a gap for each `.sourceignore` and `ignore` that matches a file of Flux.
+    fn ignored(mut self, search: &Search<'_>) -> Vec<Gap> {
+        let of_flux =
+            search.rendering.deployed.iter().filter(|(_, tool)| matches!(tool, layout::Deployer::Flux(_)));
+        let mut files = BTreeSet::from_iter(of_flux.map(|(source, _)| location(Path::new(&source.name))));
+        files.retain(|file| {
+            search.tree.text(file).is_some_and(|text| text.contains("kind")) || is_kustomization(file)
+        });
+        files.extend(self.charts.iter().flat_map(|chart| search.tree.below(chart)).map(Path::to_owned));
+        let folders = BTreeSet::from_iter(files.iter().flat_map(|file| file.ancestors().skip(1)));
+        for folder in folders.into_iter().filter(|folder| self.tops.iter().any(|top| folder.starts_with(top)))
+        {
+            let list = search.disk.text(&folder.join(".sourceignore"));
+            self.ignores.extend(list.map(|list| ((folder.to_owned(), list), "a `.sourceignore`".into())));
+        }
+        let mut gaps = Vec::new();
+        for ((folder, list), subject) in &self.ignores {
+            if let Some(path) =
+                first_ignored(list, files.iter().filter_map(|file| file.strip_prefix(folder).ok()))
+            {
+                let fact = format!("{subject} may leave out `{}`", path.display());
+                let gap = Gap::new(Reach::Adds, fact, "--exclude the files that it leaves out");
+                gaps.push(Gap { digest: Some(digest((list, path))), is_wide: true, ..gap });
+            }
+        }
+        gaps
+    }
+}
+
+/// Returns a gap for each deployed routing object that asks to be left out.
+fn skipped(search: &Search<'_>) -> Vec<Gap> {
+    let (loaded, mut gaps) = (&search.reading.loaded, Vec::new());
+    for (source, _) in &search.rendering.deployed {
+        let objects = search.used().files.get(&location(Path::new(&source.name))).into_iter().flatten();
+        for name @ (kind, key) in objects.filter(|(kind, _)| is_routing(kind.as_str())) {
+            let Some(object) = loaded.objects.get(*kind, key) else { continue };
+            let metadata = object.metadata();
+            let mut pairs = metadata.annotations.iter().chain(&metadata.labels).flatten();
+            let mark = pairs
+                .find(|(key, value)| SKIPS.contains(&(key.as_str(), value.as_str())))
+                .map(|(key, _)| key.as_str());
+            if let Some(mark) = mark.or(source.text.contains(SKIPS_FILE).then_some(SKIPS_FILE)) {
+                let fact = format!("`{mark}` in `{}` may leave out {kind} {}", source.name, object_name(key));
+                let gap = Gap::new(Reach::Changes, fact, "--exclude the file if it is not deployed");
+                let mut gap = Gap { digest: Some(digest(name)), ..gap };
+                used::add_to(&mut gap, name, &loaded.objects);
+                gaps.push(gap);
+            }
+        }
+    }
+    gaps
+}
+
+/// Returns a gap for each routing object that no deployer reaches, in a folder of the command line where they reach others.
+fn unreached(search: &Search<'_>) -> Vec<Gap> {
+    const HINT: &str = "name the folders that are applied by other means with --root";
+    let deployed =
+        BTreeSet::from_iter(search.rendering.deployed.iter().map(|(it, _)| location(Path::new(&it.name))));
+    let folders =
+        search.texts.folders.iter().filter(|folder| deployed.iter().any(|file| file.starts_with(folder)));
+    let folders = Vec::from_iter(folders);
+    let any = Gap::new(Reach::Details, "only one version has files that Flux or Argo CD deploy", HINT);
+    let mut gaps =
+        vec![Gap { digest: Some(digest(folders.is_empty())), setting: Some("deployers".into()), ..any }];
+    for (name @ (kind, key), origin) in search.reading.loaded.origins.iter().filter(|_| !folders.is_empty()) {
+        let file = location(Path::new(&origin.source));
+        let is_reached = deployed.contains(&file) || origin.source.contains(RELEASE);
+        if is_routing(kind.as_str()) && !is_reached && folders.iter().any(|folder| file.starts_with(folder)) {
+            // A proof must not rest on such a guard.
+            let reach = if GUARD_KINDS.contains(kind) { Reach::Unknown } else { Reach::Details };
+            let fact = format!("neither Flux nor Argo CD deploys {kind} {} at {origin}", object_name(key));
+            gaps.push(Gap { digest: Some(digest(name)), ..Gap::new(reach, fact, HINT) });
+        }
+    }
+    gaps
+}

@@ -1,0 +1,202 @@
+//! The fields of the objects of Flux and Argo CD whose effect is known. Any other field is a gap.
+
+use postern_convert::json::text;
+use serde_json::Value;
+
+/// The known fields of one kind. Each is a path below `spec` without the positions in lists, and includes all below it.
+pub(super) struct Fields {
+    kind: &'static str,
+    group: &'static str,
+    /// What decides a verdict that one of its objects leaves open.
+    pub hint: &'static str,
+    /// The fields that the layout or `--render` follow, or that have gaps of their own.
+    applied: &'static str,
+    /// The fields that say whether and where the objects arrive. A verdict is about the files, so only a change of these matters.
+    compared: &'static str,
+    /// The fields that change no object, in groups with one reason each.
+    harmless: &'static [&'static str],
+}
+
+/// How a field counts.
+#[derive(Clone, Copy, Eq, PartialEq)]
+pub(super) enum Effect {
+    Applied,
+    Compared,
+    Harmless,
+    Unknown,
+}
+
+pub(super) const KUSTOMIZATION: Fields = Fields {
+    kind: "Kustomization",
+    group: "kustomize.toolkit.fluxcd.io",
+    hint: "pass the output of `flux build kustomization` with -f, and --exclude this file",
+    applied: "commonMetadata components namePrefix nameSuffix patches path postBuild.substitute postBuild.substituteFrom \
+              sourceRef targetNamespace",
+    compared: "ignore kubeConfig suspend",
+    harmless: &[
+        // When the objects are applied, and what Flux waits for.
+        "dependsOn healthCheckExprs healthChecks interval retryInterval timeout wait",
+        // With which credentials, and how objects are replaced or removed.
+        "decryption deletionPolicy force prune serviceAccountName",
+        // Pods, and annotations that no Gateway reads. A missing component is a gap anyway.
+        "buildMetadata ignoreMissingComponents images",
+    ],
+};
+
+pub(super) const HELM_RELEASE: Fields = Fields {
+    kind: "HelmRelease",
+    group: "helm.toolkit.fluxcd.io",
+    hint: "pass the output of `helm get manifest` or `helm template` with -f, and --exclude this file",
+    applied: "chart.kind chart.spec.chart chart.spec.ignoreMissingValuesFiles chart.spec.ref chart.spec.sourceRef chart.spec.url \
+              chart.spec.valuesFiles chart.spec.version chartRef commonMetadata postRenderers.kustomize.patches releaseName \
+              targetNamespace values valuesFrom.kind valuesFrom.name valuesFrom.optional valuesFrom.targetPath valuesFrom.valuesKey",
+    compared: "chart.spec.suspend install.disableHooks kubeConfig postRenderStrategy suspend upgrade.disableHooks",
+    harmless: &[
+        // When and with which credentials the chart is fetched.
+        "chart.metadata chart.spec.certSecretRef chart.spec.insecure chart.spec.interval chart.spec.provider \
+         chart.spec.proxySecretRef chart.spec.reconcileStrategy chart.spec.secretRef chart.spec.serviceAccountName \
+         chart.spec.timeout chart.spec.verify",
+        // When Helm runs, what it waits for, and what follows a failure or a deletion.
+        "dependsOn driftDetection healthCheckExprs interval maxHistory persistentClient rollback serviceAccountName \
+         storageNamespace test timeout uninstall waitStrategy",
+        // How Helm applies the objects.
+        "install.crds install.createNamespace install.disableOpenAPIValidation install.disableSchemaValidation \
+         install.disableTakeOwnership install.disableWait install.disableWaitForJobs install.remediation install.replace \
+         install.serverSideApply install.skipCRDs install.strategy install.timeout upgrade.chartNameChangeStrategy \
+         upgrade.cleanupOnFail upgrade.crds upgrade.disableOpenAPIValidation upgrade.disableSchemaValidation \
+         upgrade.disableTakeOwnership upgrade.disableWait upgrade.disableWaitForJobs upgrade.force upgrade.remediation \
+         upgrade.serverSideApply upgrade.strategy upgrade.timeout",
+        // Pods.
+        "postRenderers.kustomize.images",
+    ],
+};
+
+/// Any source of Flux from which files of the input are deployed.
+pub(super) const SOURCE: Fields = Fields {
+    kind: "GitRepository",
+    group: "source.toolkit.fluxcd.io",
+    hint: "pass the output of `flux build kustomization` with -f, and --exclude the files that use this source",
+    applied: "ignore ref url",
+    compared: "suspend",
+    // When and with which credentials it is fetched.
+    harmless: &[
+        "certSecretRef insecure interval provider proxySecretRef secretRef serviceAccountName timeout verify",
+    ],
+};
+
+/// `source` also stands for the items of `sources`.
+pub(super) const APPLICATION: Fields = Fields {
+    kind: "Application",
+    group: "argoproj.io",
+    hint: "pass the output of `argocd app manifests` with -f, and --exclude this file",
+    applied: "destination.namespace source.chart source.directory.exclude source.directory.include source.directory.recurse \
+              source.helm.ignoreMissingValueFiles source.helm.parameters source.helm.releaseName source.helm.valueFiles \
+              source.helm.values source.helm.valuesObject source.kustomize.commonAnnotations source.kustomize.commonLabels \
+              source.kustomize.components source.kustomize.namePrefix source.kustomize.nameSuffix source.kustomize.namespace \
+              source.kustomize.patches source.path source.ref source.repoURL source.targetRevision \
+              syncPolicy.managedNamespaceMetadata.labels",
+    compared: "destination.name destination.server ignoreDifferences",
+    harmless: &[
+        // What Argo CD shows and permits, and when it applies the objects.
+        "info project revisionHistoryLimit source.name syncPolicy.automated syncPolicy.retry syncPolicy.syncOptions",
+        // Whether a program fails, and with which credentials it runs. A missing component and a Jsonnet file are gaps anyway.
+        "source.directory.jsonnet source.helm.passCredentials source.helm.skipSchemaValidation source.helm.version \
+         source.kustomize.forceCommonAnnotations source.kustomize.forceCommonLabels source.kustomize.ignoreMissingComponents \
+         source.kustomize.version",
+        // Pods, CRDs, and annotations that no Gateway reads.
+        "source.helm.skipCrds source.helm.skipTests source.kustomize.images source.kustomize.replicas \
+         syncPolicy.managedNamespaceMetadata.annotations",
+    ],
+};
+
+/// `generators` also stands for those of a `matrix`. The Applications that `template` gives are examined themselves.
+pub(super) const APPLICATION_SET: Fields = Fields {
+    kind: "ApplicationSet",
+    group: "argoproj.io",
+    hint: "pass the output of `argocd appset generate` with -f, and --exclude this file",
+    applied: "generators.git.directories generators.git.files generators.git.template generators.list.elements \
+              generators.list.template generators.matrix.template template",
+    compared: "generators.clusterDecisionResource generators.clusters generators.git.repoURL generators.git.revision \
+               generators.git.values generators.merge generators.oci generators.plugin generators.pullRequest \
+               generators.scmProvider goTemplate ignoreApplicationDifferences",
+    harmless: &[
+        // When Applications are updated, and what happens to them afterwards.
+        "generators.git.requeueAfterSeconds preservedFields strategy syncPolicy",
+        // Whether a template fails. A selector is a gap anyway.
+        "applyNestedSelectors goTemplateOptions",
+    ],
+};
+
+impl Fields {
+    /// Returns those of a document, if it deploys others.
+    pub fn of(document: &Value) -> Option<&'static Self> {
+        let (group, _) = text(&document["apiVersion"]).split_once('/')?;
+        Self::of_deployers().find(|fields| fields.group == group && document["kind"] == fields.kind)
+    }
+
+    fn of_deployers() -> impl Iterator<Item = &'static Self> {
+        [&KUSTOMIZATION, &HELM_RELEASE, &APPLICATION, &APPLICATION_SET].into_iter()
+    }
+
+    /// Returns those of all kinds, each with the name of the kind.
+    pub fn all() -> impl Iterator<Item = (&'static str, &'static Self)> {
+        Self::of_deployers().chain([&SOURCE]).map(|fields| (fields.kind, fields))
+    }
+
+    /// Returns the paths of the compared fields.
+    pub fn compared(&self) -> impl Iterator<Item = &'static str> {
+        self.compared.split_whitespace()
+    }
+
+    /// Returns how a field counts, or `None` if that depends on the fields below it.
+    pub fn effect(&self, path: &str) -> Option<Effect> {
+        let harmless = self.harmless.iter().map(|paths| (*paths, Effect::Harmless));
+        let lists =
+            [(self.applied, Effect::Applied), (self.compared, Effect::Compared)].into_iter().chain(harmless);
+        let is_within =
+            |inner: &str, outer: &str| inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with('.'));
+        for (known, effect) in
+            lists.flat_map(|(paths, effect)| paths.split_whitespace().map(move |it| (it, effect)))
+        {
+            if path == known || is_within(path, known) {
+                return Some(effect);
+            }
+            if is_within(known, path) {
+                return None;
+            }
+        }
+        Some(Effect::Unknown)
+    }
+
+    /// Returns the fields of a `spec` that are not harmless, each under its path.
+    pub fn deciding(&self, spec: &Value) -> Value {
+        let set = self.set_in(spec).into_iter().filter(|(_, effect, _)| *effect != Effect::Harmless);
+        set.map(|(path, _, value)| Value::from_iter([(path, value.clone())])).collect()
+    }
+
+    /// Returns the fields that a `spec` sets, each with its path.
+    pub fn set_in<'v>(&self, spec: &'v Value) -> Vec<(String, Effect, &'v Value)> {
+        let (mut found, mut pending) = (Vec::new(), vec![(String::new(), spec)]);
+        while let Some((path, value)) = pending.pop() {
+            let effect = if path.is_empty() { None } else { self.effect(&path) };
+            match (effect, value) {
+                (_, Value::Null) => {}
+                (Some(effect), _) => found.push((path, effect, value)),
+                (None, Value::Array(items)) => pending.extend(items.iter().map(|item| (path.clone(), item))),
+                (None, Value::Object(fields)) => {
+                    pending.extend(fields.iter().map(|(name, field)| (below(&path, name), field)))
+                }
+                (None, _) => found.push((path, Effect::Unknown, value)),
+            }
+        }
+        found
+    }
+}
+
+fn below(path: &str, name: &str) -> String {
+    match (path, name) {
+        ("", "sources") => "source".into(),
+        ("", _) | ("generators.matrix", "generators") => name.into(),
+        _ => format!("{path}.{name}"),
+    }
+}
