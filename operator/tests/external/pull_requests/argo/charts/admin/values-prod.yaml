@@ -1,0 +1,4 @@
+host: admin.example.com
+replicas: 2
+login:
+  enabled: true

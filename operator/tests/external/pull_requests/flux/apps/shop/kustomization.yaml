@@ -1,0 +1,10 @@
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+- storefront.yaml
+- api.yaml
+- reports.yaml
+- search.yaml
+- admin.yaml
+- login.yaml
+- cache.yaml
