@@ -19,7 +19,11 @@ spec:
   targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: orders}]
   addresses: {allow: [192.0.2.0/24]}
 ";
-const TESTS: &str = "- {request: 'GET http://cafe.localhost/carte', expect: {status: 301}}";
+const PATCHED: &str = "
+resources: [cafe.yaml, policy.yaml]
+patches: [{target: {kind: AccessPolicy}, patch: '[{op: add, path: /spec/mode, value: Enforce}]'}]
+";
+const TESTS: &str = "- {every: {backend: cafe/orders}, expect: {protection: restricted}}";
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/external/pull_requests");
 
 /// A repository of `bases.yaml`, which explains the fields.
@@ -145,8 +149,8 @@ fn the_workflow_reports_changes_and_fails_for_mistakes() {
         ("true", true, "no request changes"),
         ("sed -i 's/weight: 90/weight: 50/' cafe.yaml", true, "## Changes (1)"),
         (
-            "sed -i 's/weight: 90/weight: 50/' cafe.yaml; rm policy.yaml",
-            true,
+            "sed -i 's/weight: 90/weight: 50/' cafe.yaml; sed -i s/Enforce/Audit/ kustomization.yaml",
+            false,
             "## Protection may be lost (1)",
         ),
         ("sed -i s/allow:/alow:/ policy.yaml", false, "**Some manifests are invalid"),
@@ -154,6 +158,7 @@ fn the_workflow_reports_changes_and_fails_for_mistakes() {
         let files = [
             ("origin/k8s/cafe.yaml", cafe.as_str()),
             ("origin/k8s/policy.yaml", POLICY),
+            ("origin/k8s/kustomization.yaml", PATCHED),
             ("origin/tests.yaml", TESTS),
         ];
         let folder = Folder::with("pull-request", &files);
