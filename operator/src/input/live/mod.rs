@@ -25,7 +25,7 @@ use postern_config::{BackendKind, ObjectKey};
 use postern_controller::{WatchTarget, discover};
 use postern_convert::foreign::kinds::is_watched;
 use postern_explain::describe::first_few;
-use postern_explain::gaps::{Gap, Reach, parents};
+use postern_explain::gaps::{self, Gap, Reach};
 use postern_translate::kinds::{Foreign, Invalid, Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::{Need, Reference};
 use postern_translate::snapshot::{Absence, CONTROLLER_NAME, Claim, Settings, Snapshot};
@@ -382,7 +382,8 @@ impl Reading {
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
-        let mut gaps = parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
+        let mut gaps =
+            gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
         if has_errors || !self.limits.is_empty() {
             let hint = if has_errors { "see the errors" } else { "get permission to list all of them" };
             gaps.push(Gap::new(Reach::Doubt, "some objects of the cluster were not read", hint));
@@ -407,7 +408,7 @@ impl Reading {
             translation.statuses.ingresses = Default::default();
         }
         let may_read = |kind: Kind, namespace: &str| self.may_read(kind, namespace);
-        let unreadable_gateways = parents::unreadable(&snapshot.objects, &may_read);
+        let unreadable_gateways = gaps.iter().filter_map(|gap| Some(gap.parent.clone()?.1)).collect();
         parents::keep_statuses(&mut translation.statuses, &snapshot, &may_read);
         let mut differences = reported::compare(&mut translation.statuses, &snapshot);
         differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));

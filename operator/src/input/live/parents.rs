@@ -1,6 +1,5 @@
 //! The Gateways that a user may not read. What is attached to them cannot be translated, so it keeps its status in the cluster.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
@@ -14,17 +13,6 @@ use crate::status::reported;
 
 /// Tells whether the objects of a kind in a namespace may be read.
 type MayRead<'a> = &'a dyn Fn(Kind, &str) -> bool;
-
-/// Returns the Gateways that routes name, also through a ListenerSet, and that cannot be read.
-pub fn unreadable(objects: &ObjectSet, may_read: MayRead<'_>) -> BTreeSet<ObjectKey> {
-    let mut all = BTreeSet::new();
-    for route in objects.routes() {
-        all.extend(
-            route.parent_refs.iter().filter_map(|it| behind(objects, it, &route.key.namespace, may_read)),
-        );
-    }
-    all
-}
 
 /// Returns the Gateway that a parentRef leads to, if that cannot be read. An unreadable ListenerSet stands for its Gateway.
 fn behind(
