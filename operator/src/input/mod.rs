@@ -168,6 +168,9 @@ impl Unread {
     /// Records it in the input that was made from those objects.
     pub fn add_to(self, mut input: Input) -> Input {
         input.is_incomplete |= self.is_incomplete;
+        if self.gaps.iter().any(|gap| gap.changes_pods) {
+            input.pods = Pods::default();
+        }
         input.gaps.extend(self.gaps);
         input
     }

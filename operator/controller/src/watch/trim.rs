@@ -264,7 +264,7 @@ mod tests {
             object.data["data"][name] = STANDARD.encode(text.as_str().expect("a string")).into();
         }
         if is_trimmed {
-            trim(WatchTarget::Input(kind), &mut object);
+            trim(Input(kind), &mut object);
         }
         let value = serde_json::to_value(&object).expect("an object");
         if let Ok(object) = AnyObject::parse(kind, &value) {
@@ -302,7 +302,7 @@ mod tests {
         const TARGETS: &str = "service.beta.kubernetes.io/aws-load-balancer-nlb-target-type";
         let object = json!({ "metadata": { "name": "a", "annotations": { "a": "b", TARGETS: "ip" } } });
         let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-        trim(WatchTarget::Input(Kind::Service), &mut object);
+        trim(Input(Kind::Service), &mut object);
         assert_eq!(json!(object.metadata.annotations), json!({ TARGETS: "ip" }));
     }
 
@@ -319,7 +319,7 @@ mod tests {
             let object =
                 json!({ "metadata": { "name": "a", "labels": { "a": "b" }, "annotations": { "a": "b" } } });
             let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-            trim(WatchTarget::Input(kind), &mut object);
+            trim(Input(kind), &mut object);
             assert_eq!(
                 (object.metadata.labels.is_some(), object.metadata.annotations),
                 (is_kept, None),
@@ -339,7 +339,7 @@ mod tests {
             let owner = json!({ "apiVersion": api_version, "kind": kind, "name": "web", "uid": "1" });
             let object = json!({ "metadata": { "name": "a", "ownerReferences": [owner] }, "spec": {} });
             let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-            trim(WatchTarget::Managed("Deployment"), &mut object);
+            trim(Managed("Deployment"), &mut object);
             assert_eq!(object.data.get("spec").is_some(), is_kept, "{kind} of {api_version}");
         }
     }
@@ -350,7 +350,7 @@ mod tests {
             "nginx.ingress.kubernetes.io/server-snippet": "QUJD".repeat(1000) });
         let object = json!({ "metadata": { "name": "a", "annotations": annotations } });
         let mut object: DynamicObject = serde_json::from_value(object).expect("an object");
-        trim(WatchTarget::Input(Kind::Ingress), &mut object);
+        trim(Input(Kind::Ingress), &mut object);
         let kept = object.metadata.annotations.unwrap_or_default();
         let kept: Vec<(&str, usize)> =
             kept.iter().map(|(name, value)| (name.as_str(), value.len())).collect();
@@ -367,7 +367,7 @@ mod tests {
             "data": { "tls.crt": "QUJD", "tls.key": long, "password": long },
         }))
         .expect("a Secret");
-        trim(WatchTarget::Input(Kind::Secret), &mut secret);
+        trim(Input(Kind::Secret), &mut secret);
         assert_eq!(secret.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         assert_eq!(secret.data["data"]["tls.crt"], "QUJD");
         assert_eq!(secret.data["data"]["password"], Value::Null);
@@ -383,7 +383,7 @@ mod tests {
                 "apiVersion": "v1", "kind": "Secret", "type": kind, "metadata": { "name": "a" }, "data": { "ca.crl": lists },
             }))
             .expect("a Secret");
-            trim(WatchTarget::Input(Kind::Secret), &mut secret);
+            trim(Input(Kind::Secret), &mut secret);
             assert_eq!(secret.data["data"]["ca.crl"], lists, "{kind}");
         }
     }
@@ -394,7 +394,7 @@ mod tests {
         for (kind, is_kept) in [("Opaque", true), (TLS_SECRET_TYPE, false)] {
             let secret = json!({ "metadata": { "name": "a" }, "type": kind, "data": { "token": longest } });
             let mut secret: DynamicObject = serde_json::from_value(secret).expect("a Secret");
-            trim(WatchTarget::Input(Kind::Secret), &mut secret);
+            trim(Input(Kind::Secret), &mut secret);
             assert_eq!(secret.data["data"]["token"] == longest, is_kept, "{kind}");
         }
     }
@@ -407,7 +407,7 @@ mod tests {
             "data": { "ca.crt": long, "ca.crl": long, "settings": long }, "binaryData": { "more": long },
         }))
         .expect("a ConfigMap");
-        trim(WatchTarget::Input(Kind::ConfigMap), &mut map);
+        trim(Input(Kind::ConfigMap), &mut map);
         assert_eq!(map.metadata, ObjectMeta { name: Some("a".into()), ..ObjectMeta::default() });
         let kept = map.data["data"]["ca.crt"].as_str().expect("the authorities").len();
         assert!(kept > MAX_AUTHORITY_ENTRY && kept < 2 * MAX_AUTHORITY_ENTRY, "{kept}");

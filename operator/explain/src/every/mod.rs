@@ -86,7 +86,7 @@ pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
 pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     let mut rules = BTreeSet::new();
     for (gateway, plan) in &input.translation.plans {
-        let scope = Scope::new(gateway, &plan.config, entry, Claim::Unreached);
+        let scope = Scope::new(gateway, plan, entry, Claim::Unreached);
         search(input, &scope, &mut |_| (), &mut |_, exit| {
             rules.extend(exit.rule_name().map(|(route, index)| describe::rule(route, index)));
             false

@@ -346,7 +346,7 @@ impl Reading {
         }
         let limited = summary(self.limits.iter().map(|(kind, limit)| (kind.as_str(), limit)), LIMITED)
             .map(Notice::warning);
-        let gateways = parents::unreadable(&self.objects, &|kind, namespace| self.may_read(kind, namespace));
+        let gateways = parents::named_by(&self.unreadable_parents());
         let hint = (!gateways.is_empty()).then(|| {
             format!("Gateway {} cannot be read, so its routes and policies have the status that the cluster reports", first_few(gateways))
         });
@@ -382,8 +382,7 @@ impl Reading {
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
-        let mut gaps =
-            gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
+        let mut gaps = self.unreadable_parents();
         if has_errors || !self.limits.is_empty() {
             let hint = if has_errors { "see the errors" } else { "get permission to list all of them" };
             gaps.push(Gap::new(Reach::Doubt, "some objects of the cluster were not read", hint));
@@ -408,7 +407,7 @@ impl Reading {
             translation.statuses.ingresses = Default::default();
         }
         let may_read = |kind: Kind, namespace: &str| self.may_read(kind, namespace);
-        let unreadable_gateways = gaps.iter().filter_map(|gap| Some(gap.parent.clone()?.1)).collect();
+        let unreadable_gateways = parents::named_by(&gaps);
         parents::keep_statuses(&mut translation.statuses, &snapshot, &may_read);
         let mut differences = reported::compare(&mut translation.statuses, &snapshot);
         differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));
@@ -424,6 +423,10 @@ impl Reading {
             unreadable_gateways,
             ..Input::default()
         }
+    }
+
+    fn unreadable_parents(&self) -> Vec<Gap> {
+        gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace))
     }
 
     /// Returns the Services whose endpoints may not be read. Any other without EndpointSlices has none.

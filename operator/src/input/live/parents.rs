@@ -1,8 +1,10 @@
 //! The Gateways that a user may not read. What is attached to them cannot be translated, so it keeps its status in the cluster.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use postern_config::ObjectKey;
+use postern_explain::gaps::Gap;
 use postern_translate::api::ParentReference;
 use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::snapshot::Snapshot;
@@ -13,6 +15,11 @@ use crate::status::reported;
 
 /// Tells whether the objects of a kind in a namespace may be read.
 type MayRead<'a> = &'a dyn Fn(Kind, &str) -> bool;
+
+/// Returns the Gateways and ListenerSets that gaps stand for.
+pub fn named_by(gaps: &[Gap]) -> BTreeSet<ObjectKey> {
+    gaps.iter().filter_map(|gap| Some(gap.parent.clone()?.1)).collect()
+}
 
 /// Returns the Gateway that a parentRef leads to, if that cannot be read. An unreadable ListenerSet stands for its Gateway.
 fn behind(

@@ -77,7 +77,7 @@ impl Disk {
         while let Some(folder) = pending.pop() {
             for entry in fs::read_dir(self.path(&folder)).into_iter().flatten().flatten() {
                 let is_folder = entry.file_type().is_ok_and(|kind| kind.is_dir());
-                if !entry.file_name().as_encoded_bytes().starts_with(b".git") {
+                if entry.file_name() != ".git" && entry.file_name() != ".github" {
                     if is_folder { &mut pending } else { &mut files }.push(folder.join(entry.file_name()));
                 }
             }
@@ -127,7 +127,10 @@ impl Git {
     pub fn has_branch(&self, revision: &str) -> bool {
         let name = revision.trim_start_matches("refs/heads/");
         ["", "HEAD", "main", "master"].contains(&name)
-            || self.branches.iter().any(|branch| branch.ends_with(&format!("/{name}")))
+            || self.branches.iter().any(|branch| {
+                let of_remote = || Some(branch.strip_prefix("refs/remotes/")?.split_once('/')?.1);
+                branch.strip_prefix("refs/heads/").or_else(of_remote) == Some(name)
+            })
     }
 }
 

@@ -32,6 +32,10 @@ impl Substitution {
 
     /// Adds variables that take precedence.
     pub fn then(mut self, later: Self) -> Self {
+        if later.is_partial {
+            // The source that is missing may set them, too.
+            self.hidden.extend(self.values.keys().map(|name| (name.clone(), String::new())));
+        }
         self.hidden.retain(|name, _| !later.values.contains_key(name));
         self.values.extend(later.values);
         self.hidden.extend(later.hidden);

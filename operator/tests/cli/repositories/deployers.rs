@@ -77,6 +77,14 @@ fn files_that_are_not_read_count_if_the_deployer_reads_them() {
         (&flux, "source.yaml", &source("docs/"), None),
         (&flux, "source.yaml", &source("guards/"), Some("`spec.ignore` in `new/source.yaml`")),
         (&flux, "guards/.old/route.yaml", ROUTE, Some("has `.old/route.yaml`, which is not read")),
+        (&flux, "guards/.gitops/route.yaml", ROUTE, Some("has `.gitops/route.yaml`, which is not read")),
+        (
+            &flux,
+            "guards/policy.yaml",
+            &skipped.replace("Ignore", "IfNotPresent"),
+            Some("may leave out AccessPolicy"),
+        ),
+        (&flux, "guards/policy.yaml", &skipped.replace("Ignore", "Merge"), None),
         (&flux, "guards/.yamllint.yaml", "extends: default", None),
         (&flux, "guards/policy.yaml", &skipped, Some("may leave out AccessPolicy default/office")),
         (&argo, ".sourceignore", "policy.yaml", None),
@@ -118,6 +126,18 @@ fn no_proof_rests_on_a_policy_that_is_not_deployed() {
         folder.write(&format!("new/{file}"), POLICY);
         expect(&folder, PROOF, (!is_deployed).into(), &[]);
         expect(&folder, "diff old new", if is_deployed { 0 } else { 3 }, &[]);
+    }
+    for (deployer, file, is_deployed) in [
+        (flux(""), "more/policy.yaml", true),
+        (flux(""), "policy.json", false),
+        (argo("directory: {recurse: true}"), "more/policy.yaml", true),
+        (argo(""), "more/policy.yaml", false),
+    ] {
+        let folder =
+            versions("top", &[("all.yaml", &deployer.replace("guards", ".")), ("policy.yaml", POLICY)]);
+        folder.write("new/policy.yaml", "");
+        folder.write(&format!("new/{file}"), POLICY);
+        expect(&folder, PROOF, (!is_deployed).into(), &[]);
     }
     edit(&deployed("removed", &flux("")), "all.yaml", [&flux(""), ""], 3);
 }
@@ -196,6 +216,19 @@ fn values_count_unless_they_are_read_and_have_no_route() {
         let folder = versions("unread-values", &[]);
         folder.write("new/release.yaml", text);
         expect_gap(&folder, reason);
+    }
+}
+
+#[test]
+fn a_missing_source_of_variables_overrides_only_earlier_ones() {
+    let policy = POLICY.replace("spec: {", "spec: {mode: '${MODE}', ");
+    let map = "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {MODE: Enforce}}";
+    let (read, missing) = ("{kind: ConfigMap, name: settings}", "{kind: Secret, name: missing}");
+    for (first, last, code) in [(missing, read, 0), (read, missing, 1)] {
+        let from = flux(&format!("postBuild: {{substituteFrom: [{first}, {last}]}}"));
+        let files =
+            [("all.yaml", &*from), ("policy.yaml", ""), ("guards/policy.yaml", &policy), ("map.yaml", map)];
+        expect(&versions("overridden", &files), PROOF, code, &[]);
     }
 }
 

@@ -384,3 +384,26 @@ fn a_proof_tests_the_rules_that_it_selects() {
     expect(&folder, "test -f new blog.yaml proof.yaml", 0, &["2 of 2 rules tested"]);
     expect(&folder, "test -f new request.yaml proof.yaml", 0, &["not tested:\n  default/blog rule 0"]);
 }
+
+#[test]
+fn pod_templates_decide_nothing_while_a_patch_can_change_their_labels() {
+    let selecting = |label: &str| SERVICE.replace("spec: {", &format!("spec: {{selector: {{{label}}}, "));
+    let workload = |name: &str, label: &str| {
+        let pods = format!("{{metadata: {{labels: {{{label}}}}}, spec: {{containers: [{{name: main}}]}}}}");
+        format!(
+            "{{apiVersion: apps/v1, kind: Deployment, metadata: {{name: {name}}}, spec: {{template: {pods}}}}}\n"
+        )
+    };
+    let app = [GATEWAY, ROUTE, &selecting("tier: inner"), &workload("app", "tier: inner")].join("---\n");
+    let blog = [ROUTE, &selecting("public: always")].join("---\n").replace("app", "blog");
+    let blog = format!("{blog}---\n{}", workload("blog", "public: always"));
+    let files = [("app.yaml", &*app), ("blog.yaml", &blog), ("kustomization.yaml", LISTED)];
+    for (path, is_harmless) in [("spec/replicas", true), ("spec/template/metadata/labels/public", false)] {
+        let folder = versions("pods", &files);
+        let patch = format!("[{{op: add, path: /{path}, value: always}}]");
+        let patches = format!("patches: [{{target: {{kind: Deployment, name: app}}, patch: '{patch}'}}]");
+        folder.write("new/kustomization.yaml", format!("{LISTED}{patches}"));
+        expect(&folder, "test -f new proof.yaml", (!is_harmless).into(), &[]);
+        expect(&folder, "diff old new", if is_harmless { 0 } else { 3 }, &[]);
+    }
+}

@@ -91,7 +91,9 @@ impl BrokenGuards {
             let now = if is_same { was.clone() } else { of_listeners(new) };
             if now != was {
                 gateways.push(change.key.clone());
-                routes.extend(new.routes.keys().chain(new.layer4_routes.keys()).cloned());
+                for config in [old, new] {
+                    routes.extend(config.routes.keys().chain(config.layer4_routes.keys()).cloned());
+                }
             } else if !now.is_empty() {
                 // A policy that begins or ceases to audit may replace the broken one.
                 routes.extend(changed_routes(old, new, |old, new| old != new).into_iter().cloned());

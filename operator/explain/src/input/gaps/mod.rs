@@ -36,6 +36,8 @@ pub struct Gap {
     pub words: Words,
     /// Whether it can also change the meaning of objects that it does not name.
     pub is_wide: bool,
+    /// Whether it can change which pods a Service leads to, so that the templates in the files do not tell.
+    pub changes_pods: bool,
     /// The only hosts that it concerns. Empty if they are not known.
     pub hosts: Vec<Hostname>,
 }
@@ -89,6 +91,7 @@ impl Gap {
             objects,
             words,
             is_wide: false,
+            changes_pods: false,
             hosts,
         }
     }

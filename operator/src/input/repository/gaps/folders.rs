@@ -10,6 +10,7 @@ use postern_translate::relations::GUARD_KINDS;
 use serde_json::Value;
 
 use super::deployers::Deployer;
+use super::sources::is_top;
 use super::used::{self, is_routing};
 use super::{OF_PODS, Search, digest, is_blank, mentions_routes, without_pods};
 use crate::input::folder::{is_hidden, is_manifest};
@@ -19,12 +20,15 @@ use crate::input::repository::render::RELEASE;
 use crate::input::repository::tree::is_kustomization;
 use crate::input::repository::{layout, location};
 
-/// The annotations and labels with which an object tells Flux or Argo CD to leave it out.
-const SKIPS: [(&str, &str); 3] = [
-    ("argocd.argoproj.io/hook", "Skip"),
-    ("kustomize.toolkit.fluxcd.io/reconcile", "disabled"),
-    ("kustomize.toolkit.fluxcd.io/ssa", "Ignore"),
+/// The annotations and labels with which an object tells Flux, Argo CD or Helm whether to deploy it.
+const SKIPS: [&str; 4] = [
+    "argocd.argoproj.io/hook",
+    "helm.sh/hook",
+    "kustomize.toolkit.fluxcd.io/reconcile",
+    "kustomize.toolkit.fluxcd.io/ssa",
 ];
+/// Their values with which it is deployed as usual.
+const USUAL: [&str; 3] = ["enabled", "merge", "override"];
 /// The comment with which a file does the same.
 const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
 
@@ -60,6 +64,11 @@ impl Deployer<'_> {
             for file in self.search.disk.below(folder) {
                 self.unread_manifest("spec.path", folder, &file);
             }
+            if is_top(path) {
+                self.left_out_of_top("spec.path", folder, |file| {
+                    file.extension().is_none_or(|it| it != "json")
+                });
+            }
         }
     }
 
@@ -76,6 +85,9 @@ impl Deployer<'_> {
             } else if search.tree.is_plain(folder) {
                 self.unread_manifest("spec.source.path", folder, file);
             }
+        }
+        if is_top(text(&source["path"])) && search.tree.is_plain(folder) {
+            self.left_out_of_top("spec.source.path", folder, is_entered);
         }
         for (field, keeps_matches) in [("exclude", false), ("include", true)] {
             let Some(pattern) =
@@ -96,6 +108,23 @@ impl Deployer<'_> {
                     hint,
                     &path.as_str().into(),
                 );
+            }
+        }
+    }
+
+    /// Records the guards that a deployer of a whole repository does not take, unless another one does. The layout follows only the
+    /// paths of folders below the top.
+    fn left_out_of_top(&mut self, field: &str, top: &Path, is_taken: impl Fn(&Path) -> bool) {
+        let search = self.search;
+        let deployed = deployed_files(search);
+        for (file, objects) in &search.used().files {
+            if let Ok(path) = file.strip_prefix(top)
+                && !is_taken(file)
+                && !deployed.contains(file)
+                && objects.iter().any(|(kind, _)| GUARD_KINDS.contains(kind))
+            {
+                let (path, hint) = (path.display().to_string(), "--exclude the files that it leaves out");
+                self.note(Reach::Adds, field, &format!("leaves out `{path}`"), hint, &path.as_str().into());
             }
         }
     }
@@ -199,7 +228,9 @@ fn skipped(search: &Search<'_>) -> Vec<Gap> {
             let metadata = object.metadata();
             let mut pairs = metadata.annotations.iter().chain(&metadata.labels).flatten();
             let mark = pairs
-                .find(|(key, value)| SKIPS.contains(&(key.as_str(), value.as_str())))
+                .find(|(key, value)| {
+                    SKIPS.contains(&key.as_str()) && !USUAL.contains(&&*value.to_lowercase())
+                })
                 .map(|(key, _)| key.as_str());
             if let Some(mark) = mark.or(source.text.contains(SKIPS_FILE).then_some(SKIPS_FILE)) {
                 let fact = format!("`{mark}` in `{}` may leave out {kind} {}", source.name, object_name(key));
@@ -213,11 +244,14 @@ fn skipped(search: &Search<'_>) -> Vec<Gap> {
     gaps
 }
 
+fn deployed_files(search: &Search<'_>) -> BTreeSet<PathBuf> {
+    search.rendering.deployed.iter().map(|(source, _)| location(Path::new(&source.name))).collect()
+}
+
 /// Returns a gap for each routing object that no deployer reaches, in a folder of the command line where they reach others.
 fn unreached(search: &Search<'_>) -> Vec<Gap> {
     const HINT: &str = "name the folders that are applied by other means with --root";
-    let deployed =
-        BTreeSet::from_iter(search.rendering.deployed.iter().map(|(it, _)| location(Path::new(&it.name))));
+    let deployed = deployed_files(search);
     let folders =
         search.texts.folders.iter().filter(|folder| deployed.iter().any(|file| file.starts_with(folder)));
     let folders = Vec::from_iter(folders);

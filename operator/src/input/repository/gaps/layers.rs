@@ -182,10 +182,26 @@ impl<'a> Step<'a> {
         for patch in patches {
             self.change(&patch, &self.reached(&patch));
             self.change_unread(&patch);
-            if patch.paths.iter().any(|path| self.search.selects_by(path)) {
-                self.note(Reach::Details, &json!([patch.target, patch.content]));
+            let changes_pods = self.changes_pods(&patch);
+            if changes_pods || patch.paths.iter().any(|path| self.search.selects_by(path)) {
+                let gap = self.gap(Reach::Details, &json!([patch.target, patch.content]));
+                self.gaps.push(Gap { changes_pods, ..gap });
             }
         }
+    }
+
+    /// Returns whether a patch can change the ports of a workload's pods, or a label by which a Service selects them.
+    fn changes_pods(&self, patch: &Patch) -> bool {
+        const LABELS: &str = "spec.template.metadata.labels.";
+        let changes_labels =
+            |path: String| match path.strip_prefix(LABELS).or(path.strip_prefix("metadata.labels.")) {
+                Some(label) => self.search.used().labels_of_pods.contains(label),
+                None => LABELS.starts_with(&path),
+            };
+        let mut workloads = self.search.reading.loaded.generated.pods.iter();
+        (patch.paths.iter().map(|path| path.join(".")).any(changes_labels)
+            || patch.content.to_string().contains("containerPort"))
+            && workloads.any(|it| patch.may_select(&it.kind, &it.key.name))
     }
 
     /// Records that a patch changes objects.

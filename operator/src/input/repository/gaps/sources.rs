@@ -150,6 +150,6 @@ impl Deployer<'_> {
 }
 
 /// Returns whether a path is the top of its repository.
-fn is_top(path: &str) -> bool {
+pub(super) fn is_top(path: &str) -> bool {
     Path::new(path.trim_start_matches('/')).file_name().is_none()
 }

@@ -30,6 +30,8 @@ pub(super) struct Used {
     data: BTreeSet<(Kind, String)>,
     /// The labels that selectors read.
     labels: Words,
+    /// The labels by which Services select pods.
+    pub labels_of_pods: BTreeSet<String>,
     /// All loaded objects by their files.
     pub files: BTreeMap<PathBuf, Vec<ObjectRef>>,
 }
@@ -43,6 +45,8 @@ impl Used {
                 used.add(loaded.objects.relations(*kind, key));
             }
         }
+        let selectors = loaded.objects.services.values().filter_map(|it| it.spec.as_ref()?.selector.as_ref());
+        used.labels_of_pods.extend(selectors.flat_map(BTreeMap::keys).cloned());
         let (mut settings, mut objects) = (Settings::default(), loaded.objects.clone());
         let mut ingresses = options.ingresses.clone();
         ingresses.follow(loaded);
