@@ -4,6 +4,7 @@
 
 pub mod annotations;
 pub mod ingress;
+mod kind;
 pub mod kinds;
 pub mod manifest;
 pub mod names;

@@ -3,10 +3,8 @@
 mod descendant;
 mod foreign;
 mod invalid;
-mod kind;
 mod origin;
 mod specs;
-mod table;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,11 +13,11 @@ pub use descendant::{AnyDescendant, DescendantObject};
 pub use foreign::{Foreign, ForeignObjects};
 pub use invalid::Invalid;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
-pub use kind::{Kind, Role, Scope};
 pub use origin::Origin;
 use postern_config::{ObjectKey, RouteKind, RouteName, SharedMap};
 use serde::{Deserialize, Serialize};
 
+pub use crate::kind::{Kind, Role, Scope};
 use crate::types::{Object, ParentReference, ProtocolType, RouteSpec, RouteStatus};
 use crate::{kinds, plain, types};
 

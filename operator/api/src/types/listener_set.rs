@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use super::shared::{gateway_group, gateway_kind};
 use super::{GROUP, Listener, UnknownFields};
-use crate::kinds::Kind;
+use crate::kind::Kind;
 
 /// `ListenerSet.spec`
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -25,7 +25,6 @@ mod x_backend;
 
 use std::collections::BTreeMap;
 
-use crate::kinds::Kind;
 pub use cluster_trust_bundle::ClusterTrustBundleSpec;
 pub use external_auth::*;
 pub use gateway::*;
@@ -57,20 +56,8 @@ pub use shared::*;
 pub use status::*;
 pub use x_backend::*;
 
-/// The API group of Gateway API.
-pub const GROUP: &str = "gateway.networking.k8s.io";
-
-/// The API group of experimental kinds of Gateway API. Clusters with the standard channel do not have them.
-pub const X_GROUP: &str = "gateway.networking.x-k8s.io";
-
-/// The API group of ClusterTrustBundles. Clusters before Kubernetes 1.37 do not have them by default.
-pub const CERTIFICATES_GROUP: &str = "certificates.k8s.io";
-
-/// The API group of the Multi-Cluster Services API. Clusters have it only with an implementation of that API.
-pub const MULTICLUSTER_GROUP: &str = "multicluster.x-k8s.io";
-
-/// The API group of Ingresses. Its kinds are read where Ingresses are served, and nowhere else.
-pub const INGRESS_GROUP: &str = "networking.k8s.io";
+use crate::kind::Kind;
+pub use crate::kind::groups::*;
 
 /// The labels by which an EndpointSlice names the Service and the ServiceImport that it is for.
 pub const SLICE_LABELS: [(BackendKind, &str); 2] = [

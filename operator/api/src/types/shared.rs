@@ -4,7 +4,7 @@ use postern_config::ObjectKey;
 use serde::{Deserialize, Serialize};
 
 use super::{GROUP, UnknownFields};
-use crate::kinds::Kind;
+use crate::kind::Kind;
 
 /// The name of a part of an object, such as a listener.
 pub type SectionName = String;

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::{
     AuthenticationSettings, ExemptionSettings, ExternalAuthorization, TargetSelector, rules, values,
 };
-use crate::kinds::Kind;
+use crate::kind::Kind;
 use crate::types::{DescendantSpec, PolicyStatus, PolicyTargetReference};
 
 /// Checks that a request has to pass. Policies add up: every policy from the Gateway down to the rule must admit the request.

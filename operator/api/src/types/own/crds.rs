@@ -7,7 +7,7 @@ use super::{
     AccessPolicyResource, BackendPolicyResource, OwnFilterResource, RateLimitPolicyResource,
     TrafficPolicyResource,
 };
-use crate::kinds::Kind;
+use crate::kind::Kind;
 use crate::types::parameters::schema::{crd as parameters_crd, tidy};
 
 /// Returns the CRDs of all kinds in the group `postern.dev`.

@@ -2,7 +2,7 @@
 //!
 //! In YAML, `addresses:` with nothing below it is null. An API server drops such a field unless its CRD makes it nullable.
 
-use crate::kinds::Kind;
+use crate::kind::Kind;
 
 /// Returns those fields of a kind, as paths below `spec` without indexes.
 pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {

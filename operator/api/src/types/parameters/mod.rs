@@ -42,9 +42,6 @@ pub use workload::*;
 
 use crate::pattern;
 
-/// The API group of our own kinds.
-pub const OWN_GROUP: &str = "postern.dev";
-
 /// A `PosternParameters` with an unparsed spec: errors in it are reported on the objects that refer to it.
 #[derive(Clone, Debug, PartialEq, Deserialize, Serialize)]
 pub struct Parameters {

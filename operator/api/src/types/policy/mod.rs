@@ -7,7 +7,7 @@ pub(super) mod telemetry;
 use serde::{Deserialize, Serialize};
 
 use super::{Condition, ParentReference, SectionName, UnknownFields};
-use crate::kinds::Kind;
+use crate::kind::Kind;
 
 /// The target of a policy, which is in the policy's own namespace.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]

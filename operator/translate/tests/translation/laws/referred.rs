@@ -16,7 +16,7 @@ use super::snapshot;
 
 /// Returns the Secrets and ConfigMaps of a set that nothing refers to.
 fn unreferred(referred: &Referred, objects: &ObjectSet) -> BTreeSet<ObjectRef> {
-    let names = objects.names().into_iter().map(|(kind, key)| (kind, key));
+    let names = objects.names().into_iter();
     names.filter(|it| it.0.is_content() && referred.referrers(it).next().is_none()).collect()
 }
 

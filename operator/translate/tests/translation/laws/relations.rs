@@ -31,7 +31,7 @@ const USED: [&str; 7] = [
 const USED_WITH_STATUS: [&str; 2] = ["HTTPFilter", "XBackend"];
 
 fn names(objects: &ObjectSet) -> impl Iterator<Item = ObjectRef> + use<> {
-    objects.names().into_iter().map(|(kind, key)| (kind, key))
+    objects.names().into_iter()
 }
 
 /// Returns whether translation may read an object that nothing declares. It may also read all Namespaces and ReferenceGrants.
@@ -77,7 +77,7 @@ fn declared(snapshot: &Snapshot, kinds: &[&str]) -> BTreeSet<ObjectRef> {
             };
             // The message about a missing object suggests a similar name.
             let is_suggested = *kind == name.0 && objects.get(*kind, &name.1).is_none();
-            relations.selected_kinds.contains(&kind)
+            relations.selected_kinds.contains(kind)
                 || *kind == Kind::EndpointSlice && belongs()
                 || is_suggested
         }));

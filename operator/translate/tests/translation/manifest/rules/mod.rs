@@ -60,7 +60,7 @@ fn each_message_of_the_schemas_has_a_case_here() {
     let mut messages = BTreeSet::new();
     // Those of XBackends and XTelemetryPolicies are tested by the oracle alone.
     let others = [Kind::XBackend, Kind::TelemetryPolicy];
-    for kind in Kind::all().filter(|kind| kind.group() != OWN_GROUP && !others.contains(&kind)) {
+    for kind in Kind::all().filter(|kind| kind.group() != OWN_GROUP && !others.contains(kind)) {
         openapi(kind).iter().for_each(|schema| collect(schema, &mut messages));
     }
     let cases = [

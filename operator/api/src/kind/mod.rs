@@ -1,13 +1,16 @@
 //! The kinds of objects that Postern reads, generated from the table of kinds.
 
+pub(crate) mod groups;
+#[macro_use]
+mod table;
+
 use std::cmp::Ordering;
 use std::fmt;
 
 use postern_config::{BackendKind, RouteKind};
 use serde::{Serialize, Serializer};
 
-use crate::kinds;
-use crate::types::{CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
+use self::groups::{CERTIFICATES_GROUP, GROUP, INGRESS_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP};
 
 macro_rules! kind {
     (
