@@ -147,7 +147,9 @@ async fn rejected_deployments_hold_no_turn_and_need_one_when_they_are_admitted()
 
     cluster.refuse_images(|name, image| name == "a-postern" && image.ends_with(":2"));
     sleep(Duration::from_secs(90)).await;
-    assert_eq!(upgraded(&cluster), ["b", "c"]);
+    // The retries of all four are due together, and the controller runs them in any order.
+    let upgraded = upgraded(&cluster);
+    assert!(upgraded.len() == 2 && upgraded.iter().all(|name| *name != "a"), "{upgraded:?}");
     assert_eq!(GATEWAYS.map(is_rejected), [true, false, false, false, false]);
 }
 
