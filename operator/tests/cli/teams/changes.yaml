@@ -5,6 +5,14 @@ cases:
   - name: class of a Gateway
     edits: [{kind: Gateway, name: web, spec: {gatewayClassName: public, listeners: [*http]}}]
     run: *diff
+    code: 3
+    prints: ["Protection may be lost", "- class: postern", "+ class: public", "a GatewayClass that is not in the input"]
+  - name: class of a Gateway, with both classes
+    objects:
+      - {kind: GatewayClass, name: postern, spec: {controllerName: postern.dev/gateway-controller}}
+      - {kind: GatewayClass, name: public, spec: {controllerName: postern.dev/gateway-controller}}
+    edits: [{kind: Gateway, name: web, spec: {gatewayClassName: public, listeners: [*http]}}]
+    run: *diff
     code: 1
     prints: ["Protection may be lost", "- class: postern", "+ class: public"]
   - name: class of an Ingress

@@ -1,6 +1,7 @@
 //! The Gateways and ListenerSets that objects attach to, and that were not read. No routing table has those objects.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use postern_config::ObjectKey;
 use postern_translate::api::OWN_GROUP;
@@ -13,7 +14,23 @@ use crate::input::Input;
 
 /// Returns a gap for each parent that the objects of files lack.
 pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
-    find(objects, "is not in the input", "add its manifest to the files, or add --assume-gateways")
+    let mut gaps =
+        find(objects, "is not in the input", "add its manifest to the files, or add --assume-gateways");
+    gaps.extend(classes(objects));
+    gaps
+}
+
+/// Returns a gap for each Gateway, which differs if that moves from or to a class that the files lack. Such a class can have any
+/// controller and parameters.
+fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
+    objects.gateways.iter().map(|(key, gateway)| {
+        let class = ObjectKey::new("", &gateway.spec.gateway_class_name);
+        let missing = (!objects.gateway_classes.contains_key(&class)).then_some(class);
+        let digest = Some(BuildHasherDefault::<DefaultHasher>::default().hash_one(missing));
+        let fact = format!("Gateway {key} moves from or to a GatewayClass that is not in the input");
+        let gap = Gap::new(Reach::Details, fact, "add the manifests of both classes to the files");
+        Gap { digest, setting: Some(format!("class of {key}")), ..gap }
+    })
 }
 
 /// Returns the gaps of a cluster whose user may not read everything. A parent that is missing although it may be read is none.
