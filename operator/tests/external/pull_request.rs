@@ -21,7 +21,7 @@ spec:
 ";
 const PATCHED: &str = "
 resources: [cafe.yaml, policy.yaml]
-patches: [{target: {kind: AccessPolicy}, patch: '[{op: add, path: /spec/mode, value: Enforce}]'}]
+patches: [{target: {kind: AccessPolicy}, patch: '[{\"op\": \"add\", \"path\": \"/spec/mode\", \"value\": \"Enforce\"}]'}]
 ";
 const TESTS: &str = "- {every: {backend: cafe/orders}, expect: {protection: restricted}}";
 const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/external/pull_requests");
@@ -113,7 +113,8 @@ impl Base {
         assert!(copied.status.success(), "{name}: {copied:?}");
 
         let mut workflow = Workflow::of_guide();
-        workflow.step = workflow.step.replace("k8s", &self.folder);
+        // Only the repositories that need it are rendered, so that no remote chart is downloaded.
+        workflow.step = workflow.step.replace("k8s", &self.folder).replace(" --render", "");
         for command in ["diff", "lint", "test"] {
             let start = format!("postern {command} ");
             let shared = self.shared.get(command).map_or("", String::as_str);
@@ -168,7 +169,6 @@ fn the_workflow_reports_changes_and_fails_for_mistakes() {
 }
 
 #[test]
-#[ignore = "the workflow does not render revisions or run tests yet, and passes harmful edits of Flux and Argo CD"]
 #[expect(clippy::print_stdout, reason = "the names are a result of the test")]
 fn the_workflow_stops_harmful_pull_requests_and_passes_harmless_ones() {
     let (bases, cases): (BTreeMap<String, Base>, Vec<Case>) = (read("bases.yaml"), read("cases.yaml"));

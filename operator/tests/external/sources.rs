@@ -93,7 +93,7 @@ fn a_revision_is_rendered_and_searched_as_it_was() {
     let folder = checkout("render");
     let patch = |host: &str| {
         format!(
-            "resources: [../k8s]\npatches: [{{target: {{kind: HTTPRoute}}, patch: '[{{op: add, path: /spec/hostnames, value: [{host}]}}]'}}]"
+            "resources: [../k8s]\npatches: [{{target: {{kind: HTTPRoute}}, patch: '- {{op: add, path: /spec/hostnames, value: [{host}]}}'}}]"
         )
     };
     folder.write("k8s/kustomization.yaml", "resources: [app.yaml]");

@@ -19,20 +19,19 @@ use std::time::Duration;
 
 use postern_config::routing::Candidate;
 use postern_config::{
-    Backend, BackendKey, BackendKind, BackendRef, BackendTls, Balancing, ClientValidation, Config, Exemption,
-    Fault, Filter, HeaderMatch, Hostname, Http3Offers, Layer4Route, Listener, PathMatch, Port, Protocol,
+    Backend, BackendKey, BackendRef, BackendTls, Balancing, ClientValidation, Config, Exemption, Fault,
+    Filter, HeaderMatch, Hostname, Http3Offers, Layer4Route, Listener, PathMatch, Port, Protocol,
     ProxyProtocol, Retry, RetryBudget, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction,
     SessionPersistence, Target, Timeouts, ValueMatch,
 };
 use postern_dataplane::explain::BackendRequest;
-use postern_translate::snapshot::CONTROLLER_NAME;
-use postern_translate::workload::pod_selector_name;
 use serde::Serialize;
 
 pub use self::balancing::Preferred;
 pub use self::origin::{generated_for, is_generated};
 use self::policy::Setting;
 use crate::input::ServiceKey;
+pub use crate::input::service_of;
 
 /// The most names that one message lists.
 const MAX_NAMED: usize = 5;
@@ -447,14 +446,6 @@ fn of_backend(config: &Config, key: &BackendKey, unknown: &BTreeSet<ServiceKey>)
         share.endpoints = Some(endpoints);
     }
     Share { backend: Some(key.to_string()), ..share }
-}
-
-/// Returns the Service or ServiceImport whose EndpointSlices have the endpoints of a backend.
-pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ServiceKey {
-    match kind {
-        BackendKind::Service | BackendKind::ServiceImport => (*kind, object.clone()),
-        BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, object)),
-    }
 }
 
 /// Returns the session persistence of a reference, else that of its backend.

@@ -9,12 +9,13 @@ use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
 
-use postern_config::{BackendKind, Config, ObjectKey, RouteName, SharedMap};
+use postern_config::{BackendKey, BackendKind, Config, ObjectKey, RouteName, SharedMap};
 use postern_translate::Translation;
 use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{self, ManifestError, Origin};
 use postern_translate::shadows::{self, Shadows};
-use postern_translate::snapshot::Snapshot;
+use postern_translate::snapshot::{CONTROLLER_NAME, Snapshot};
+use postern_translate::workload::pod_selector_name;
 
 pub use self::clusters::Clusters;
 pub use self::pods::Pods;
@@ -29,6 +30,14 @@ pub type Assumed = BTreeSet<ObjectRef>;
 
 /// A Service or a ServiceImport, by kind and name.
 pub type ServiceKey = (BackendKind, ObjectKey);
+
+/// Returns the Service or ServiceImport whose EndpointSlices have the endpoints of a backend.
+pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ServiceKey {
+    match kind {
+        BackendKind::Service | BackendKind::ServiceImport => (*kind, object.clone()),
+        BackendKind::XBackend => (BackendKind::Service, pod_selector_name(CONTROLLER_NAME, object)),
+    }
+}
 
 /// Objects and their translation.
 #[derive(Clone, Default)]

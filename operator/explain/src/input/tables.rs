@@ -11,8 +11,8 @@ use postern_dataplane::explain::Explainer;
 use postern_dataplane::{Options, Settings};
 use postern_translate::Plan;
 
+use super::service_of;
 use super::{GatewayError, Input};
-use crate::describe::service_of;
 
 /// The tables by Gateway. Building one takes longer than explaining a request with it, so clones share them.
 #[derive(Clone, Default)]

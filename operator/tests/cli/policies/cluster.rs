@@ -36,9 +36,7 @@ fn what_may_not_be_read_is_said_and_breaks_no_rule() {
         !["configmaps", "httpfilters", "backendpolicies"].iter().any(|plural| path.contains(plural))
     });
     let seen = seen(&format!("policy {options} --route api"), "");
-    for text in
-        ["exit code: 0", "list BackendPolicy objects", "list HTTPFilter objects", "read ConfigMap shop/pages"]
-    {
+    for text in ["exit code: 0", "list BackendPolicy, HTTPFilter objects", "read ConfigMap shop/pages"] {
         assert!(seen.contains(text), "no `{text}` in {seen}");
     }
     assert!(seen.contains("errorResponses") && !seen.contains("loadBalancing"), "{seen}");

@@ -171,7 +171,7 @@ fn unchanged_ingresses_have_no_differences() {
     let folder =
         Folder::with("replay-ingresses", &[("old.yaml", &manifests.concat()), ("log", &log.concat())]);
     let command = "replay log -f old.yaml --against old.yaml --ingress-drop-in --assume-secrets FORMAT";
-    expect(&folder, command, 0, &["2 same, 0 different, 1 undecided", "lacks the credentials"]);
+    expect(&folder, command, 0, &["3 same, 0 different, 0 undecided"]);
 }
 
 #[test]

@@ -29,6 +29,19 @@ fn deployed(name: &str, deployer: &str) -> Folder {
     versions(name, &[("all.yaml", deployer), ("policy.yaml", ""), ("guards/policy.yaml", POLICY)])
 }
 
+/// Returns two versions whose folder `root` has the application and a deployer, and no policy but among these files.
+fn rooted(name: &str, deployer: &str, files: &[(&str, &str)]) -> Folder {
+    let app = [GATEWAY, ROUTE, SERVICE].join("---\n");
+    let moved = [
+        ("app.yaml", ""),
+        ("blog.yaml", ""),
+        ("policy.yaml", ""),
+        ("root/app.yaml", &app),
+        ("root/all.yaml", deployer),
+    ];
+    versions(name, &[&moved, files].concat())
+}
+
 /// Asserts that the new version leaves a proof and a comparison undecided for this reason, or both decided without one.
 #[track_caller]
 fn expect_gap(folder: &Folder, reason: Option<&str>) {
@@ -226,9 +239,8 @@ fn a_missing_source_of_variables_overrides_only_earlier_ones() {
     let (read, missing) = ("{kind: ConfigMap, name: settings}", "{kind: Secret, name: missing}");
     for (first, last, code) in [(missing, read, 0), (read, missing, 1)] {
         let from = flux(&format!("postBuild: {{substituteFrom: [{first}, {last}]}}"));
-        let files =
-            [("all.yaml", &*from), ("policy.yaml", ""), ("guards/policy.yaml", &policy), ("map.yaml", map)];
-        expect(&versions("overridden", &files), PROOF, code, &[]);
+        let files = [("guards/policy.yaml", &*policy), ("root/map.yaml", map)];
+        expect(&rooted("overridden", &from, &files), &format!("{PROOF} --root new/root"), code, &[]);
     }
 }
 
@@ -243,16 +255,12 @@ fn a_default_does_not_replace_a_variable_that_was_not_read() {
     };
     let reason = Some("`${MODE}` in `new/guards/policy.yaml` may come from a `substituteFrom`");
     for (text, reason) in [(secret("OTHER"), None), (secret("MODE"), reason), (String::new(), reason)] {
-        let files = [
-            ("all.yaml", &*from),
-            ("policy.yaml", ""),
-            ("guards/policy.yaml", &policy),
-            ("secret.yaml", &secret("OTHER")),
-        ];
-        let folder = versions("variables", &files);
-        folder.write("new/secret.yaml", text);
-        expect_gap(&folder, reason);
-        expect(&folder, &format!("{PROOF} --var MODE=Enforce"), 0, &[]);
+        let files = [("guards/policy.yaml", &*policy), ("root/secret.yaml", &secret("OTHER"))];
+        let folder = rooted("variables", &from, &files);
+        folder.write("new/root/secret.yaml", text);
+        expect(&folder, &format!("{PROOF} --root new/root"), reason.map_or(0, |_| 1), reason.as_slice());
+        expect(&folder, "diff old new", reason.map_or(0, |_| 3), reason.as_slice());
+        expect(&folder, &format!("{PROOF} --root new/root --var MODE=Enforce"), 0, &[]);
     }
 }
 

@@ -253,7 +253,7 @@ fn a_deployed_folder_outside_the_input_blocks_a_proof() {
             0,
             &[],
         );
-        edit(&folder, "team.yaml", ["spec: {", "spec: {interval: 5m, "], 0);
+        edit(&folder, "team.yaml", ["metadata: {", "metadata: {labels: {owner: shop}, "], 0);
     }
 }
 

@@ -100,14 +100,14 @@ cases:
     code: 3
     prints: ["authorization service"]
   - name: log of Istio
-    run: replay - -f new.yaml --log-scheme http
+    run: replay - -f new.yaml --against old.yaml --log-scheme http
     input: *istio
     code: 0
     prints: ["1 same"]
   - name: log of Istio, and another backend
     edits:
       - {kind: HTTPRoute, name: shop, spec: {parentRefs: *web, hostnames: [shop.test], rules: [{backendRefs: [*toAdmin]}]}}
-    run: replay - -f new.yaml --log-scheme http
+    run: replay - -f new.yaml --against old.yaml --log-scheme http
     input: *istio
     code: 1
     prints: ["shop/shop:80"]

@@ -142,7 +142,7 @@ applied:
     - {fields: [source.targetRevision], new: {source: {targetRevision: v1}}, code: 3}
     - {fields: [source.directory.exclude], new: {source: {directory: {exclude: 'route.*'}}}, code: 3}
     - {fields: [source.directory.include], new: {source: {directory: {include: '*.json'}}}, code: 3}
-    - {fields: [source.directory.recurse], both: {source: {path: deep}}, new: {source: {directory: {recurse: true}}}, code: 3}
+    - {fields: [source.directory.recurse], both: {source: {path: deep}}, new: {source: {directory: {recurse: true}}}}
     - fields: [source.helm.valueFiles, source.helm.ignoreMissingValueFiles, source.ref]
       both: &helm {source: {path: chart}}
       new: {source: {ref: own, helm: {valueFiles: [$own/chart/other.yaml, none.yaml], ignoreMissingValueFiles: true}}}

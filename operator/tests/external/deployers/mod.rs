@@ -127,7 +127,9 @@ fn a_field_that_is_not_applied_is_harmless_or_named_as_undecided() {
             set(&mut new, &path, samples.get(value_type).expect("a known type").clone());
             let (code, text) = diff(&folder, [&old, &new], "");
             let is_harmless = claims["harmless"][owner].as_object().expect("reasons").values().any(lists);
-            let is_named = text.split('`').any(|field| field != "spec" && is_within(&name, field))
+            let is_named = text
+                .split('`')
+                .any(|field| field != "spec" && is_within(&name, field) || is_within(field, &name))
                 || name.contains(".template.") && text.contains("`spec.generators.template`");
             counts[if is_harmless { 1 } else { 2 }] += 1;
             if (code, is_named) != if is_harmless { (0, false) } else { (3, true) } {

@@ -17,11 +17,11 @@ plain-shared:
 kustomize:
   copies: {".": [kustomize], k8s/base: [parts/shop, parts/admin], k8s/edge: [parts/edge]}
   folder: k8s
-  arguments: --assume-secrets --root prod --root edge
+  arguments: --assume-secrets --render --root prod --root edge
 kustomize-shared:
   copies: {".": [kustomize], k8s/base: [parts/shop, parts/admin]}
   folder: k8s
-  arguments: --assume-secrets --root prod
+  arguments: --assume-secrets --render --root prod
   shared: &rooted {diff: --assume-gateways, lint: -f ../platform --root ../platform, test: -f ../platform --root ../platform}
 flux:
   copies: {".": [flux], apps/shop: [parts/shop, parts/admin], infrastructure/edge: [parts/edge]}
@@ -30,12 +30,12 @@ flux:
 flux-shared:
   copies: {".": [flux-shared], apps/shop: [parts/shop], charts/admin: [parts/chart]}
   folder: "."
-  arguments: --assume-secrets --root clusters/prod
+  arguments: --assume-secrets --render --root clusters/prod
   shared: *rooted
 argo:
   copies: {".": [argo], shop: [parts/shop], edge: [parts/edge], charts/admin: [parts/chart]}
   folder: "."
-  arguments: --assume-secrets --root argocd
+  arguments: --assume-secrets --render --root argocd
 argo-shared:
   copies: {".": [argo-shared], shop: [parts/shop], shop/admin: [parts/admin]}
   folder: "."

@@ -74,7 +74,7 @@ gateways:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
-      postern.dev/AccessPolicyAffected: "True/PolicyAffected: AccessPolicies `shop/bad-host`, `shop/bad-page`, `shop/bad-path`, `shop/control-header`, `shop/everything`, `shop/no-template`, `shop/plain`, `shop/repeated-header` apply"
+      postern.dev/AccessPolicyAffected: "False/InvalidPolicy: AccessPolicy `shop/repeated-header` is invalid, so the traffic that it covers is refused, and requests get 500: see its conditions"
     listeners:
       http:
         attachedRoutes: 0

@@ -96,7 +96,7 @@ gateways:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
-      postern.dev/AccessPolicyAffected: "True/PolicyAffected: AccessPolicies `shop/doubtful`, `shop/everyone`, `shop/firewall`, `shop/pages`, `shop/wrong` apply"
+      postern.dev/AccessPolicyAffected: "False/InvalidPolicy: AccessPolicy `shop/wrong` is invalid, so the traffic that it covers is refused, and requests get 500: see its conditions"
     listeners:
       http:
         attachedRoutes: 0

@@ -49,7 +49,7 @@ gateways:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
-      postern.dev/AccessPolicyAffected: "True/PolicyAffected: AccessPolicies `shop/bad-network`, `shop/entries`, `shop/granted`, `shop/no-entry`, `shop/not-granted` apply"
+      postern.dev/AccessPolicyAffected: "False/InvalidPolicy: AccessPolicy `shop/not-granted` is invalid, so the traffic that it covers is refused, and requests get 500: see its conditions"
     listeners:
       http:
         attachedRoutes: 0

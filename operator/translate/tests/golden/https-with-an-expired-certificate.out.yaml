@@ -48,7 +48,7 @@ gateways:
       https:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `a.example`, so clients refuse it: add that name to the certificate in `infra/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2021-01-01T00:00:00Z"

@@ -54,7 +54,7 @@ gateways:
       apart:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `a.example.org`, so clients refuse it: add that name to the certificate in `infra/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `infra/a` is valid until 2036-01-01T00:00:00Z"
@@ -62,7 +62,7 @@ gateways:
       exact:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `a.example.org`, so clients refuse it: add that name to the certificate in `infra/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `all`, `wildcard`, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -71,7 +71,7 @@ gateways:
       wildcard:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `*.example.org`, so clients refuse it: add that name to the certificate in `infra/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `all`, `exact`, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

@@ -78,7 +78,7 @@ gateways:
       fine:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `*.example.org`, so clients refuse it: add that name to the certificate in `infra/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `mtls`, `passthrough`, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

@@ -146,7 +146,7 @@ gateways:
       by-default:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `c.example`, so clients refuse it: add that name to the certificate in `shop/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -164,7 +164,7 @@ gateways:
       ignoring:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `b.example`, so clients refuse it: add that name to the certificate in `shop/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -198,7 +198,7 @@ gateways:
       unchecked:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `b.example`, so clients refuse it: add that name to the certificate in `shop/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

@@ -162,7 +162,7 @@ gateways:
       auto:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `auto.example`, so clients refuse it: add that name to the certificate in `shop/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -188,7 +188,7 @@ gateways:
       modern:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `modern.example`, so clients refuse it: add that name to the certificate in `shop/a`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -197,7 +197,7 @@ gateways:
       nginx:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-groups` has entries that are not supported and are left out: `X448`; `postern.dev/tls-cipher-suites` has entries that are not supported and are left out: `DHE-RSA-AES256-GCM-SHA384`"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `nginx.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-groups` has entries that are not supported and are left out: `X448`; `postern.dev/tls-cipher-suites` has entries that are not supported and are left out: `DHE-RSA-AES256-GCM-SHA384`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -251,7 +251,7 @@ gateways:
       old-version:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-min-version` is `1.0`, but versions before TLS 1.2 are never accepted"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `old-version.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-min-version` is `1.0`, but versions before TLS 1.2 are never accepted"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -260,7 +260,7 @@ gateways:
       only-hybrid:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-groups` has only X25519MLKEM768, which needs TLS 1.3 and a recent processor, so older clients and pods on older nodes fail all handshakes"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `only-hybrid.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-groups` has only X25519MLKEM768, which needs TLS 1.3 and a recent processor, so older clients and pods on older nodes fail all handshakes"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -269,7 +269,7 @@ gateways:
       only-tls13-suites:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-cipher-suites` has no supported suite of TLS 1.2, so clients need TLS 1.3"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `only-tls13-suites.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-cipher-suites` has no supported suite of TLS 1.2, so clients need TLS 1.3"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -278,7 +278,7 @@ gateways:
       other-key:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-cipher-suites` has no suite of TLS 1.2 for the ECDSA key of the certificate, so clients need TLS 1.3: add one, such as ECDHE-ECDSA-AES128-GCM-SHA256"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `other-key.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-cipher-suites` has no suite of TLS 1.2 for the ECDSA key of the certificate, so clients need TLS 1.3: add one, such as ECDHE-ECDSA-AES128-GCM-SHA256"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -295,7 +295,7 @@ gateways:
       unused-suites:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid. Warning: `postern.dev/tls-cipher-suites` has suites of TLS 1.2, which have no effect because the minimum version is 1.3"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `unused-suites.example`, so clients refuse it: add that name to the certificate in `shop/a`; `postern.dev/tls-cipher-suites` has suites of TLS 1.2, which have no effect because the minimum version is 1.3"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

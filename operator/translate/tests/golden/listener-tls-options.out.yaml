@@ -72,7 +72,7 @@ gateways:
       alpn:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `alpn.example`, so clients refuse it: add that name to the certificate in `shop/end`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
@@ -88,7 +88,7 @@ gateways:
       http1-only:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `web.example`, so clients refuse it: add that name to the certificate in `shop/end`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
@@ -126,7 +126,7 @@ listenerSets:
       postgres-ended:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `ended.example`, so clients refuse it: add that name to the certificate in `shop/end`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"

@@ -39,7 +39,7 @@ gateways:
       own:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `gateway.example`, so clients refuse it: add that name to the certificate in `secrets/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -54,7 +54,7 @@ listenerSets:
       https:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `granted.example`, so clients refuse it: add that name to the certificate in `secrets/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

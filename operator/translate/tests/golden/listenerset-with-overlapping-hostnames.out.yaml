@@ -54,7 +54,7 @@ gateways:
       wildcard:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `*.shop.example`, so clients refuse it: add that name to the certificate in `infra/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of another listener of this Gateway or its ListenerSets, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -69,7 +69,7 @@ listenerSets:
       alone:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `alone.example`, so clients refuse it: add that name to the certificate in `infra/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname is distinct. Warning: the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -78,7 +78,7 @@ listenerSets:
       app:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `app.shop.example`, so clients refuse it: add that name to the certificate in `infra/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of another listener of this Gateway or its ListenerSets, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -92,7 +92,7 @@ listenerSets:
       deep:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `*.eu.shop.example`, so clients refuse it: add that name to the certificate in `infra/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `deeper` and of other listeners of this Gateway or its ListenerSets, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"
@@ -101,7 +101,7 @@ listenerSets:
       deeper:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `de.eu.shop.example`, so clients refuse it: add that name to the certificate in `infra/cert`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           OverlappingTLSConfig: "True/OverlappingCertificates: The hostname overlaps with that of listener `deep` and of other listeners of this Gateway or its ListenerSets, and the certificate for `a.example` overlaps with that of another listener on this port: if a client reuses a connection to one listener for a host of the other, it gets status 421"
           Programmed: "True/Programmed: The data plane is serving the listener"

@@ -193,7 +193,7 @@ gateways:
       Accepted: "True/Accepted: The Gateway and all of its listeners are valid"
       Programmed: "True/Programmed: The data plane is serving the current Gateway spec"
       ResolvedRefs: "True/ResolvedRefs: All references are resolved"
-      postern.dev/RateLimitPolicyAffected: "True/PolicyAffected: RateLimitPolicies `shop/newer`, `shop/next`, `shop/no-service`, `shop/not-granted`, `shop/partly` apply"
+      postern.dev/RateLimitPolicyAffected: "False/InvalidPolicy: RateLimitPolicy `shop/partly` is invalid, so the traffic that it covers is refused, and requests get 500: see its conditions"
     listeners:
       http:
         attachedRoutes: 0

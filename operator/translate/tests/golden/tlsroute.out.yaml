@@ -86,7 +86,7 @@ gateways:
       https:
         attachedRoutes: 0
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `web.example`, so clients refuse it: add that name to the certificate in `shop/end`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
@@ -118,7 +118,7 @@ gateways:
       terminate:
         attachedRoutes: 1
         conditions:
-          Accepted: "True/Accepted: The listener is valid"
+          Accepted: "True/Accepted: The listener is valid. Warning: no certificate of the listener is valid for `*.end.example`, so clients refuse it: add that name to the certificate in `shop/end`"
           Conflicted: "False/NoConflicts: No conflict with other listeners"
           Programmed: "True/Programmed: The data plane is serving the listener"
           ResolvedRefs: "True/ResolvedRefs: All references are resolved; `shop/end` is valid until 2036-01-01T00:00:00Z"
