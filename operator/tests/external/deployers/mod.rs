@@ -1,6 +1,6 @@
 //! Every field of the published schemas of Flux and Argo CD is applied, is harmless for a stated reason, or is undecided.
 //!
-//! `POSTERN_FULL_TESTS=1` also tries all fields of the parts that a schema repeats.
+//! `ALL_FIELDS=1` also tries all fields of the parts that a schema repeats, which takes many minutes.
 
 use postern_dataplane_support::grammar::items;
 use postern_support::folder::Folder;
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::render::PATH;
 
-/// Without `POSTERN_FULL_TESTS`, one in so many fields of a repeated part is tried.
+/// Without `ALL_FIELDS`, one in so many fields of a repeated part is tried.
 const SAMPLE: usize = 97;
 
 fn claims() -> Value {
@@ -107,7 +107,7 @@ fn diff(folder: &Folder, [old, new]: [&Value; 2], options: &str) -> (i32, String
 fn a_field_that_is_not_applied_is_harmless_or_named_as_undecided() {
     let (claims, mut wrong, mut counts) = (claims(), Vec::new(), [0; 3]);
     let folder = versions("schemas", &claims);
-    let step = if std::env::var_os("POSTERN_FULL_TESTS").is_some() { 1 } else { SAMPLE };
+    let step = if std::env::var_os("ALL_FIELDS").is_some() { 1 } else { SAMPLE };
     for kind in claims["objects"].as_object().expect("kinds").keys() {
         let old = object(&claims, kind);
         for (path, value_type) in fields(&format!("{kind}."), step) {
