@@ -137,7 +137,6 @@ fn a_field_that_is_not_applied_is_harmless_or_named_as_undecided() {
             }
         }
     }
-    println!("applied, harmless and undecided fields: {counts:?}");
     assert!(wrong.is_empty() && counts.iter().all(|count| *count > 100), "{counts:?}\n{}", wrong.join("\n"));
 }
 
