@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use postern_translate::api::{GROUP, X_GROUP};
 use postern_translate::kinds::{AnyObject, Kind, WrongShape};
 use serde_json::{Value, json};
 
@@ -93,7 +92,6 @@ fn fate(kind: &str, object: &Value, again: &Value, place: &str) -> Fate {
 
 /// Through our types and back.
 fn parse(kind: &str, object: &Value) -> Result<Value, WrongShape> {
-    let group = if kind.starts_with('X') { X_GROUP } else { GROUP };
     let object = AnyObject::parse(Kind::find(kind).expect("a known kind"), object)?;
     let again = match object {
         AnyObject::BackendTlsPolicy(object) => serde_json::to_value(object),

@@ -25,6 +25,7 @@ mod upstream;
 
 use std::collections::BTreeMap;
 
+use postern_translate::kinds::Kind;
 use postern_translate::manifest::{self, Source};
 use sample::Sampler;
 use serde_json::Value;
@@ -97,9 +98,9 @@ fn every_example_loads() {
         assert_eq!(of_earlier_versions, earlier.len(), "{file}: {:?}", loaded.errors);
         assert_eq!(loaded.errors.len(), earlier.len(), "{file}: {:?}", loaded.errors);
         let ours = ours.len();
-        let twice = loaded.duplicates.iter().filter(|duplicate| duplicate.kind != "Namespace").count();
+        let twice = loaded.duplicates.iter().filter(|duplicate| duplicate.kind != Kind::Namespace).count();
         assert_eq!(
-            loaded.origins.keys().filter(|(kind, _)| seeds::is_read(kind)).count() + twice,
+            loaded.origins.keys().filter(|(kind, _)| seeds::is_read(kind.as_str())).count() + twice,
             ours,
             "{file}"
         );
