@@ -281,11 +281,11 @@ impl<'a> Loading<'a> {
                     self.document(name, node, placement, is_lenient);
                     // A `---` that stands too high puts the end of one object in front of the next, which has another kind.
                     if may_continue && (neighbors.follows_error() || self.rejected.len() > rejected) {
-                        self.rejected.insert(rejected, Rejected::at(Origin { source: name.clone(), line }));
+                        self.rejected.insert(rejected, Rejected::at(Origin::new(name.clone(), line)));
                     }
                 }
                 Err(error) if *must_parse => {
-                    self.rejected.push(Rejected::at(Origin { source: name.clone(), line: error.at.line }));
+                    self.rejected.push(Rejected::at(Origin::new(name.clone(), error.at.line)));
                     self.loaded.errors.push(text_error(name, error.at, error.message))
                 }
                 Err(error) => self.skip(Skip::NoManifest, name, error.at.line, false),
@@ -357,12 +357,14 @@ impl<'a> Loading<'a> {
     }
 
     fn skip(&mut self, reason: Skip, source: &str, line: usize, has_routing: bool) {
-        let origin = Origin { source: source.into(), line };
+        let origin = Origin::new(source, line);
         self.skipped.entry((reason, source.into())).or_insert(Skipped { reason, origin, has_routing });
     }
 
     fn object(&mut self, source: &str, node: Node, reads_ingresses: bool) {
-        let origin = Origin { source: source.into(), line: node.at.line };
+        let rules = node.field("spec").map_or(&[][..], |spec| spec.items("rules"));
+        let rules = rules.iter().map(|rule| rule.at.line.saturating_sub(node.at.line)).collect();
+        let origin = Origin { source: source.into(), line: node.at.line, rules };
         let foreign = foreign::keep(&node, &origin, self.namespace);
         let workload = reads_ingresses.then(|| foreign::keep_nginx(&node, &origin, self.namespace)).flatten();
         if foreign.is_some() || workload.is_some() || node.text("kind").and_then(Kind::find).is_some() {
@@ -375,8 +377,7 @@ impl<'a> Loading<'a> {
             Validated::Valid(object) => self.insert(origin, object),
             Validated::Ignored { api_version, kind } => self.ignore(origin, api_version, kind),
             Validated::Invalid { label, name, findings, node } => {
-                let place =
-                    Origin { line: findings.first().map_or(origin.line, |first| first.at.line), ..origin };
+                let place = Origin::new(source, findings.first().map_or(origin.line, |first| first.at.line));
                 let why = Invalid::InFile(place.to_string());
                 self.loaded.objects.invalid.extend(name.map(|name| (name, why)));
                 let mut unset = BTreeMap::new();

@@ -110,7 +110,7 @@ impl LastValid {
     fn restore(Saved { objects, foreign, faulty, garbled, held_files }: Saved) -> Self {
         let sources = objects.iter().map(|it| it.file.clone()).collect();
         let overrides = objects.into_iter().map(|SavedObject { file, line, object, .. }| {
-            ((object.kind(), object.key()), Some(Version { origin: Origin { source: file, line }, object }))
+            ((object.kind(), object.key()), Some(Version { origin: Origin::new(file, line), object }))
         });
         let mut known =
             Known::from_iter(garbled.iter().map(|it| ((file(it), Cause::Unreadable), usize::MAX)));
