@@ -1,5 +1,5 @@
 // Joins the server's data with what the user has chosen, and arranges the page.
-import { useCallback, useMemo, useRef, useState } from "preact/hooks";
+import { useCallback, useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Header } from "./header.js";
 import { html } from "./lib/html.js";
 import { NO_FILTER, useView } from "./lib/location.js";
@@ -16,7 +16,7 @@ import { Toolbar } from "./topology/toolbar.js";
 /** @import { Update, View } from "./lib/location.js" */
 /** @import { Result } from "./lib/queries.js" */
 /** @import { Node } from "./topology/graph.js" */
-/** @import { Diff, Lint, Notice, Outcomes, Replay, State, Topology, Traffic } from "./types.js" */
+/** @import { Diff, Lint, Notice, Outcomes, Problem, Replay, State, Topology, Traffic } from "./types.js" */
 
 /** Milliseconds between two questions about traffic, which is how often the server reads the metrics. */
 const TRAFFIC_INTERVAL = 2000;
@@ -100,7 +100,9 @@ function Workspace({ state, topology, revision, view, update }) {
   /** @type {Result<Outcomes>} */
   const outcomes = useQuery("route", url.trim() && revision, question);
 
-  const graph = useMemo(() => buildGraph(topology, lint.data, diff.data, report), [topology, lint.data, diff.data, report]);
+  const [live, setLive] = useState(/** @type {Problem[] | undefined} */ (undefined));
+  const sources = /** @type {const} */ ([topology, lint.data, diff.data, report, live]);
+  const graph = useMemo(() => buildGraph(...sources), sources);
   const path = useMemo(() => findPath(graph, outcomes.data?.now.explained), [graph, outcomes.data]);
   const pinned = isFiltered(view) || graph.hasGenerated ? path?.winner : undefined;
   const shown = useMemo(
@@ -111,6 +113,7 @@ function Workspace({ state, topology, revision, view, update }) {
   /** @type {Node | undefined} */
   const node = graph.nodes.get(view.select) ?? (object ? { kind: "object", id: view.select, object } : undefined);
   const [traffic, onShow] = useTraffic(state.hasTraffic, node);
+  useEffect(() => setLive(traffic.data?.problems), [JSON.stringify(traffic.data?.problems)]);
   const select = useCallback((/** @type {string} */ id) => update({ select: id, tab: "details" }), []);
   const deselect = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && update({ select: "" });
   const drawn = {
@@ -129,6 +132,8 @@ function Workspace({ state, topology, revision, view, update }) {
   const gateways = topology.gateways.map((it) => it.name);
   const isEmpty = shown.gateways.length + shown.unattached.length === 0;
   const errors = topology.notices.filter((notice) => notice.severity === "error");
+  // A misspelled field also counts as missing, and only the error about its spelling has a hint.
+  errors.sort((one, other) => Number(!one.hint) - Number(!other.hint));
   const banners = [...errors.slice(0, 1), ...topology.outdated.slice(0, 1), ...(traffic.data?.notices.slice(0, 2) ?? [])];
   if (topology.isPartial) banners.push(PARTIAL);
   if (topology.empty && !isEmpty) banners.push({ ...topology.empty, severity: "warning" });

@@ -86,7 +86,6 @@ export interface Unattached {
 export interface Topology {
   gateways: Gateway[];
   unattached: Unattached[];
-  problems: { severity: Severity; object: string; subject: string; fact: string }[];
   notices: Notice[];
   outdated: Notice[];
   isPartial: boolean;
@@ -96,18 +95,19 @@ export interface Topology {
 
 // `postern lint`
 
-export interface Finding {
-  origin?: string;
-  object: string;
-  path: string;
-  fact: string;
-  hint: string;
+export interface Problem extends Notice {
+  object: string | null;
+  origin: string | null;
+  path: string | null;
+  /** Routes with the index of a rule. Without any, it is about the whole object. */
+  rules: [string, number][];
+  listeners: string[];
+  /** The addresses of the endpoints that are down. */
+  down: string[];
 }
 
 export interface Lint {
-  findings: Finding[];
-  warnings: Finding[];
-  unchecked: string[];
+  problems: Problem[];
   unexamined?: Notice;
 }
 
@@ -232,7 +232,6 @@ export interface Outcomes {
 
 export interface Details {
   origin?: string;
-  errors: string[];
   conditions: { part: string; type: string; status: string; reason: string; message: string; isHealthy: boolean }[];
   facts: [string, string[]][];
   backends: Share[];
@@ -343,6 +342,7 @@ export interface Series {
 export interface Traffic {
   charts: Record<string, Series>;
   unhealthy: Record<string, Record<string, number>>;
+  problems: Problem[];
   notices: Notice[];
   requests: {
     time: string;

@@ -127,9 +127,13 @@ impl Backend {
         Callee { backend: &self.name, endpoint: endpoint.address, is_tls: self.tls.is_some() }
     }
 
-    /// Counts its endpoints that are ejected or unreachable, or fail their health checks.
-    pub(crate) fn unhealthy_endpoints(&self) -> usize {
-        self.endpoints.iter().filter(|endpoint| !endpoint.health.is_in_service()).count()
+    /// Returns its endpoints that are ejected or unreachable, or fail their health checks.
+    pub(crate) fn unhealthy_endpoints(&self) -> Vec<SocketAddr> {
+        self.endpoints
+            .iter()
+            .filter(|endpoint| !endpoint.health.is_in_service())
+            .map(|it| it.address)
+            .collect()
     }
 
     /// Returns the endpoint with this address, if it is there.

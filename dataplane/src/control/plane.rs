@@ -254,6 +254,11 @@ impl Plane {
         String::from_utf8(self.shared.metrics.encode(Format::Text)).expect("the format is text")
     }
 
+    /// Returns the endpoints that are ejected, refuse connections or fail their health checks, by backend.
+    pub fn unhealthy(&self) -> BTreeMap<Arc<str>, Vec<SocketAddr>> {
+        self.shared.unhealthy()
+    }
+
     /// Returns a way to wait for requests while the ports stay open.
     pub fn open_requests(&self) -> OpenRequests {
         OpenRequests(Arc::downgrade(&self.shared))

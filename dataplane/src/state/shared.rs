@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
+use std::net::SocketAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -114,16 +115,18 @@ impl Shared {
         });
         let weak = Arc::downgrade(&shared);
         shared.metrics.observe_health(Box::new(move || {
-            weak.upgrade().map(|shared| shared.unhealthy()).unwrap_or_default()
+            let unhealthy = weak.upgrade().map(|shared| shared.unhealthy()).unwrap_or_default();
+            unhealthy.into_iter().map(|(backend, endpoints)| (backend, endpoints.len())).collect()
         }));
         Ok(shared)
     }
 
-    fn unhealthy(&self) -> BTreeMap<Arc<str>, usize> {
+    /// Returns the unhealthy endpoints of each backend that has any.
+    pub(crate) fn unhealthy(&self) -> BTreeMap<Arc<str>, Vec<SocketAddr>> {
         let state = self.state.load();
-        let counts =
+        let all =
             state.backends.iter().map(|backend| (Arc::clone(&backend.name), backend.unhealthy_endpoints()));
-        counts.filter(|(_, count)| *count > 0).collect()
+        all.filter(|(_, endpoints)| !endpoints.is_empty()).collect()
     }
 
     /// Returns whether nodes should go on sending this pod its UDP flows while it shuts down. QUIC connections would break

@@ -5,13 +5,13 @@ import { asRequest } from "../lib/location.js";
 import { useQuery } from "../lib/queries.js";
 import { Badge, Empty, List, Loading, Message, Section, Text } from "../parts/basics.js";
 import { Icon } from "../parts/icon.js";
-import { isAboutRule } from "../topology/graph.js";
 import { Backends, Lines, Policy } from "./policy.js";
+import { ProblemMessage } from "./problems.js";
 import { LiveTraffic } from "./traffic.js";
 
 /** @import { Result } from "../lib/queries.js" */
-/** @import { Issue, Node } from "../topology/graph.js" */
-/** @import { Details, Traffic } from "../types.js" */
+/** @import { Node } from "../topology/graph.js" */
+/** @import { Details, Problem, Traffic } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /**
@@ -81,35 +81,26 @@ export function DetailsTab({ context, node, traffic }) {
 }
 
 /** @param {{ context: Context, node: Node, details: Details, traffic?: Result<Traffic> }} props */
-function Body({ context, node, details: { errors, conditions, facts, backends, policy }, traffic }) {
+function Body({ context, node, details: { conditions, facts, backends, policy }, traffic }) {
   const isHealthy = conditions.every((it) => it.isHealthy);
-  // Unhealthy conditions have their own section. Warnings, and the errors of an Ingress, which has no conditions, do not.
-  const isOwn = (/** @type {Issue} */ issue) =>
-    !(issue.isCondition && issue.severity === "error" && !isHealthy) && (node.kind !== "rule" || isAboutRule(issue, node.rule));
-  /** @type {Issue[]} */
-  const findings = [
-    ...errors.map((fact) => /** @type {const} */ ({ severity: "error", fact })),
-    ...context.graph.issuesOf(node.object).filter(isOwn),
-  ];
-  const unattached = node.kind === "object" ? node.unattached : undefined;
-  // Errors and conditions already say why the other routes are not attached.
-  if (unattached && errors.length + conditions.length === 0)
-    findings.push({ severity: unattached.severity, fact: unattached.message });
-  const finding = (/** @type {Issue} */ issue) =>
-    html`<${Message} notice=${issue}>${issue.path && html`<p class="mono small">${issue.path}</p>`}<//>`;
+  const findings = node.kind === "rule" ? context.graph.issuesOfRule(node.rule) : context.graph.issuesOf(node.object);
+  // Findings say why most routes are not attached.
+  const unattached = node.kind === "object" && findings.length === 0 && node.unattached;
+  const finding = (/** @type {Problem} */ problem) => html`<${ProblemMessage} problem=${problem} />`;
   const condition = (/** @type {Details["conditions"][number]} */ { part, type, status, reason, message, isHealthy }) => html`
     <p class="row">
       <${Icon} name=${isHealthy ? "ok" : "error"} label=${isHealthy ? "healthy" : "unhealthy"} />
       <strong title=${type}>${type.replace("postern.dev/", "")}</strong><span class="muted clip grow" title=${part}>${part}</span>
       <${Badge} tone=${isHealthy ? "plain" : "error"} title=${message}>${isHealthy ? status : `${status}: ${reason}`}<//>
     </p>
-    ${!isHealthy && html`<p><${Text} text=${message} /></p>`}
+    ${!isHealthy && !findings.some((it) => it.fact.endsWith(message)) && html`<p><${Text} text=${message} /></p>`}
   `;
   const conditionList =
     conditions.length > 0 && html`<${Section} title="Conditions"><${List} items=${conditions}>${condition}<//><//>`;
   const gateway = node.kind === "object" ? "" : node.gateway.name;
   return html`
     ${findings.length > 0 && html`<${Section} title="Findings"><${List} class="messages" items=${findings}>${finding}<//><//>`}
+    ${unattached && html`<div class="section"><${Message} notice=${{ ...unattached, fact: unattached.message }} /></div>`}
     ${!isHealthy && conditionList}
     ${traffic && (node.kind === "rule" || node.kind === "gateway") && html`<${LiveTraffic} node=${node} traffic=${traffic} />`}
     ${
@@ -120,18 +111,19 @@ function Body({ context, node, details: { errors, conditions, facts, backends, p
       </dl>
     <//>`
     }
-    ${node.kind === "backend" && html`<${Endpoints} endpoints=${node.backend.endpoints} />`}
+    ${node.kind === "backend" && html`<${Endpoints} endpoints=${node.backend.endpoints} down=${findings.flatMap((it) => it.down)} />`}
     <${Backends} context=${context} gateway=${gateway} shares=${backends} />
     ${policy && node.kind === "listener" && html`<p class="aside muted">For requests that match no rule:</p>`}
     ${policy && html`<${Policy} context=${context} policy=${policy} />`} ${isHealthy && conditionList}
   `;
 }
 
-/** @param {{ endpoints?: string[] }} props */
-function Endpoints({ endpoints }) {
-  const item = (/** @type {string} */ address) => html`<span class="mono">${address}</span>`;
+/** @param {{ endpoints?: string[], down: string[] }} props */
+function Endpoints({ endpoints, down }) {
+  const item = (/** @type {string} */ address) =>
+    html`<span class="mono">${address}</span> ${down.includes(address) && html`<${Badge} tone="error">down<//>`}`;
   return html`
-    <${Section} title="Ready endpoints">
+    <${Section} title="Endpoints">
       ${
         !endpoints
           ? html`<p class="muted">Unknown: no EndpointSlice of this backend could be read.</p>`

@@ -3,13 +3,8 @@ import { covers, splitOnce } from "../lib/format.js";
 import { backendId, backendObject, gatewayId, listenerId, objectId, ruleId } from "../lib/selection.js";
 
 /** @import { View } from "../lib/location.js" */
-/** @import { Backend, Diff, Gateway, GatewayChanges, Lint, Listener, Notice, Rule } from "../types.js" */
+/** @import { Backend, Diff, Gateway, GatewayChanges, Lint, Listener, Problem, Rule } from "../types.js" */
 /** @import { Report, Severity, Topology, Unattached, Verdicts } from "../types.js" */
-
-/**
- * A problem from any source.
- * @typedef {Notice & { object?: string, subject?: string, origin?: string, path?: string, isCondition?: boolean }} Issue
- */
 
 /** @typedef {{ id: string, object: string, severity?: Severity, isChanged?: boolean, replayed?: Verdicts }} Common */
 /** @typedef {Common & { kind: "gateway", gateway: Gateway, listeners: ListenerNode[], unrouted?: number }} GatewayNode */
@@ -25,68 +20,11 @@ import { backendId, backendObject, gatewayId, listenerId, objectId, ruleId } fro
 const ORDER = { error: 0, warning: 1, note: 2 };
 
 /**
- * Returns the error that some or all requests of a rule get.
- * @param {Rule} rule
- */
-const faultOf = ({ reply, backends }) =>
-  reply ? (reply.isFault ? reply : undefined) : backends.find((edge) => edge.percent > 0 && edge.reply?.isFault)?.reply;
-
-/**
- * Returns the failing rules that nothing else reports. A Service without endpoints, for one, shows in no condition.
- * @param {Gateway[]} gateways
- * @param {{ object: string }[]} reported
- */
-function otherFaults(gateways, reported) {
-  const known = new Set(reported.map((it) => it.object));
-  /** @type {Map<string, Issue>} */
-  const faults = new Map();
-  for (const rule of gateways.flatMap((it) => it.listeners).flatMap((it) => it.rules)) {
-    const [fault, { object }] = [faultOf(rule), rule];
-    if (!fault || known.has(object)) continue;
-    const path = object.startsWith("Ingress ") ? "" : `spec.rules[${rule.rule ?? 0}]`;
-    faults.set(`${object} ${path}`, { severity: "error", object, path, fact: `${fault.short}: ${fault.because}` });
-  }
-  return faults.values();
-}
-
-/**
- * Returns all problems, errors first.
- * @param {Topology} topology
- * @param {Lint} [lint]
- */
-function collectIssues({ gateways, notices, problems }, lint) {
-  const warning = /** @type {const} */ ({ severity: "warning" });
-  /** @type {Issue[]} */
-  const issues = [
-    ...notices,
-    ...problems.map((problem) => ({ ...problem, isCondition: true })),
-    ...otherFaults(gateways, [...problems.filter((it) => it.severity === "error"), ...(lint?.warnings ?? [])]),
-    ...[...(lint?.findings ?? []), ...(lint?.warnings ?? [])].map((finding) => ({ ...warning, ...finding })),
-    ...(lint?.unchecked ?? []).map((fact) => ({ ...warning, fact })),
-  ];
-  return issues.sort((one, other) => ORDER[one.severity] - ORDER[other.severity]);
-}
-
-/**
- * Returns whether a problem of a route can be about one of its rules.
- * @param {Issue} issue
- * @param {Rule} rule
- */
-export function isAboutRule({ path }, { rule, object }) {
-  // The rules of an Ingress are numbered differently from those that it is converted into.
-  const index = object.startsWith("Ingress ") ? undefined : path?.match(/^spec\.rules\[(\d+)\]/)?.[1];
-  return index === undefined || Number(index) === (rule ?? 0);
-}
-
-/**
- * Returns whether a problem of a Gateway or ListenerSet is about one of its listeners.
- * @param {Issue} issue
+ * Returns whether a problem is about one of the listeners of its Gateway or ListenerSet.
+ * @param {Problem} issue
  * @param {Listener} listener
  */
-const isAboutListener = ({ subject }, { name }) => subject?.endsWith(` listener ${name.split("/").at(-1)}`);
-
-/** @param {Rule} rule */
-const isFailing = (rule) => rule.protection === "closed" || Boolean(faultOf(rule));
+const isAboutListener = ({ listeners }, { name }) => listeners.includes(name.replace(/^.*\//, ""));
 
 /** @param {GatewayChanges} changes */
 const reachesOf = ({ settings = [], access = [], limits = [] }) => [...settings, ...access, ...limits];
@@ -118,16 +56,23 @@ function hasOwnChanges({ name, port, hostname }, changes) {
  * @param {Lint} [lint]
  * @param {Diff} [diff]
  * @param {Report} [report]
+ * @param {Problem[]} [live] The problems that only data planes know.
  */
-export function buildGraph(topology, lint, diff, report) {
-  const issues = collectIssues(topology, lint);
-  /** @type {Map<string | undefined, Issue[]>} */
+export function buildGraph(topology, lint, diff, report, live = []) {
+  const issues = [...(lint?.problems ?? []), ...live].sort((one, other) => ORDER[one.severity] - ORDER[other.severity]);
+  /** @type {Map<string | null, Problem[]>} By object, and by route and rule. */
   const byObject = new Map();
   for (const issue of issues) {
-    if (!byObject.has(issue.object)) byObject.set(issue.object, []);
-    byObject.get(issue.object)?.push(issue);
+    for (const key of [issue.object, ...issue.rules.map((rule) => rule.join(" "))]) {
+      if (!byObject.has(key)) byObject.set(key, []);
+      byObject.get(key)?.push(issue);
+    }
   }
   const issuesOf = (/** @type {string} */ object) => byObject.get(object) ?? [];
+  const issuesOfRule = (/** @type {Rule} */ { object, route, rule = 0 }) => [
+    ...issuesOf(`${route} ${rule}`),
+    ...issuesOf(object).filter((it) => it.rules.length === 0),
+  ];
   /** @type {Map<string, Node>} */
   const nodes = new Map();
   /** @type {<T extends Node>(node: T) => T} */
@@ -141,16 +86,16 @@ export function buildGraph(topology, lint, diff, report) {
     const changed = changedRules(changes);
     for (const [name, backend] of Object.entries(gateway.backends)) {
       const object = backendObject(name);
+      const severity = issuesOf(object)[0]?.severity;
       const isChanged = changes?.settings?.some((it) => it.backends?.includes(name));
-      add({ kind: "backend", id: backendId(gateway.name, name), object, gateway, name, backend, isChanged });
+      add({ kind: "backend", id: backendId(gateway.name, name), object, gateway, name, backend, severity, isChanged });
     }
     const listeners = gateway.listeners.map((listener) => {
-      // A route's condition is most likely about its failing rules, so it does not mark the others.
-      const explained = new Set(listener.rules.filter(isFailing).map((rule) => rule.object));
       const rules = listener.rules.map((rule, index) => {
         const { object } = rule;
-        const issue = issuesOf(object).find((it) => isAboutRule(it, rule) && !(it.isCondition && explained.has(object)));
-        const severity = isFailing(rule) ? "error" : issue && "warning";
+        const [issue] = issuesOfRule(rule);
+        // A problem of the whole route need not fail the requests of this rule.
+        const severity = rule.protection === "closed" ? "error" : issue && (issue.rules.length > 0 ? issue.severity : "warning");
         namespaces.add(namespaceOf(rule));
         const id = ruleId(gateway.name, listener.name, rule);
         const hasChangedBackend = rule.backends.some(({ backend = "" }) => nodes.get(backendId(gateway.name, backend))?.isChanged);
@@ -186,7 +131,7 @@ export function buildGraph(topology, lint, diff, report) {
   });
   if (report) addReplay(gateways, report);
   const hasGenerated = [...nodes.values()].some((node) => node.kind === "rule" && node.rule.isGenerated);
-  return { gateways, unattached, nodes, issues, issuesOf, hasGenerated, namespaces: [...namespaces].sort() };
+  return { gateways, unattached, nodes, issues, issuesOf, issuesOfRule, hasGenerated, namespaces: [...namespaces].sort() };
 }
 
 /**
@@ -270,12 +215,13 @@ export function applyFilters(graph, view, pinned) {
 /**
  * Returns the ID that shows an object best: its rule if a problem names one, else the object as a whole.
  * @param {Graph} graph
- * @param {Issue & { object: string }} issue
+ * @param {Problem} issue
+ * @param {string} object
  */
-export function locate(graph, issue) {
-  const all = [...graph.nodes.values()].filter((node) => node.object === issue.object);
-  const rules = all.filter((node) => node.kind === "rule" && isAboutRule(issue, node.rule));
+export function locate(graph, issue, object) {
+  const all = [...graph.nodes.values()].filter((node) => node.object === object);
+  const rules = all.filter((node) => node.kind === "rule" && graph.issuesOfRule(node.rule).includes(issue));
   const listener = all.find((node) => node.kind === "listener" && isAboutListener(issue, node.listener));
   const whole = all.find((node) => node.kind === "gateway" || node.kind === "backend");
-  return (rules.find((node) => node.severity === issue.severity) ?? rules[0] ?? listener ?? whole)?.id ?? objectId(issue.object);
+  return (rules.find((node) => node.severity === issue.severity) ?? rules[0] ?? listener ?? whole)?.id ?? objectId(object);
 }

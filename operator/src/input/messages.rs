@@ -100,7 +100,8 @@ pub fn fact(ManifestError { object, path, message, .. }: &ManifestError) -> Stri
     subject.map(|part| format!("{part}: ")).collect::<String>() + message
 }
 
-fn error(error: &ManifestError) -> Notice {
+/// Returns an error with its place and its hint.
+pub fn error(error: &ManifestError) -> Notice {
     let ManifestError { source, line, column, hint, .. } = error;
     Notice { hint: hint.clone(), ..Notice::error(format!("{source}:{line}:{column}: {}", fact(error))) }
 }

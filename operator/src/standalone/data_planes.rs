@@ -283,6 +283,20 @@ impl DataPlanes {
         self.planes.iter().map(|(gateway, it)| (gateway.to_string(), it.plane.metrics())).collect()
     }
 
+    /// Returns the addresses of the endpoints that are down, by Gateway and backend.
+    pub fn unhealthy(&self) -> BTreeMap<(ObjectKey, String), Vec<String>> {
+        let mut all = BTreeMap::new();
+        for (gateway, running) in &self.planes {
+            for (backend, endpoints) in running.plane.unhealthy() {
+                all.insert(
+                    (gateway.clone(), backend.to_string()),
+                    endpoints.iter().map(ToString::to_string).collect(),
+                );
+            }
+        }
+        all
+    }
+
     /// Returns a future that waits until no slow request is open. The ports stay open meanwhile, because no replica takes their
     /// clients. It ends in time for the requests that it has let in to finish.
     pub fn await_slow_requests(&mut self) -> impl Future<Output = ()> + use<> {

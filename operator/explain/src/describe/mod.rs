@@ -338,6 +338,11 @@ impl Answer {
         self.status.is_some_and(|status| status < 400)
     }
 
+    /// Returns whether it reports a failure. What a filter responds is intended, whatever its status is.
+    pub fn is_fault(&self) -> bool {
+        !self.is_redirect() && self.because != FILTER_RESPONDS
+    }
+
     /// Returns `500 BackendNotFound`, `503`, `301` or `dropped`.
     pub fn short(&self) -> String {
         let status = self.status.map_or_else(|| "dropped".to_owned(), |status| status.to_string());

@@ -72,7 +72,6 @@ pub struct Finding {
 }
 
 /// The results of all checks.
-#[derive(Serialize)]
 pub struct Examined {
     /// What is likely a mistake.
     pub findings: Vec<Finding>,
@@ -145,8 +144,7 @@ impl Linted<'_> {
         Examined { findings, warnings, unchecked }
     }
 
-    /// Adds what statuses say, unless a finding explains it. [`Self::examine`] leaves that out, because the page of `postern ui`
-    /// shows statuses by themselves. `is_unhealthy` tells which conditions report a problem.
+    /// Adds what statuses say, unless a finding explains it. `is_unhealthy` tells which conditions report a problem.
     pub fn add_statuses(
         &self,
         to: &mut Examined,

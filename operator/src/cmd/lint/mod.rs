@@ -83,10 +83,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         Notice::warning(format!("{why}, so some certificates are not checked")).print();
     }
     let foreign = foreign::load(connection.as_ref(), input, args.origin.namespace()).warn();
-    let mut examined = progress::during("comparing rules", || linted.examine(shows));
-    examined.findings.extend(foreign::for_lint(input, foreign, shows));
-    linted.add_statuses(&mut examined, is_unhealthy, shows);
-    let Examined { findings, warnings, unchecked } = examined;
+    let Examined { findings, warnings, unchecked } =
+        progress::during("comparing rules", || examine(&linted, foreign, shows));
     unchecked.iter().for_each(|message| Notice::warning(message).print());
     for alike in warnings.chunk_by(|one, next| one.hint == next.hint) {
         for warning in alike {
@@ -100,6 +98,18 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         _ => text(&findings),
     };
     args.finish(input, &findings, text, !findings.is_empty())
+}
+
+/// Returns what the command prints, and what the page of `postern ui` lists. `shows` selects by namespace.
+pub fn examine(
+    linted: &Linted<'_>,
+    settings: Vec<foreign::Finding>,
+    shows: impl Fn(&str) -> bool + Copy,
+) -> Examined {
+    let mut examined = linted.examine(shows);
+    examined.findings.extend(foreign::for_lint(linted.input, settings, shows));
+    linted.add_statuses(&mut examined, is_unhealthy, shows);
+    examined
 }
 
 impl Args {

@@ -33,7 +33,7 @@ pub struct Model {
     pub bound: BTreeMap<ObjectKey, BoundPorts>,
     /// The view of the topology, as JSON.
     pub topology: OnceLock<Bytes>,
-    /// The findings of `lint`, as JSON.
+    /// The problems, as JSON.
     pub findings: OnceLock<Bytes>,
     /// The output of `diff`, as JSON.
     pub changes: OnceLock<Bytes>,

@@ -76,7 +76,10 @@ fn model(Served { mut input, lines, outdated, bound }: Served) -> Model {
 }
 
 fn sample(traffic: &Traffic, gateways: &Mutex<DataPlanes>) {
-    let texts = gateways.blocking_lock().metrics();
+    let planes = gateways.blocking_lock();
+    let (texts, down) = (planes.metrics(), planes.unhealthy());
+    drop(planes);
+    traffic.set_down(down);
     for (gateway, text) in texts {
         let Ok(key) = gateway.parse() else { continue };
         traffic.add_scrapes(&key, vec![Scrape::new(gateway, &text)], Vec::new());

@@ -13,7 +13,7 @@ use tokio::task::spawn_blocking;
 
 use crate::cmd::ui::board::{Board, Posted, Subject};
 use crate::cmd::ui::model::Model;
-use crate::cmd::ui::traffic::Wanted;
+use crate::cmd::ui::traffic::{View, Wanted};
 use crate::cmd::ui::views::details::{self, Selection};
 use crate::cmd::ui::views::question::Question;
 use crate::cmd::ui::views::{changes, problems, topology};
@@ -79,7 +79,7 @@ pub fn topology_of(model: &Model) -> Bytes {
 }
 
 async fn lint(State(board): Shared) -> Response {
-    analyze(board, |model| model.findings.get_or_init(|| encode(&problems::lint(model))).clone()).await
+    analyze(board, |model| model.findings.get_or_init(|| encode(&problems::view(model))).clone()).await
 }
 
 async fn changes(State(board): Shared) -> Response {
@@ -103,12 +103,27 @@ async fn details(State(board): Shared, Json(selection): Json<Selection>) -> Resp
     compute(move || encode(&details::view(&board.current().model.input, &selection))).await
 }
 
+/// The traffic, and the problems that only data planes know.
+#[derive(Serialize)]
+struct Live {
+    #[serde(flatten)]
+    view: View,
+    problems: Vec<problems::Problem>,
+}
+
 async fn traffic(State(board): Shared, Json(mut wanted): Json<Wanted>) -> Response {
     compute(move || {
         // Only the names of Gateways that are shown may get into requests to a cluster.
         let model = board.current().model;
         wanted.restrict(|gateway| model.input.translation.plans.contains_key(gateway));
-        encode(&board.traffic.as_ref().map(|traffic| traffic.view(&wanted)))
+        encode(&board.traffic.as_ref().map(|traffic| {
+            let view = traffic.view(&wanted);
+            let problems =
+                traffic.unhealthy().into_iter().filter_map(|(gateway, backend, count, addresses)| {
+                    problems::of_health(&model.input, &gateway, &backend, count, addresses)
+                });
+            Live { view, problems: problems.collect() }
+        }))
     })
     .await
 }

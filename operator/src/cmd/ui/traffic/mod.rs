@@ -35,6 +35,8 @@ pub struct Traffic(Mutex<State>);
 struct State {
     /// The history of each Gateway, and why some of its data planes could not be scraped.
     gateways: BTreeMap<ObjectKey, (History, Vec<Notice>)>,
+    /// The addresses of the unhealthy endpoints, by Gateway and backend. Only `serve` knows them: metrics have their number.
+    down: BTreeMap<(ObjectKey, String), Vec<String>>,
     latest: Latest,
     /// When the page last asked about each Gateway.
     asked: BTreeMap<ObjectKey, Instant>,
@@ -92,6 +94,23 @@ impl Traffic {
         let (history, notices) = state.gateways.entry(gateway.clone()).or_default();
         history.add(scrapes, now);
         *notices = failures;
+    }
+
+    /// Replaces the addresses of the unhealthy endpoints.
+    pub fn set_down(&self, down: BTreeMap<(ObjectKey, String), Vec<String>>) {
+        self.state().down = down;
+    }
+
+    /// Returns the Gateway, the backend, and the number and the known addresses of its unhealthy endpoints.
+    pub fn unhealthy(&self) -> Vec<(ObjectKey, String, u64, Vec<String>)> {
+        let (state, mut all) = (self.state(), Vec::new());
+        for (gateway, (history, _)) in &state.gateways {
+            for (backend, count) in &history.unhealthy {
+                let addresses = state.down.get(&(gateway.clone(), backend.clone())).cloned();
+                all.push((gateway.clone(), backend.clone(), *count, addresses.unwrap_or_default()));
+            }
+        }
+        all
     }
 
     /// Adds whole lines of a Gateway's access log.

@@ -7,11 +7,10 @@ use postern_explain::describe::sample::Sample;
 use postern_explain::describe::{self, ListenerFacts, Share};
 use postern_translate::Part;
 use postern_translate::api::Condition;
-use postern_translate::kinds::Kind;
 use serde::{Deserialize, Serialize};
 
-use super::{example, object_name};
-use crate::input::{Input, messages};
+use super::{example, parse_object, rule_origin};
+use crate::input::Input;
 use crate::status::conditions::{is_unhealthy, parent_name};
 
 /// An object, and the part of a Gateway that it stands for. Each field narrows those before it.
@@ -34,8 +33,6 @@ pub struct Details<'a> {
     /// File and line.
     #[serde(skip_serializing_if = "Option::is_none")]
     origin: Option<String>,
-    /// Why the object is invalid.
-    errors: Vec<String>,
     conditions: Vec<ConditionView<'a>>,
     /// Labels with their values.
     facts: Vec<(&'static str, Vec<String>)>,
@@ -87,21 +84,21 @@ impl<'a> Details<'a> {
         self.facts.extend((!values.is_empty()).then_some((label, values)));
     }
 
-    fn add_object(&mut self, input: &'a Input, Selection { object, listener, route, .. }: &Selection) {
-        let Some((kind, name)) = object.split_once(' ') else { return };
-        let (namespace, name) = name.split_once('/').unwrap_or(("", name));
-        self.origin = Kind::find(kind).and_then(|kind| input.origin(kind, &ObjectKey::new(namespace, name)));
-        let errors = input.errors.iter().filter(|error| error.object.as_ref() == Some(object));
-        self.errors = errors.map(|it| format!("{}:{}: {}", it.source, it.line, messages::fact(it))).collect();
+    fn add_object(&mut self, input: &'a Input, Selection { object, listener, route, rule, .. }: &Selection) {
+        let Some((kind, key)) = parse_object(object) else { return };
+        self.origin = match route {
+            Some(route) => rule_origin(input, route, rule.unwrap_or(0)),
+            None => input.origin(kind, &key),
+        };
         // The name of a ListenerSet's listener begins with that of the set.
         let only = listener.as_ref().filter(|_| route.is_none()).and_then(|name| name.rsplit('/').next());
         for of in input.translation.statuses.conditions() {
-            if of.name != name || object_name(of.kind, of.namespace, of.name) != *object {
+            if (of.kind, of.namespace, of.name) != (kind, key.namespace.as_str(), key.name.as_str()) {
                 continue;
             }
             let part = match (of.part, only) {
                 (Part::Whole, None) => String::new(),
-                (Part::Parent(parent), None) => format!("on {}", parent_name(parent, namespace)),
+                (Part::Parent(parent), None) => format!("on {}", parent_name(parent, of.namespace)),
                 (Part::Listener(own), Some(only)) if own == only => String::new(),
                 // A Gateway can have dozens of listeners, so only their problems are listed with it.
                 (Part::Listener(own), None) if of.conditions.iter().any(is_unhealthy) => {

@@ -11,7 +11,7 @@ use postern_translate::kinds::Kind;
 use postern_translate::listener_set_of;
 use serde::Serialize;
 
-use super::problems::{self, Problem, Unattached};
+use super::unattached::{self, Unattached};
 use super::{example, route_object};
 use crate::cmd::ui::model::Model;
 use crate::input::Input;
@@ -27,7 +27,6 @@ const EXAMPLES: usize = 4;
 pub struct Topology<'a> {
     gateways: Vec<Gateway>,
     unattached: Vec<Unattached>,
-    problems: Vec<Problem>,
     notices: &'a [Notice],
     /// Those of the notices that are about files which are not shown as they are now.
     outdated: &'a [Notice],
@@ -126,14 +125,13 @@ struct Edge {
 struct Reply {
     short: String,
     because: String,
-    /// Whether it reports a failure. What a filter responds is intended, whatever its status is.
     is_fault: bool,
 }
 
 impl Reply {
     /// Describes a response. The target of a redirect is in the description of its filter: `RequestRedirect: 301 to port 8443`.
     fn new(answer: Answer, filters: &[String]) -> Self {
-        let is_fault = !answer.is_redirect() && answer.because != describe::FILTER_RESPONDS;
+        let is_fault = answer.is_fault();
         let target_of = |kind: &str| {
             filters.iter().find_map(|filter| Some(filter.strip_prefix(kind)?.split_once(" to ")?.1))
         };
@@ -163,8 +161,7 @@ pub fn view(model: &Model) -> Topology<'_> {
     Topology {
         empty: gateways.is_empty().then(|| model.unexamined(input, Needs::Gateways)).flatten(),
         gateways,
-        unattached: problems::unattached(model, &attached),
-        problems: problems::of_conditions(model, &attached),
+        unattached: unattached::list(model, &attached),
         notices: &model.notices,
         outdated: &model.outdated,
         is_partial: input.is_partial,
