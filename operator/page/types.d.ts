@@ -282,7 +282,6 @@ export interface Diff {
   /** The Gateways and listeners with requests that no rule takes any more. */
   abandoned: [string, string][];
   unexamined?: Notice;
-  isIncomplete: boolean;
   undecided?: Notice[];
 }
 
@@ -318,6 +317,7 @@ export interface Report {
 export interface Replay {
   report?: Report;
   undecided?: Notice[];
+  advice?: string | null;
   failure?: Notice;
 }
 

@@ -6,7 +6,7 @@ import { hostLabel } from "../topology/nodes.js";
 import { RequestButton } from "./explanation.js";
 
 /** @import { Result } from "../lib/queries.js" */
-/** @import { Diff, Example, GatewayChanges, Headline, Limit, Notice, Reach, Sample, Setting, Taken } from "../types.js" */
+/** @import { Diff, Example, GatewayChanges, Headline, Limit, Reach, Sample, Setting, Taken } from "../types.js" */
 /** @import { Context } from "./policy.js" */
 
 /**
@@ -20,13 +20,6 @@ import { RequestButton } from "./explanation.js";
  * @property {string} [warning]
  * @property {Example[]} examples
  */
-
-/** @type {Notice} */
-const INCOMPLETE = {
-  severity: "warning",
-  fact: "some manifests are invalid or cannot be read, so differences can be missing or wrong",
-  hint: "correct the errors in the tab Problems",
-};
 
 /**
  * Returns the warning about a change that leaves requests unguarded, no longer makes clients log in, or may admit more.
@@ -158,7 +151,7 @@ function sampleOf({ request, connection }) {
 export function Changes({ context, differences, diff: { data, error } }) {
   if (error) return html`<div class="section"><${Message} notice=${{ severity: "error", fact: error }} /></div>`;
   if (!data) return html`<${Loading} label="Comparing the versions" />`;
-  const doubts = [...(data.isIncomplete ? [INCOMPLETE] : []), ...(data.undecided ?? [])];
+  const doubts = data.undecided ?? [];
   const caveat = doubts.length > 0 && html`<div class="section">${doubts.map((it) => html`<${Message} notice=${it} />`)}</div>`;
   if (differences.length === 0) {
     if (data.unexamined) return html`<${Unexamined} title="Nothing was compared" why=${data.unexamined} />`;

@@ -15,12 +15,9 @@ import { VERDICT_TONES, VerdictBar } from "../parts/verdicts.js";
  * @param {Report} report
  * @returns {Notice[]}
  */
-function caveats({ lines, groups, unreadable, ungrouped }) {
+function caveats({ lines, unreadable, ungrouped }) {
   const facts = unreadable.map((cause) => `${count(cause.count, "line")}, first ${cause.place}: ${cause.because}`);
   if (ungrouped > 0) facts.push(`there are too many groups to list ${count(ungrouped, "further request")}`);
-  if (groups.some((group) => group.missing === "host")) {
-    facts.push("the log has no hosts: give the old Ingresses or routes with `--against`, or the host with `--log-host`");
-  }
   if (lines.same + lines.different === 0) facts.unshift("no request could be decided");
   return facts.map((fact) => ({ severity: "warning", fact }));
 }
@@ -63,6 +60,7 @@ export function ReplayTab({ context, replay: { data, error } }) {
         <p class="row">${total("same")}${total("different")}${total("undecided")}</p>
         ${groups.length > 0 && html`<p class="muted small">Examples have no query, client address or body.</p>`}
         ${notices.map((notice) => html`<${Message} notice=${notice} />`)}
+        ${data.advice && html`<${Message} notice=${{ severity: "note", fact: data.advice }} />`}
       </div>
     <//>
     ${

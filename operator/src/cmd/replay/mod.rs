@@ -8,6 +8,7 @@ use std::path::PathBuf;
 use postern_explain::replay::{Counts, Replay, Report, Shown, Tests};
 
 use self::files::NewFile;
+pub use self::view::advice;
 use crate::input::Input;
 use crate::input::examined::{Needs, unexamined};
 use crate::input::name::GatewayName;
@@ -103,7 +104,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         || view::text(&report, args.all) + &output::undecided::text(&gaps),
     )?;
     output::undecided::warn(args.output, &gaps);
-    let advice = view::advice(&report, against.is_some());
+    let advice = advice(&report, against.is_some());
     let Counts { same, different, undecided, unreadable, .. } = report.lines;
     let has_errors = input.has_errors || against.as_ref().is_some_and(|old| old.has_errors);
     if different == 0 && (same == 0 || (same < undecided + unreadable && !has_errors)) {

@@ -68,7 +68,7 @@ impl Board {
 
     /// Replaces the model. After a failure, the last model stays.
     pub fn publish(&self, read: Result<Model, Notice>) {
-        let Posted { version, model, failure: last_failure } = self.current();
+        let Posted { model, failure: last_failure, .. } = self.current();
         let (model, failure) = match read {
             Ok(next) => {
                 if let Some(traffic) = &self.traffic {
@@ -80,7 +80,12 @@ impl Board {
             Err(failure) if last_failure.as_ref() == Some(&failure) => return,
             Err(failure) => (model, Some(failure)),
         };
-        self.posted.send_replace(Posted { version: version + 1, model, failure });
+        self.posted.send_modify(|posted| *posted = Posted { version: posted.version + 1, model, failure });
+    }
+
+    /// Has the pages ask again, although the model is the same.
+    pub fn announce(&self) {
+        self.posted.send_modify(|posted| posted.version += 1);
     }
 
     /// Returns the state as soon as its version is not the known one, or unchanged after some seconds.

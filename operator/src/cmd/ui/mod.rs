@@ -79,7 +79,7 @@ pub struct Args {
 
 /// Serves the page until the process is stopped. Fails if the objects cannot be read the first time, or if the port is in use.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
-    let logs = Logs::new(&args.replay, &args.log_options)?;
+    let logs = Logs::new(&args.replay, &args.log_options, &args.against, &args.files)?;
     let (mut reader, against) = args.reader()?;
     let name = if args.files.is_empty() { "cluster".into() } else { args.files.name() };
     let subject = Subject { name, against, is_read_once: reader.has_streams() };
@@ -89,8 +89,12 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         false => None,
     };
     let mut board = Board::new(subject, reader.read()?, traffic);
-    board.logs = logs.map(|logs| logs.written_under(&args.against, &args.files));
+    board.logs = logs;
     let board = Arc::new(board);
+    if let Some(logs) = &board.logs {
+        let board = Arc::clone(&board);
+        logs.follow(move || board.announce());
+    }
     let runtime = Runtime::new()
         .map_err(|error| Failure::Failed(Message::new(format!("cannot start a runtime: {error}"))))?;
     let url = runtime.block_on(server::start(args.port, "--port", Arc::clone(&board)))?;

@@ -6,11 +6,13 @@ use std::sync::{Arc, OnceLock};
 use axum::body::Bytes;
 use postern_config::ObjectKey;
 use postern_dataplane::BoundPorts;
+use postern_explain::gaps::Gap;
 
 use crate::foreign;
 use crate::input::Input;
 use crate::input::examined::{Needs, unexamined};
 use crate::output::notice::{Notice, Severity};
+use crate::output::undecided;
 
 /// The objects at one instant. A model never changes, so its large views are computed once, when the page first asks for them.
 #[derive(Default)]
@@ -37,8 +39,6 @@ pub struct Model {
     pub findings: OnceLock<Bytes>,
     /// The output of `diff`, as JSON.
     pub changes: OnceLock<Bytes>,
-    /// The output of `replay`, as JSON.
-    pub replay: OnceLock<Bytes>,
 }
 
 impl Model {
@@ -63,6 +63,18 @@ impl Model {
     /// Returns why a version has nothing to examine among what is shown.
     pub fn unexamined(&self, version: &Input, needs: Needs) -> Option<Notice> {
         unexamined(version, needs, self.namespace.as_deref()).map(|it| it.into_failure().into())
+    }
+
+    /// Returns why a comparison with an older version or a log can miss differences: its gaps, and the first errors.
+    pub fn doubts(&self, old: Option<&Input>, gaps: &[&Gap]) -> Vec<Notice> {
+        let mut doubts = undecided::notices(gaps);
+        let mut versions = old.into_iter().chain([&*self.input]);
+        if !self.outdated.is_empty() || versions.any(|it| !it.errors.is_empty() || it.is_incomplete) {
+            let fact = "undecided: some manifests are invalid or cannot be read, so differences can be missing or wrong";
+            doubts.push(Notice::warning(fact));
+            doubts.extend(self.notices.iter().filter(|it| it.severity == Severity::Error).take(3).cloned());
+        }
+        doubts
     }
 
     /// Returns whether another model has the same routing, statuses and messages.

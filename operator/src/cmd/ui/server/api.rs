@@ -24,8 +24,8 @@ const MAX_BODY_BYTES: usize = 256 << 10;
 
 /// Held during `lint` and `diff`. They can take seconds, and a series of edits must not start one of them for each.
 static ANALYSIS: Mutex<()> = Mutex::new(());
-/// The same for `replay`, so that a long log does not delay the other two.
-static REPLAY: Mutex<()> = Mutex::new(());
+/// The same for `replay`, so that a long log does not delay the other two. It has the last result, with its version.
+static REPLAY: Mutex<(u64, Bytes)> = Mutex::new((0, Bytes::new()));
 
 type Shared = State<Arc<Board>>;
 
@@ -88,9 +88,12 @@ async fn changes(State(board): Shared) -> Response {
 
 async fn replay(State(board): Shared) -> Response {
     compute(move || {
-        let _turn = REPLAY.lock().unwrap_or_else(PoisonError::into_inner);
-        let model = board.current().model;
-        model.replay.get_or_init(|| encode(&board.logs.as_ref().map(|logs| logs.view(&model)))).clone()
+        let mut last = REPLAY.lock().unwrap_or_else(PoisonError::into_inner);
+        let Posted { version, model, .. } = board.current();
+        if last.0 != version {
+            *last = (version, encode(&board.logs.as_ref().map(|logs| logs.view(&model))));
+        }
+        last.1.clone()
     })
     .await
 }

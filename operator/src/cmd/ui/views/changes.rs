@@ -13,7 +13,6 @@ use crate::cmd::ui::model::Model;
 use crate::input::Input;
 use crate::input::examined::Needs;
 use crate::output::notice::Notice;
-use crate::output::undecided;
 
 /// The results of `postern diff`.
 #[derive(Serialize)]
@@ -26,9 +25,7 @@ pub struct Changes {
     /// Why nothing was compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     unexamined: Option<Notice>,
-    /// Whether a version lacks an object or has an outdated file, so that differences can be missing or wrong.
-    is_incomplete: bool,
-    /// The parts of the files that were not read, and that may hide differences.
+    /// What may hide differences.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     undecided: Vec<Notice>,
 }
@@ -37,7 +34,6 @@ pub struct Changes {
 pub fn view(model: &Model) -> Option<Changes> {
     let versions = [model.before.as_ref()?, &*model.input];
     let [of_older, of_newer] = versions.map(|version| model.unexamined(version, Needs::Gateways));
-    let lacks_objects = |version: &&Input| !version.errors.is_empty() || version.is_incomplete;
     let gateways = diff::compare(versions, model.namespace.as_deref());
     let mut abandoned = BTreeSet::new();
     for GatewayView { gateway, changes, .. } in &gateways {
@@ -49,8 +45,7 @@ pub fn view(model: &Model) -> Option<Changes> {
         gateways,
         abandoned,
         unexamined: of_older.and(of_newer),
-        is_incomplete: !model.outdated.is_empty() || versions.iter().any(lacks_objects),
-        undecided: undecided::notices(&gaps::between(versions)),
+        undecided: model.doubts(model.before.as_ref(), &gaps::between(versions)),
     })
 }
 

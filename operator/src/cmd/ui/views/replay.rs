@@ -1,43 +1,48 @@
 //! The result of `postern replay` for a model.
 
 use std::path::PathBuf;
+use std::thread;
+use std::time::Duration;
 
 use postern_explain::replay::Report;
 use serde::Serialize;
 
+use crate::cmd::replay::advice;
 use crate::cmd::ui::model::Model;
-use crate::input::Input;
 use crate::input::replay::{LogOptions, load_against, report};
 use crate::input::source::{Files, is_stream};
 use crate::output::failure::{Failure, Message};
 use crate::output::notice::Notice;
-use crate::output::undecided;
+
+/// The pause between two looks at the logs.
+const INTERVAL: Duration = Duration::from_secs(2);
 
 /// The access logs that each model is compared with.
 pub struct Logs {
     paths: Vec<PathBuf>,
     options: LogOptions,
     /// The manifests under which they were written. Without them, the older version of the model is used.
-    against: Option<Input>,
+    against: Option<Files>,
 }
 
 /// What the page shows of a replay.
 #[derive(Serialize)]
 #[serde(untagged)]
 pub enum View {
-    /// The output of `postern replay -o json`, and what may hide differences.
-    Report {
-        report: Box<Report>,
-        #[serde(skip_serializing_if = "Vec::is_empty")]
-        undecided: Vec<Notice>,
-    },
+    /// The output of `postern replay -o json`, what may hide differences, and the option that would decide more.
+    Report { report: Box<Report>, undecided: Vec<Notice>, advice: Option<&'static str> },
     /// Why there is none.
     Failure { failure: Notice },
 }
 
 impl Logs {
     /// Returns `None` without paths. Fails unless each is a file, which can be read again after an edit.
-    pub fn new(paths: &[PathBuf], options: &LogOptions) -> Result<Option<Self>, Failure> {
+    pub fn new(
+        paths: &[PathBuf],
+        options: &LogOptions,
+        older: &[PathBuf],
+        files: &Files,
+    ) -> Result<Option<Self>, Failure> {
         for path in paths {
             if path.as_os_str() == "-" || (path.exists() && !path.is_file()) {
                 let message =
@@ -48,30 +53,45 @@ impl Logs {
             }
         }
         options.open(paths)?;
-        Ok((!paths.is_empty()).then(|| Self {
-            paths: paths.to_vec(),
-            options: options.clone(),
-            against: None,
-        }))
+        // The model consumes a stream.
+        let is_readable = !files.filename.is_empty() && !older.iter().any(|path| is_stream(path));
+        let against = is_readable.then(|| Files::of(older, false, &files.options));
+        Ok((!paths.is_empty()).then(|| Self { paths: paths.to_vec(), options: options.clone(), against }))
     }
 
-    /// Reads the older version of `files` as `postern replay` does: with its Ingresses, and with the objects that it refers to.
-    pub fn written_under(self, older: &[PathBuf], files: &Files) -> Self {
-        // The model has consumed a stream, and reports what cannot be read.
-        let is_readable = !files.filename.is_empty() && !older.iter().any(|path| is_stream(path));
-        let against = is_readable.then(|| load_against(older, &files.options).ok().flatten()).flatten();
-        Self { against, ..self }
+    /// Calls a function on another thread whenever a log has changed.
+    pub fn follow(&self, on_change: impl Fn() + Send + 'static) {
+        let paths = self.paths.clone();
+        let look = move || {
+            Vec::from_iter(
+                paths.iter().map(|path| path.metadata().ok().map(|file| (file.len(), file.modified().ok()))),
+            )
+        };
+        let mut last = look();
+        thread::spawn(move || {
+            loop {
+                thread::sleep(INTERVAL);
+                if std::mem::replace(&mut last, look()) != last {
+                    on_change();
+                }
+            }
+        });
     }
 
     /// Reads the logs, and decides their requests.
     pub fn view(&self, model: &Model) -> View {
-        let old = self.against.as_ref().or(model.before.as_ref());
-        match report(&model.input, old, &self.paths, &self.options) {
-            Ok(report) => {
-                let undecided = undecided::notices(&Vec::from_iter(&report.gaps(old, &model.input)));
-                View::Report { report: Box::new(report), undecided }
-            }
-            Err(failure) => View::Failure { failure: failure.into() },
-        }
+        self.replay(model).unwrap_or_else(|failure| View::Failure { failure: failure.into() })
+    }
+
+    fn replay(&self, model: &Model) -> Result<View, Failure> {
+        // Unlike the older version of the model, this one has its Ingresses, and the objects that it refers to.
+        let against = match &self.against {
+            Some(files) => load_against(&files.filename, &files.options)?,
+            None => None,
+        };
+        let old = against.as_ref().or(model.before.as_ref());
+        let report = report(&model.input, old, &self.paths, &self.options)?;
+        let undecided = model.doubts(old, &Vec::from_iter(&report.gaps(old, &model.input)));
+        Ok(View::Report { advice: advice(&report, old.is_some()), report: Box::new(report), undecided })
     }
 }
