@@ -1,6 +1,6 @@
 // The tab that explains a request, in the order in which the Gateway handles it.
 import { useState } from "preact/hooks";
-import { classes, count, integer } from "../lib/format.js";
+import { classes, count, integer, percent } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { asRequest } from "../lib/location.js";
 import { listenerId } from "../lib/selection.js";
@@ -148,8 +148,13 @@ function summarize({ explained, error }) {
         : answer.because;
     return [isServed ? "good" : "error", answer.status ? `Responds ${shortAnswer(answer)}` : "Dropped", reason];
   }
-  const names = backends.filter((it) => it.weight > 0).map((it) => it.backend ?? "an invalid reference");
-  return ["good", "Forwarded", `to ${names.join(", ")}`];
+  const used = backends.filter((it) => it.weight > 0);
+  const names = used.filter((it) => !it.answer).map((it) => it.backend);
+  const others = used.flatMap(({ answer, percent: part }) =>
+    answer ? `${percent(part)} ${answer.status ? "get" : "are"} ${shortAnswer(answer)}: ${answer.because}` : [],
+  );
+  const fails = used.some(({ answer }) => answer && (answer.status ?? 500) >= 400);
+  return [fails ? "error" : "good", fails ? "Partly forwarded" : "Forwarded", [`to ${names.join(", ")}`, ...others].join("; ")];
 }
 
 /** @param {{ outcome: Outcome }} props */

@@ -130,7 +130,8 @@ async function compare(page, fixture, fields) {
   };
   assert.deepEqual({ about, ...lists }, { about, ...wanted });
   const status = answer?.status ? `Responds ${[answer.status, answer.reason].filter(Boolean).join(" ")}` : "Dropped";
-  assert.equal(outcome[0], refused ? "No response" : answer ? status : "Forwarded", about);
+  const fails = expected.backends.some((it) => it.weight > 0 && it.answer && !(it.answer.status < 400));
+  assert.equal(outcome[0], refused ? "No response" : answer ? status : fails ? "Partly forwarded" : "Forwarded", about);
   const reason = refused ?? (expected.replaced ? answer.because : (location ?? answer?.because ?? ""));
   // Where the command line advises an option, the page names a field.
   assert.doesNotMatch(outcome[1], /set --/, about);
