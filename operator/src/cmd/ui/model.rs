@@ -39,6 +39,8 @@ pub struct Model {
     pub findings: OnceLock<Bytes>,
     /// The output of `diff`, as JSON.
     pub changes: OnceLock<Bytes>,
+    /// The older version as `replay` reads it: with its Ingresses, and with the objects that it refers to.
+    pub logged_under: OnceLock<Result<Option<Input>, Notice>>,
 }
 
 impl Model {

@@ -93,7 +93,7 @@ pub fn view(model: &Model) -> Problems {
     let undecided = undecided::notices(&gaps::of(input, Question::Objects));
     let notices = model.notices.iter().cloned().chain(undecided).chain(unchecked.iter().map(Notice::warning));
     let mut problems = Vec::from_iter(notices.map(|notice| {
-        let object = invalid.get(&notice.fact).and_then(|object| Option::clone(object));
+        let object = invalid.get(&notice.fact).and_then(|object| (*object).clone());
         Problem::new(notice, object)
     }));
     problems.extend(by_object.into_values().flatten());
@@ -117,9 +117,10 @@ pub fn of_health(
     let (config, key) = (&input.translation.plans.get(gateway)?.config, backend.parse::<BackendKey>().ok()?);
     let all = config.backends.get(&key)?.endpoints.len() as u64;
     let which = if addresses.is_empty() { String::new() } else { format!(": {}", addresses.join(", ")) };
-    let fact =
-        format!("{count} of {} endpoints of {backend} are down at Gateway {gateway}{which}", all.max(count));
-    let notice = if count >= all { Notice::error(fact) } else { Notice::warning(fact) };
+    // The configuration does not have the addresses behind an external hostname.
+    let share = if count <= all { format!("{count} of {all}") } else { count.to_string() };
+    let fact = format!("endpoints of {backend} are down at Gateway {gateway} ({share}){which}");
+    let notice = if count == all { Notice::error(fact) } else { Notice::warning(fact) };
     let notice = notice
         .hint("see why they fail their health checks, refuse connections or were ejected for their errors");
     let mut rules = rules(input, gateway, config);

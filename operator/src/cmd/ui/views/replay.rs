@@ -80,15 +80,15 @@ impl Logs {
 
     /// Reads the logs, and decides their requests.
     pub fn view(&self, model: &Model) -> View {
-        self.replay(model).unwrap_or_else(|failure| View::Failure { failure: failure.into() })
+        self.replay(model).unwrap_or_else(|failure| View::Failure { failure })
     }
 
-    fn replay(&self, model: &Model) -> Result<View, Failure> {
-        // Unlike the older version of the model, this one has its Ingresses, and the objects that it refers to.
-        let against = match &self.against {
-            Some(files) => load_against(&files.filename, &files.options)?,
-            None => None,
+    fn replay(&self, model: &Model) -> Result<View, Notice> {
+        let load = || match &self.against {
+            Some(files) => load_against(&files.filename, &files.options).map_err(Notice::from),
+            None => Ok(None),
         };
+        let against = model.logged_under.get_or_init(load).as_ref().map_err(Notice::clone)?;
         let old = against.as_ref().or(model.before.as_ref());
         let report = report(&model.input, old, &self.paths, &self.options)?;
         let undecided = model.doubts(old, &Vec::from_iter(&report.gaps(old, &model.input)));
