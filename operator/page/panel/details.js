@@ -111,15 +111,16 @@ function Body({ context, node, details: { conditions, facts, backends, policy },
       </dl>
     <//>`
     }
-    ${node.kind === "backend" && html`<${Endpoints} endpoints=${node.backend.endpoints} down=${findings.flatMap((it) => it.down)} />`}
+    ${node.kind === "backend" && html`<${Endpoints} endpoints=${node.backend.endpoints} findings=${findings} />`}
     <${Backends} context=${context} gateway=${gateway} shares=${backends} />
     ${policy && node.kind === "listener" && html`<p class="aside muted">For requests that match no rule:</p>`}
     ${policy && html`<${Policy} context=${context} policy=${policy} />`} ${isHealthy && conditionList}
   `;
 }
 
-/** @param {{ endpoints?: string[], down: string[] }} props */
-function Endpoints({ endpoints, down }) {
+/** @param {{ endpoints?: string[], findings: Problem[] }} props */
+function Endpoints({ endpoints, findings }) {
+  const down = findings.flatMap((it) => it.down);
   const item = (/** @type {string} */ address) =>
     html`<span class="mono">${address}</span> ${down.includes(address) && html`<${Badge} tone="error">down<//>`}`;
   return html`

@@ -147,6 +147,10 @@ test("an endpoint that fails its health checks is shown as down", async (t) => {
   const { url } = await start(t, ["serve", "-f", join(OWN_FIXTURES, "unhealthy.yaml"), "--ui", ...addresses]);
   const page = await open(t, browser, url);
   await shows(page, ".canvas", /1 of 1 down/);
+  await shows(page, ".node.rule.error .title", ["/"]);
+  await page.getByRole("tab", { name: "Problems" }).click();
+  await page.getByRole("button", { name: "Service default/app" }).click();
+  await shows(page, "[data-section=Endpoints] li", /127\.0\.0\.1:\d+\s+down/);
   status = 200;
   await shows(page, ".canvas", /1 ready/);
 });

@@ -9,15 +9,8 @@ use serde_json::{Value, json};
 
 use super::{Page, items, rules};
 
-fn printed(line: &str) -> Value {
+pub fn printed(line: &str) -> Value {
     serde_json::from_slice(&run(&format!("{line} -o json"), "").stdout).expect(line)
-}
-
-#[test]
-fn findings_are_those_of_lint() {
-    let findings = Page::start("-f lint.yaml").get("lint")["findings"].take();
-    assert!(items(&findings).len() > 3, "{findings}");
-    assert_eq!(findings, printed("lint -f lint.yaml"));
 }
 
 #[test]
@@ -62,7 +55,7 @@ fn changes_are_those_of_diff_after_edits_of_either_version() {
     let folder = Folder::with("ui-diff", &[("old.yaml", &original), ("new.yaml", &original)]);
     let [old, new] = ["old.yaml", "new.yaml"].map(|name| folder.0.join(name).display().to_string());
     let page = Page::start(&format!("-f {new} --against {old}"));
-    assert_eq!(page.get("diff"), json!({ "gateways": [], "abandoned": [], "isIncomplete": false }));
+    assert_eq!(page.get("diff"), json!({ "gateways": [], "abandoned": [] }));
     for (file, replaced) in [("new.yaml", ("/canary", "/trial")), ("old.yaml", ("/broken", "/mended"))] {
         folder.write(file, changed("shop.yaml", &[replaced]));
         let expected = printed(&format!("diff {old} {new}"));

@@ -44,7 +44,7 @@ fn cluster_is_explained_as_by_route_and_no_secret_is_requested() {
         true
     });
     assert!(rules(&page.get("topology")).iter().any(|rule| rule["route"] == "HTTPRoute/shop/app"));
-    assert!(page.get("lint")["findings"].is_array());
+    assert!(page.get("lint")["problems"].is_array());
     let line = format!(
         "route --cluster --kubeconfig {} http://app.shop.test/ -o json",
         cluster.kubeconfig.display()

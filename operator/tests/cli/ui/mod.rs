@@ -2,6 +2,8 @@
 
 mod answers;
 mod cluster;
+mod problems;
+mod replay;
 mod safety;
 
 use std::net::SocketAddr;
