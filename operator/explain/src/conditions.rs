@@ -1,7 +1,10 @@
 //! Finds the conditions that report a problem.
 
+use std::collections::BTreeSet;
+
 use postern_translate::api::{Condition, ParentReference};
 use postern_translate::kinds::Kind;
+use postern_translate::relations::GUARD_KINDS;
 use postern_translate::{Conditions, Part, Statuses, warning_of};
 
 /// A condition that reports a problem.
@@ -82,8 +85,29 @@ pub fn subject(&Conditions { kind, namespace, name, part, .. }: &Conditions<'_>)
     }
 }
 
+/// Returns the conditions that say what is wrong in the namespaces that are shown.
+pub fn causes(
+    statuses: &Statuses,
+    is_unhealthy: fn(&Condition) -> bool,
+    shows: impl Fn(&str) -> bool,
+) -> Vec<(Conditions<'_>, &Condition)> {
+    let mut all = Vec::new();
+    for of in statuses.conditions().filter(|of| of.namespace.is_empty() || shows(of.namespace)) {
+        all.extend(of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)));
+    }
+    // Each route repeats a broken guard that it inherits. One is enough, and none if the guard itself is among the causes.
+    let guards = all.iter().filter(|(of, _)| GUARD_KINDS.contains(&of.kind));
+    let guards = BTreeSet::from_iter(guards.map(|(of, _)| format!("{} `{}/{}`", of.kind, of.namespace, of.name)));
+    let mut seen = BTreeSet::new();
+    all.retain(|(_, Condition { reason, message, .. })| {
+        reason != "InvalidPolicy"
+            || seen.insert(message.clone()) && !guards.iter().any(|guard| message.starts_with(guard.as_str()))
+    });
+    all
+}
+
 /// Returns whether a condition says what is wrong, and does not lead to another one that does.
-pub fn is_cause(of: &Conditions<'_>, condition: &Condition) -> bool {
+fn is_cause(of: &Conditions<'_>, condition: &Condition) -> bool {
     // A listener waits for its Gateway, whose own condition says so.
     let is_waiting = matches!(of.part, Part::Listener(_)) && condition.reason == "Pending";
     !is_waiting && !leads_elsewhere(&condition.message)

@@ -1,7 +1,7 @@
 //! Finds the conditions that report a problem, judging their health as the operator does.
 
 use postern_controller::conditions::is_healthy;
-pub use postern_explain::conditions::{Finding, is_cause, parent_name, subject, summary, warnings};
+pub use postern_explain::conditions::{Finding, causes, parent_name, subject, summary, warnings};
 use postern_translate::api::Condition;
 use postern_translate::{Statuses, warning_of};
 

@@ -12,7 +12,7 @@ use postern_translate::relations::{GUARD_KINDS, Protection};
 use postern_translate::{Conditions, Part, Translation};
 
 use super::{Finding, FindingKind, Linted};
-use crate::conditions::{is_cause, parent_name, summary};
+use crate::conditions::{causes, parent_name, summary};
 use crate::input::Input;
 
 /// The types of conditions which say that a part of an object is not served.
@@ -37,16 +37,13 @@ const ABSENT: &str = "does not exist";
 pub(super) type Reported = Vec<(Finding, bool)>;
 
 /// Returns the problems, except for those that `known` findings explain.
-pub(super) fn check(linted: &Linted, known: &[Finding], is_unhealthy: fn(&Condition) -> bool) -> Reported {
+pub(super) fn check(linted: &Linted, known: &[Finding], is_unhealthy: fn(&Condition) -> bool, shows: impl Fn(&str) -> bool) -> Reported {
     let (input, mut reported) = (linted.input, missing_targets(linted));
     let known = BTreeSet::from_iter(known.iter().map(|finding| &finding.object));
     let (unused, mut seen) =
         (UnusedServices::new(&input.snapshot.objects, &input.translation), BTreeSet::new());
-    for of in input.translation.statuses.conditions() {
+    for (of, condition) in causes(&input.translation.statuses, is_unhealthy, shows) {
         let key = ObjectKey::new(of.namespace, of.name);
-        for condition in
-            of.conditions.iter().filter(|condition| is_unhealthy(condition) && is_cause(&of, condition))
-        {
             let Condition { reason, message, .. } = condition;
             let meant = unused.suggest(message);
             let hint = meant
@@ -62,7 +59,6 @@ pub(super) fn check(linted: &Linted, known: &[Finding], is_unhealthy: fn(&Condit
                 let is_certain = !input.is_partial && (meant.is_some() || is_certain(input, &of, condition));
                 reported.push((finding, is_certain));
             }
-        }
     }
     reported
 }

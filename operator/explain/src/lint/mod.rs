@@ -152,7 +152,7 @@ impl Linted<'_> {
         shows: impl Fn(&str) -> bool,
     ) {
         let reported =
-            conditions::check(self, &to.findings, is_unhealthy).into_iter().chain(risks::check(self));
+            conditions::check(self, &to.findings, is_unhealthy, &shows).into_iter().chain(risks::check(self));
         let reported = reported.chain(http3::check(self).into_iter().map(|warning| (warning, false)));
         for (finding, is_certain) in reported.filter(|(finding, _)| shows(&finding.namespace)) {
             if is_certain { to.findings.push(finding) } else { to.warnings.push(finding) }

@@ -9,16 +9,20 @@ use postern_translate::workload::{GATEWAY_LABEL, pod_selector_name};
 
 use super::report::{Check, Problem};
 use crate::input::Input;
-use crate::status::conditions::{Finding, is_cause, is_unhealthy, subject};
+use crate::status::conditions::{Finding, causes, is_unhealthy, subject};
+
+/// The conditions that are the cause of a problem.
+type Causes<'s> = [(Conditions<'s>, &'s Condition)];
 
 /// Makes the checks of objects in the namespaces that are shown.
 pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
     let is_gateway = |kind: Kind| [Kind::Gateway, Kind::ListenerSet].contains(&kind);
     let is_other = |kind: Kind| !is_gateway(kind) && kind != Kind::GatewayClass;
+    let causes = causes(&input.translation.statuses, is_unhealthy, &shows);
     let mut checks = vec![
-        classes(input),
-        conditions("Gateways", input, |it| is_gateway(it.kind) && shows(it.namespace)),
-        conditions("routes and policies", input, |it| is_other(it.kind) && shows(it.namespace)),
+        classes(input, &causes),
+        conditions("Gateways", input, &causes, |it| is_gateway(it.kind) && shows(it.namespace)),
+        conditions("routes and policies", input, &causes, |it| is_other(it.kind) && shows(it.namespace)),
         backends(input, &shows),
     ];
     if input.is_live() {
@@ -28,13 +32,13 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
 }
 
 /// Lists who serves the GatewayClasses. Files may leave ours out.
-fn classes(input: &Input) -> Check {
+fn classes(input: &Input, causes: &Causes<'_>) -> Check {
     const NAME: &str = "GatewayClasses";
     if input.snapshot.absent_kinds.contains_key(&Kind::GatewayClass) {
         return Check::skipped(NAME, "you lack permission to list them, or their CRD is not installed");
     }
     let (objects, ours) = (&input.snapshot.objects, &input.translation.statuses.gateway_classes);
-    let mut problems = problems(input, |it| it.kind == Kind::GatewayClass);
+    let mut problems = problems(causes, |it| it.kind == Kind::GatewayClass);
     let controller = &input.snapshot.settings.controller_name;
     if input.is_live() && ours.is_empty() {
         let message = format!(
@@ -65,21 +69,22 @@ fn classes(input: &Input) -> Check {
 }
 
 /// Checks the conditions of some objects.
-fn conditions(name: &'static str, input: &Input, is_wanted: impl Fn(&Conditions<'_>) -> bool) -> Check {
+fn conditions(
+    name: &'static str,
+    input: &Input,
+    causes: &Causes<'_>,
+    is_wanted: impl Fn(&Conditions<'_>) -> bool,
+) -> Check {
     let all = input.translation.statuses.conditions().filter(|it| is_wanted(it));
     let mut objects = Vec::from_iter(all.map(|it| (it.kind, it.namespace, it.name)));
     objects.dedup();
-    Check::new(name, format!("{} handled by Postern", objects.len()), problems(input, is_wanted))
+    Check::new(name, format!("{} handled by Postern", objects.len()), problems(causes, is_wanted))
 }
 
-/// Returns the conditions that are the cause of a problem.
-fn problems(input: &Input, is_wanted: impl Fn(&Conditions<'_>) -> bool) -> Vec<Problem> {
-    let wanted = input.translation.statuses.conditions().filter(|it| is_wanted(it));
-    let problems = wanted.flat_map(|of| {
-        let bad = of.conditions.iter().filter(move |it| is_unhealthy(it) && is_cause(&of, it));
-        bad.map(move |condition| Problem::new(subject(&of), with_advice(&of, condition)))
-    });
-    problems.collect()
+/// Returns the problems of some objects.
+fn problems(causes: &Causes<'_>, is_wanted: impl Fn(&Conditions<'_>) -> bool) -> Vec<Problem> {
+    let wanted = causes.iter().filter(|(of, _)| is_wanted(of));
+    wanted.map(|(of, condition)| Problem::new(subject(of), with_advice(of, condition))).collect()
 }
 
 /// Returns the message of a condition, with what to do where translation cannot know it.

@@ -1,5 +1,7 @@
 own:
   - &onShared [{group: gateway.networking.k8s.io, kind: Gateway, name: shared}]
+  - &broken {kind: AccessPolicy, name: all, namespace: edge, spec: {targetRefs: *onShared, authentication: {anyOf: [{basic: {secretRef: {name: staff}}}]}}}
+  - &second {kind: HTTPRoute, name: shop, spec: {parentRefs: *shared, hostnames: [shop.test], rules: [{backendRefs: [*toShop]}]}}
 
 cases:
   - name: route on a shared Gateway
@@ -64,6 +66,24 @@ cases:
     run: status -f old.yaml gateway/edge/shared
     code: 1
     prints: ["(InvalidPolicy)"]
+  - name: lint names a broken guard and not its routes
+    objects: [*platform, *moved, *second, *broken]
+    run: lint -f old.yaml
+    code: 0
+    prints: ["AccessPolicy edge/all: status"]
+    omits: ["ask the owner"]
+  - name: lint names one route of a guard that is not shown
+    objects: [*platform, *moved, *second, *broken]
+    run: lint -f old.yaml -n shop
+    code: 0
+    prints: ["HTTPRoute shop/admin: status: postern.dev/AccessPolicyAffected"]
+    omits: ["HTTPRoute shop/shop: status"]
+  - name: check names a broken guard and not its routes
+    objects: [*platform, *moved, *second, *broken]
+    run: check -f old.yaml
+    code: 1
+    prints: ["AccessPolicy edge/all"]
+    omits: ["ask the owner"]
   - name: valid inherited guard
     objects:
       - *platform
