@@ -84,6 +84,22 @@ cases:
     code: 1
     prints: ["AccessPolicy edge/all"]
     omits: ["ask the owner"]
+  - name: broken guard of one of two listeners
+    objects:
+      - {kind: Gateway, name: web, spec: {gatewayClassName: postern, listeners: [*http, {name: inner, port: 81, protocol: HTTP}]}}
+      - {kind: HTTPRoute, name: shop, spec: {parentRefs: [{name: web, sectionName: http}, {name: web, sectionName: inner}], hostnames: [shop.test], rules: [{backendRefs: [*toShop]}]}}
+      - {kind: AccessPolicy, name: all, spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: inner}], authentication: {anyOf: [{basic: {secretRef: {name: staff}}}]}}}
+    run: status -f old.yaml httproute/shop --quiet
+    code: 1
+    prints: ["shop/shop on shop/web/inner"]
+    omits: ["shop/web/http"]
+  - name: guard that cannot run on its listener
+    objects:
+      - {kind: Gateway, name: web, spec: {gatewayClassName: postern, listeners: [*http, {name: db, port: 5432, protocol: TCP}]}}
+      - {kind: AccessPolicy, name: all, spec: {targetRefs: [{group: gateway.networking.k8s.io, kind: Gateway, name: web, sectionName: db}], authentication: *token}}
+    run: status -f old.yaml gateway/web
+    code: 1
+    prints: ["AccessPolicy `shop/all` cannot run its checks on a listener"]
   - name: valid inherited guard
     objects:
       - *platform

@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use postern_api::kinds::Kind;
-use postern_api::types::{Condition, ConditionStatus, GatewayStatus, RouteStatus};
+use postern_api::types::{Condition, ConditionStatus, GatewayStatus, ParentReference, RouteStatus};
 use postern_compare::protection::Place;
-use postern_config::{Config, Limit, ObjectKey, PolicyName, RouteName, SharedMap};
+use postern_config::{Config, Limit, ListenerParts, ObjectKey, PolicyName, RouteName, SharedMap};
 
 use super::marked::Marked;
 use super::routes::gateway_of;
@@ -26,6 +26,8 @@ struct Broken {
     condition: &'static str,
     kind: Kind,
     name: PolicyName,
+    /// Whether it has no fault of its own, but cannot run at the listener.
+    has_obstacle: bool,
 }
 
 /// The broken guards of all listeners.
@@ -61,7 +63,7 @@ impl Stage for BrokenGuards {
             for parent in status.parents.iter_mut().filter(|parent| is_accepted(&parent.conditions)) {
                 let Some(gateway) = gateway_of(inputs, name, parent) else { continue };
                 let Some((listeners, plan)) = broken.get(gateway).zip(plans.get(gateway)) else { continue };
-                for guard in inherited(&plan.config, name, listeners) {
+                for guard in inherited(&plan.config, name, &parent.parent_ref, listeners) {
                     guard.mark(&mut parent.conditions, &name.key);
                 }
             }
@@ -113,26 +115,35 @@ fn of_listeners(config: &Config) -> BTreeMap<String, BTreeSet<Broken>> {
     all.filter(|(_, broken)| !broken.is_empty()).collect()
 }
 
-/// Returns the broken guards of `listeners` that the policies of a route do not replace.
+/// Returns the broken guards of `listeners` that a route gets through one parentRef, and that its policies do not replace.
 fn inherited(
     config: &Config,
     name: &RouteName,
+    parent: &ParentReference,
     listeners: &BTreeMap<String, BTreeSet<Broken>>,
 ) -> BTreeSet<Broken> {
     let mut all = BTreeSet::new();
-    for place in Place::of_route(config, name) {
+    for place in Place::of_route(config, name).iter().filter(|place| leads_to(parent, &name.key.namespace, place)) {
         if let Some(of_listener) = listeners.get(place.listener_name) {
-            all.extend(at(&place).intersection(of_listener).cloned());
+            all.extend(at(place).intersection(of_listener).cloned());
         }
     }
     all
+}
+
+/// Returns whether a parentRef of a route in `namespace` names the listener of a place in its Gateway.
+fn leads_to(parent: &ParentReference, namespace: &str, place: &Place<'_>) -> bool {
+    let listener = ListenerParts::of(place.listener_name).origin.to_owned();
+    listener_set_of(&listener) == (parent.kind == Kind::ListenerSet).then(|| parent.key(namespace))
+        && parent.section_name.as_deref().is_none_or(|section| listener.rsplit('/').next() == Some(section))
+        && parent.port.is_none_or(|port| port == place.listener.port.number)
 }
 
 /// Returns the broken guards of a place. Ingresses report their own policies.
 fn at(place: &Place<'_>) -> BTreeSet<Broken> {
     let mut all = BTreeSet::new();
     for guard in place.enforced().filter(|guard| guard.policy.fault.is_some() || guard.obstacle.is_some()) {
-        all.insert(Broken { condition: ACCESS_AFFECTED, kind: Kind::AccessPolicy, name: guard.name.clone() });
+        all.insert(Broken { condition: ACCESS_AFFECTED, kind: Kind::AccessPolicy, name: guard.name.clone(), has_obstacle: guard.obstacle.is_some() });
     }
     for attached in place.config.limits(place.listener_name, None) {
         let policy = place.config.rate_limit_policies.get(&attached.policy);
@@ -141,6 +152,7 @@ fn at(place: &Place<'_>) -> BTreeSet<Broken> {
                 condition: LIMITS_AFFECTED,
                 kind: Kind::RateLimitPolicy,
                 name: attached.policy.clone(),
+has_obstacle: false,
             });
         }
     }
@@ -151,7 +163,8 @@ fn at(place: &Place<'_>) -> BTreeSet<Broken> {
 impl Broken {
     /// Sets its condition on an object, in place of one that says that policies apply.
     fn mark(&self, conditions: &mut Vec<Condition>, object: &ObjectKey) {
-        let Self { condition, kind, name } = self;
+        let Self { condition, kind, name, has_obstacle } = self;
+        let problem = if *has_obstacle { "cannot run its checks on a listener" } else { "is invalid" };
         // The cause can name the Secrets of another namespace.
         let fix = match name.split_once('/') {
             Some((namespace, _)) if namespace != object.namespace => {
@@ -164,7 +177,7 @@ impl Broken {
             status: ConditionStatus::False,
             reason: Reason::InvalidPolicy.as_str().into(),
             message: format!(
-                "{kind} `{name}` is invalid, so the traffic that it covers is refused, and requests get 500: {fix}"
+                "{kind} `{name}` {problem}, so the traffic that it covers is refused, and requests get 500: {fix}"
             ),
             observed_generation: conditions.first().and_then(|first| first.observed_generation),
             last_transition_time: None,
