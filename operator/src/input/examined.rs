@@ -80,10 +80,10 @@ pub fn unexamined(input: &Input, needs: Needs, namespace: Option<&str>) -> Optio
     }
     let is_cause = |of: &str| examined.is_empty() || namespace == Some(of);
     let classes = BTreeSet::from_iter(others.iter().filter(|it| is_cause(it.0)).map(|it| it.1));
-    let place = input.place();
+    let (place, unreadable) = (input.place(), input.unreadable_gateways());
     let (why, hint) = match namespace.filter(|_| !examined.is_empty()) {
-        _ if !input.unreadable_gateways.is_empty() => (
-            format!("Gateway {} cannot be read", first_few(&input.unreadable_gateways)),
+        _ if !unreadable.is_empty() => (
+            format!("Gateway {} cannot be read", first_few(&unreadable)),
             "ask for permission to list Gateways and their policies, or use their manifests with -f".into(),
         ),
         _ if !classes.is_empty() && input.is_live() => {

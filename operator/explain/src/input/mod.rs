@@ -72,8 +72,6 @@ pub struct Input {
     pub clusters: Clusters,
     /// The pods of the workloads in files.
     pub pods: Pods,
-    /// The Gateways of a cluster that routes name, and that its user may not read.
-    pub unreadable_gateways: BTreeSet<ObjectKey>,
     /// The namespace that is [selected](Self::select), if any.
     pub namespace: Option<String>,
     /// The routing tables of the Gateways.
@@ -115,6 +113,12 @@ impl Input {
     /// Returns where the objects are from, for messages.
     pub fn place(&self) -> &'static str {
         if self.is_live() { "cluster" } else { "input" }
+    }
+
+    /// Returns the Gateways and ListenerSets of a cluster that routes name, and that its user may not read.
+    pub fn unreadable_gateways(&self) -> BTreeSet<&ObjectKey> {
+        let parents = self.gaps.iter().filter(|_| self.is_live()).filter_map(|gap| gap.parent.as_ref());
+        parents.map(|(_, key)| key).collect()
     }
 
     /// Returns the file and the line of an object.
@@ -205,7 +209,7 @@ impl Input {
             }
             (Some(key), _) => format!("Gateway `{key}` belongs to another controller"),
             (None, Some(((_, key), why))) => format!("Gateway `{key}` is invalid: {why}"),
-            (None, None) => match self.unreadable_gateways.iter().find(|key| is_meant(key)) {
+            (None, None) => match self.unreadable_gateways().into_iter().find(|key| is_meant(key)) {
                 Some(key) => format!("Gateway `{key}` cannot be read"),
                 None => return GatewayError::Missing { name, place: self.place(), hint },
             },

@@ -41,7 +41,7 @@ fn at(input: &Input, route: &AnyRoute<'_>, reference: &ParentReference) -> Optio
     let mut conditions =
         entries.filter(|it| parent_name(&it.parent_ref, namespace) == parent).flat_map(|it| &it.conditions);
     let refusal = conditions.find(|it| it.kind == "Accepted" && it.status != ConditionStatus::True);
-    let is_unreadable = |key: &ObjectKey| input.unreadable_gateways.contains(key);
+    let is_unreadable = |key: &ObjectKey| input.unreadable_gateways().contains(key);
     let because = match (refusal, &gateway) {
         (Some(refusal), _) => format!("{}: {}", summary(refusal), refusal.message),
         (None, Some(key)) if is_unreadable(key) => "that Gateway cannot be read".into(),

@@ -108,7 +108,7 @@ pub fn load_applied(
     namespace: &str,
     manifests: &ObjectSet,
 ) -> Result<([Input; 2], Vec<Notice>), Failure> {
-    let [before, after] = runtime.block_on(async {
+    let [mut before, after] = runtime.block_on(async {
         let mut before = list_all(connection, namespace).await?;
         let mut after = before.clone();
         after.apply(manifests);
@@ -331,7 +331,7 @@ impl Reading {
     }
 
     /// Formats what is missing, and what follows from that, as lines for standard error.
-    fn messages(&self) -> Vec<Notice> {
+    fn messages(&self, input: &Input) -> Vec<Notice> {
         let mut lines = Vec::new();
         if self.has_no_gateway_api() {
             lines.push(Notice::error("the cluster does not have the Gateway API: install its CRDs"));
@@ -346,7 +346,7 @@ impl Reading {
         }
         let limited = summary(self.limits.iter().map(|(kind, limit)| (kind.as_str(), limit)), LIMITED)
             .map(Notice::warning);
-        let gateways = parents::named_by(&self.unreadable_parents());
+        let gateways = input.unreadable_gateways();
         let hint = (!gateways.is_empty()).then(|| {
             format!("Gateway {} cannot be read, so its routes and policies have the status that the cluster reports", first_few(gateways))
         });
@@ -363,9 +363,9 @@ impl Reading {
         lines
     }
 
-    fn translate_with_messages(self) -> (Input, Vec<Notice>) {
-        let mut lines = self.messages();
+    fn translate_with_messages(mut self) -> (Input, Vec<Notice>) {
         let input = self.translate();
+        let mut lines = self.messages(&input);
         // Translation takes a parent that it does not get for a missing one.
         let notes = input.translation.notes.iter().filter(|note| !parents::is_about_unreadable(note, &input));
         lines.extend(note_messages(notes));
@@ -373,7 +373,7 @@ impl Reading {
     }
 
     /// Translates as the operator does, and compares the outcome with what the cluster says.
-    fn translate(mut self) -> Input {
+    fn translate(&mut self) -> Input {
         let credentials = credentials::Needed::find(&self.objects);
         stand_ins::add(&mut self.objects, self.unreadable.iter());
         credentials.add(&mut self.objects);
@@ -382,7 +382,8 @@ impl Reading {
         stand_ins::permit(&mut self.objects, &crossings);
         let is_incomplete = self.limits.values().any(|limit| matches!(limit, Limit::Failing(_)));
         let has_errors = !self.left_out.is_empty() || self.has_no_gateway_api();
-        let mut gaps = self.unreadable_parents();
+        let mut gaps =
+            gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace));
         if has_errors || !self.limits.is_empty() {
             let hint = if has_errors { "see the errors" } else { "get permission to list all of them" };
             gaps.push(Gap::new(Reach::Doubt, "some objects of the cluster were not read", hint));
@@ -396,7 +397,7 @@ impl Reading {
         let mut snapshot = Snapshot {
             observed: reported::observed(&self.objects, &self.supplied),
             objects: std::mem::take(&mut self.objects),
-            absent_kinds: std::mem::take(&mut self.absent_kinds),
+            absent_kinds: self.absent_kinds.clone(),
             settings,
             ..Snapshot::default()
         };
@@ -406,9 +407,9 @@ impl Reading {
             // The problems of Ingresses change the exit code only for users who ask for them.
             translation.statuses.ingresses = Default::default();
         }
-        let may_read = |kind: Kind, namespace: &str| self.may_read(kind, namespace);
-        let unreadable_gateways = parents::named_by(&gaps);
-        parents::keep_statuses(&mut translation.statuses, &snapshot, &may_read);
+        parents::keep_statuses(&mut translation.statuses, &snapshot, |kind, namespace| {
+            self.may_read(kind, namespace)
+        });
         let mut differences = reported::compare(&mut translation.statuses, &snapshot);
         differences.retain(|it| !self.supplied.contains(&(it.kind, ObjectKey::new(&it.namespace, &it.name))));
         Input {
@@ -420,13 +421,8 @@ impl Reading {
             is_partial: !self.limits.is_empty(),
             gaps,
             differences,
-            unreadable_gateways,
             ..Input::default()
         }
-    }
-
-    fn unreadable_parents(&self) -> Vec<Gap> {
-        gaps::parents::of_cluster(&self.objects, |kind, namespace| self.may_read(kind, namespace))
     }
 
     /// Returns the Services whose endpoints may not be read. Any other without EndpointSlices has none.

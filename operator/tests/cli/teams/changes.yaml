@@ -15,6 +15,16 @@ cases:
     run: *diff
     code: 1
     prints: ["Protection may be lost", "- class: postern", "+ class: public"]
+  - name: manifest of the same class
+    edits: [{kind: GatewayClass, name: postern, spec: {controllerName: postern.dev/gateway-controller}}]
+    run: *diff
+    code: 0
+  - name: move from a class that the files have
+    objects: [{kind: GatewayClass, name: postern, spec: {controllerName: postern.dev/gateway-controller}}]
+    edits: [{kind: Gateway, name: web, spec: {gatewayClassName: public, listeners: [*http]}}]
+    run: *diff
+    code: 3
+    prints: ["a GatewayClass that is not in the input"]
   - name: class of an Ingress
     objects: [{kind: Ingress, name: old, spec: {<<: *ingress, ingressClassName: internal}}]
     edits: [{kind: Ingress, name: old, spec: {<<: *ingress, ingressClassName: public}}]

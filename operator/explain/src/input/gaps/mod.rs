@@ -28,7 +28,7 @@ pub struct Gap {
     pub digest: Option<u64>,
     /// The setting whose value the `digest` is. It differs only between versions that both have this setting.
     pub setting: Option<String>,
-    /// The Gateway or ListenerSet that was not read.
+    /// The Gateway or ListenerSet that was not read, or whose class was not.
     pub parent: Option<ObjectRef>,
     /// The names of the objects that it changes, and of the targets of those.
     pub objects: Words,
@@ -53,6 +53,8 @@ pub enum Reach {
     Unknown,
     /// It is the `parent` of routes, so that they are in no routing table.
     Parent,
+    /// It is the class of the Gateway in `parent`, which matters only if another version names another class.
+    Class,
     /// It sets what only a comparison shows, such as one more label in a selector.
     Details,
     /// The files may be deployed otherwise than they were read. Only a proof has to rule that out.
@@ -148,7 +150,7 @@ fn differing([old, new]: [&Input; 2]) -> impl Iterator<Item = &Gap> {
             BTreeSet::from_iter(other.gaps.iter().filter_map(|gap| Some((&gap.setting, gap.digest?))));
         let settings = BTreeSet::from_iter(other.gaps.iter().flat_map(|gap| &gap.setting));
         own.gaps.iter().filter(move |gap| {
-            !matches!(gap.reach, Reach::Doubt | Reach::Parent)
+            !matches!(gap.reach, Reach::Class | Reach::Doubt | Reach::Parent)
                 && gap.setting.as_ref().is_none_or(|setting| settings.contains(setting))
                 && gap.digest.is_none_or(|digest| !known.contains(&(&gap.setting, digest)))
         })

@@ -1,10 +1,9 @@
 //! The Gateways and ListenerSets that objects attach to, and that were not read. No routing table has those objects.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use postern_config::ObjectKey;
-use postern_translate::api::OWN_GROUP;
+use postern_translate::api::{OWN_GROUP, ParentReference};
 use postern_translate::kinds::{Kind, ObjectRef, ObjectSet};
 use postern_translate::relations::Reference;
 use serde_json::{Value, json};
@@ -20,16 +19,13 @@ pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
     gaps
 }
 
-/// Returns a gap for each Gateway, which differs if that moves from or to a class that the files lack. Such a class can have any
-/// controller and parameters.
+/// Returns a gap for each Gateway whose class the files lack. Such a class can have any controller and parameters.
 fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
-    objects.gateways.iter().map(|(key, gateway)| {
+    objects.gateways.iter().filter_map(|(key, gateway)| {
         let class = ObjectKey::new("", &gateway.spec.gateway_class_name);
-        let missing = (!objects.gateway_classes.contains_key(&class)).then_some(class);
-        let digest = Some(BuildHasherDefault::<DefaultHasher>::default().hash_one(missing));
         let fact = format!("Gateway {key} moves from or to a GatewayClass that is not in the input");
-        let gap = Gap::new(Reach::Details, fact, "add the manifests of both classes to the files");
-        Gap { digest, setting: Some(format!("class of {key}")), ..gap }
+        let gap = Gap::new(Reach::Class, fact, "add the manifests of both classes to the files");
+        (!objects.gateway_classes.contains_key(&class)).then(|| Gap { parent: Some((Kind::Gateway, key.clone())), ..gap })
     })
 }
 
@@ -43,42 +39,52 @@ pub fn of_cluster(objects: &ObjectSet, may_read: impl Fn(Kind, &str) -> bool) ->
 
 fn find(objects: &ObjectSet, why: &str, hint: &'static str) -> Vec<Gap> {
     let mut gaps = BTreeMap::new();
-    for ((kind, key), parent) in attachments(objects) {
-        if objects.get(parent.0, &parent.1).is_none() {
+    let mut add = |kind: Kind, key: &ObjectKey, parent: ObjectRef| {
+        gaps.entry(parent.clone()).or_insert_with(|| {
             let fact = format!("{} {}, a parent of {kind} {key}, {why}", parent.0, parent.1);
-            gaps.entry(parent.clone())
-                .or_insert(Gap { parent: Some(parent), ..Gap::new(Reach::Parent, fact, hint) });
+            Gap { parent: Some(parent), ..Gap::new(Reach::Parent, fact, hint) }
+        });
+    };
+    for (key, set) in &objects.listener_sets {
+        if let Some(gateway) = set.spec.parent_ref.gateway(&key.namespace).filter(|it| !objects.gateways.contains_key(it)) {
+            add(Kind::ListenerSet, key, (Kind::Gateway, gateway));
+        }
+    }
+    for route in objects.routes() {
+        for parent in route.parent_refs.iter().filter_map(|it| missing(objects, it, &route.key.namespace)) {
+            add(route.kind.into(), route.key, parent);
         }
     }
     gaps.into_values().collect()
 }
 
-/// Returns each route and ListenerSet with each of its parents.
-fn attachments(objects: &ObjectSet) -> Vec<(ObjectRef, ObjectRef)> {
-    let mut all = Vec::new();
-    for (kind, key) in objects.names() {
-        if kind.is_route() || kind == Kind::ListenerSet {
-            let parents = objects.relations(kind, &key).parents.into_iter();
-            let parents = parents.filter(|parent| matches!(parent.kind, Kind::Gateway | Kind::ListenerSet));
-            all.extend(parents.map(|parent| ((kind, key.clone()), (parent.kind, parent.key))));
-        }
-    }
-    all
+/// Returns the ListenerSet or the Gateway that the objects lack on the way from a parentRef in `namespace`.
+pub fn missing(objects: &ObjectSet, parent: &ParentReference, namespace: &str) -> Option<ObjectRef> {
+    let key = parent.key(namespace);
+    let (kind, key) = match objects.listener_sets.get(&key) {
+        _ if parent.kind != Kind::ListenerSet => (Kind::Gateway, parent.gateway(namespace)?),
+        Some(set) => (Kind::Gateway, set.spec.parent_ref.gateway(&key.namespace)?),
+        None => (Kind::ListenerSet, key),
+    };
+    objects.get(kind, &key).is_none().then_some((kind, key))
 }
 
-/// Returns the gaps of the parents that neither version has, if anything below them differs. A parent that one version has was
-/// really added or removed.
+/// Returns the gaps of the parents that neither version has, if anything below them differs, and those of the Gateways that change
+/// their class. A parent that one version has was really added or removed.
 pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
-    let is_unknown = |(kind, key): &ObjectRef| {
-        [old, new].iter().all(|input| input.snapshot.objects.get(*kind, key).is_none())
+    let sets = [old, new].map(|input| &input.snapshot.objects);
+    let is_unknown = |(kind, key): &ObjectRef| sets.iter().all(|objects| objects.get(*kind, key).is_none());
+    let has_moved = |(_, key): &ObjectRef| {
+        let [before, after] = sets.map(|objects| objects.gateways.get(key));
+        before.zip(after).is_some_and(|(one, other)| one.spec.gateway_class_name != other.spec.gateway_class_name)
     };
-    let gaps = new.gaps.iter().chain(&old.gaps).filter(|gap| gap.parent.as_ref().is_some_and(is_unknown));
-    let gaps = Vec::from_iter(gaps);
+    let all = new.gaps.iter().chain(&old.gaps);
+    let mut gaps = Vec::from_iter(all.clone().filter(|gap| gap.parent.as_ref().is_some_and(is_unknown)));
     let parents = BTreeSet::from_iter(gaps.iter().filter_map(|gap| gap.parent.clone()));
-    if parents.is_empty() || below(&old.snapshot.objects, &parents) == below(&new.snapshot.objects, &parents)
-    {
-        return Vec::new();
+    if !parents.is_empty() && below(sets[0], &parents) == below(sets[1], &parents) {
+        gaps.clear();
     }
+    gaps.extend(all.filter(|gap| gap.reach == Reach::Class && gap.parent.as_ref().is_some_and(has_moved)));
     gaps
 }
 
