@@ -107,7 +107,7 @@ fn guards_others(input: &Input, entry: &Entry, of: &Conditions<'_>, selected: Op
         let avoids = |selected: &Words| {
             words::of_references(objects.relations(*kind, key).used()).is_disjoint(selected)
         };
-        kind.as_str().ends_with("Route")
+        kind.as_route().is_some()
             && (is_for_other_hosts(input, entry, *kind, key.clone()) || selected.is_some_and(avoids))
     };
     let policy = objects.relations(of.kind, &ObjectKey::new(of.namespace, of.name));

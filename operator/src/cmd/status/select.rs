@@ -9,11 +9,7 @@ use crate::input::{Input, ingresses, name};
 use crate::output::failure::Message;
 
 fn is_bare_kind(selector: &Selector) -> bool {
-    Kind::all().any(|kind| is_shown(kind) && selector.is_kind(kind))
-}
-
-fn is_shown(kind: Kind) -> bool {
-    kind.has_status()
+    Kind::all().any(|kind| kind.has_status() && selector.is_kind(kind))
 }
 
 /// Reads `httproute menu orders` as kubectl does: as names of one kind.
@@ -38,7 +34,8 @@ pub fn narrow(input: &mut Input, selectors: &[Selector], origin: &Origin) -> Res
     let selectors = with_leading_kind(selectors);
     let objects = &input.snapshot.objects;
     let invalid = objects.invalid.keys().cloned();
-    let all = Vec::from_iter(objects.names().into_iter().chain(invalid).filter(|(kind, _)| is_shown(*kind)));
+    let all =
+        Vec::from_iter(objects.names().into_iter().chain(invalid).filter(|(kind, _)| kind.has_status()));
     let is_wanted =
         |kind: Kind, key: &ObjectKey| selectors.iter().any(|selector| selector.matches(kind, key));
     for (kind, key) in all.iter().filter(|(kind, key)| !is_wanted(*kind, key)) {

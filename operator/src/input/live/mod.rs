@@ -295,13 +295,12 @@ impl Reading {
             (reference, found)
         });
         let gets: Vec<_> = stream::iter(gets).buffer_unordered(MAX_CONCURRENT).collect().await;
-        let kind = Kind::ConfigMap;
         for (reference, found) in gets {
             match found {
-                Ok(Some(object)) => self.insert(kind, object),
+                Ok(Some(object)) => self.insert(Kind::ConfigMap, object),
                 Ok(None) => {}
                 Err(error) if is_forbidden(&error) => _ = self.unreadable.insert(reference),
-                Err(error) => return Err(unanswered(kind.as_str(), &error)),
+                Err(error) => return Err(unanswered(Kind::ConfigMap.as_str(), &error)),
             }
         }
         Ok(())

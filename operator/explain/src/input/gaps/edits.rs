@@ -53,7 +53,7 @@ impl Edits {
         self.is_wide |= is_parent(kind)
             || words::is_wide(kind, &relations)
             || targets.iter().any(|it| is_parent(it.kind) || is_missing(it))
-            || kind.as_str().ends_with("Route") && parents.iter().any(is_missing);
+            || kind.as_route().is_some() && parents.iter().any(is_missing);
     }
 
     pub fn touch(&self, gap: &Gap) -> bool {
