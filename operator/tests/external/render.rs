@@ -218,3 +218,24 @@ fn a_chart_gets_the_values_of_its_deployer_or_the_verdict_is_undecided() {
         expect(&folder, "test -f . proof.yaml --render --assume service/shop/app", code, &[part]);
     }
 }
+
+#[test]
+fn a_guard_that_a_chart_makes_a_hook_proves_nothing() {
+    let folder = repository("hook");
+    let application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: app}, \
+                       spec: {destination: {namespace: shop}, source: {path: charts/app, helm: {values: 'host: app'}}}}";
+    folder.write("deploy.yaml", application);
+    folder.write("proof.yaml", "- {every: {}, expect: {protection: restricted}}");
+    for (annotation, code, part) in [
+        ("helm.sh/resource-policy: keep", 0, "rests on"),
+        ("helm.sh/hook: pre-delete", 1, "may leave out AccessPolicy shop/office"),
+        ("argocd.argoproj.io/hook: Skip", 1, "may leave out AccessPolicy shop/office"),
+    ] {
+        let guard = format!(
+            "apiVersion: postern.dev/v1alpha1\nkind: AccessPolicy\nmetadata: {{name: office, annotations: {{{annotation}}}}}\n\
+             spec: {{targetSelectors: [{{kind: HTTPRoute}}], addresses: {{allow: [10.0.0.1]}}}}\n"
+        );
+        folder.write("charts/app/templates/guard.yaml", guard);
+        expect(&folder, "test -f . proof.yaml --render --assume service/shop/app", code, &[part]);
+    }
+}

@@ -52,12 +52,19 @@ fn expect_gap(folder: &Folder, reason: Option<&str>) {
 
 #[test]
 fn a_field_counts_unless_it_is_known_to_be_harmless() {
+    let marked = |pair: &str| argo("").replace("name: all", &format!("name: all, annotations: {{{pair}}}"));
     for (old, new, reason) in [
         (flux(""), flux("interval: 5m, prune: true, suspend: false"), None),
         (
             flux(""),
             flux("invented: true"),
             Some("`spec.invented` of Kustomization all in `new/all.yaml` is not applied: pass"),
+        ),
+        (argo(""), marked("argocd.argoproj.io/sync-wave: one"), None),
+        (
+            argo(""),
+            marked("argocd.argoproj.io/hook: Skip"),
+            Some("`argocd.argoproj.io/hook` of Application all"),
         ),
         (argo(""), argo("plugin: {}"), Some("`argocd app manifests`")),
         (argo(""), argo("directory: {jsonnet: {}, exclude: '*.md', include: '{*.yaml,*.json}'}"), None),

@@ -5,7 +5,7 @@ use postern_explain::gaps::{Gap, Reach, words};
 use postern_translate::kinds::Kind;
 use serde_json::{Value, json};
 
-use super::folders::Folders;
+use super::folders::{Folders, skip_mark};
 use super::known::{APPLICATION, APPLICATION_SET, Effect, Fields};
 use super::used::is_routing;
 use super::{Search, charts, digest, is_blank, values, without_pods};
@@ -51,6 +51,12 @@ impl Deployer<'_> {
             || charts::may_have_routes(search, document)
         {
             self.reach = Reach::Adds;
+        }
+        if self.reach == Reach::Adds
+            && let Some(mark) = skip_mark(&document.value["metadata"])
+        {
+            let hint = "--exclude the file if it is not deployed";
+            self.note(Reach::Adds, mark, "may leave out that object", hint, &Value::Null);
         }
         match kind {
             "Kustomization" => {

@@ -7,7 +7,7 @@ use postern_convert::json::{items, text};
 use postern_explain::gaps::{Gap, Reach};
 use postern_translate::manifest::{self, Source, object_name};
 use postern_translate::relations::GUARD_KINDS;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::deployers::Deployer;
 use super::sources::is_top;
@@ -218,20 +218,24 @@ impl Folders {
     }
 }
 
+/// Returns the annotation or label with which an object asks its deployer to leave it out.
+pub(super) fn skip_mark(metadata: &Value) -> Option<&'static str> {
+    SKIPS.into_iter().find(|key| {
+        let mut values =
+            ["annotations", "labels"].into_iter().filter_map(|field| metadata[field][*key].as_str());
+        values.any(|value| !USUAL.contains(&&*value.to_lowercase()))
+    })
+}
+
 /// Returns a gap for each deployed routing object that asks to be left out.
 fn skipped(search: &Search<'_>) -> Vec<Gap> {
     let (loaded, mut gaps) = (&search.reading.loaded, Vec::new());
-    for (source, _) in &search.rendering.deployed {
+    let releases =
+        search.reading.placed.iter().map(|it| &it.source).filter(|source| source.name.contains(RELEASE));
+    for source in search.rendering.deployed.iter().map(|(source, _)| source).chain(releases) {
         let objects = search.used().files.get(&location(Path::new(&source.name))).into_iter().flatten();
         for name @ (kind, key) in objects.filter(|(kind, _)| is_routing(kind.as_str())) {
-            let Some(object) = loaded.objects.get(*kind, key) else { continue };
-            let metadata = object.metadata();
-            let mut pairs = metadata.annotations.iter().chain(&metadata.labels).flatten();
-            let mark = pairs
-                .find(|(key, value)| {
-                    SKIPS.contains(&key.as_str()) && !USUAL.contains(&&*value.to_lowercase())
-                })
-                .map(|(key, _)| key.as_str());
+            let mark = loaded.objects.get(*kind, key).and_then(|object| skip_mark(&json!(object.metadata())));
             if let Some(mark) = mark.or(source.text.contains(SKIPS_FILE).then_some(SKIPS_FILE)) {
                 let fact = format!("`{mark}` in `{}` may leave out {kind} {}", source.name, object_name(key));
                 let gap = Gap::new(Reach::Changes, fact, "--exclude the file if it is not deployed");
