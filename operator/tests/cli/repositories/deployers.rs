@@ -109,6 +109,7 @@ fn files_that_are_not_read_count_if_the_deployer_reads_them() {
         (&flux, "guards/policy.yaml", &skipped, Some("may leave out AccessPolicy default/office")),
         (&argo, ".sourceignore", "policy.yaml", None),
         (&argo, "guards/.old/route.yaml", ROUTE, None),
+        (&argo, "guards/Chart.yaml", "name: guards", Some("may leave out `policy.yaml`")),
         (&argo, "guards/route.jsonnet", "{}", Some("has `route.jsonnet`")),
         (&argo, "guards/.argocd-source-all.yaml", images, None),
         (
@@ -140,6 +141,7 @@ fn no_proof_rests_on_a_policy_that_is_not_deployed() {
         (argo("directory: {recurse: true}"), "guards/more/policy.yaml", true),
         (argo(""), "guards/more/policy.yaml", false),
         (argo(""), "other/policy.yaml", false),
+        (argo(""), "guards/policy.YAML", false),
     ] {
         let folder = deployed("moved", &deployer);
         folder.write("new/guards/policy.yaml", "");
@@ -160,6 +162,29 @@ fn no_proof_rests_on_a_policy_that_is_not_deployed() {
         expect(&folder, PROOF, (!is_deployed).into(), &[]);
     }
     edit(&deployed("removed", &flux("")), "all.yaml", [&flux(""), ""], 3);
+}
+
+#[test]
+fn directory_settings_turn_off_the_kustomization_of_an_application() {
+    for (directory, reason) in
+        [("recurse: false", None), ("recurse: true", Some("`spec.source.directory` of Application all"))]
+    {
+        let files =
+            [("guards/policy.yaml", POLICY), ("guards/kustomization.yaml", "resources: [policy.yaml]")];
+        let folder = rooted("directory", &argo(&format!("directory: {{{directory}}}")), &files);
+        expect(&folder, &format!("{PROOF} --root new/root"), reason.map_or(0, |_| 1), reason.as_slice());
+    }
+}
+
+#[test]
+fn only_argo_deploys_a_link() {
+    for (deployer, reason) in [(argo(""), None), (flux(""), Some("may leave out `policy.yaml`"))] {
+        let folder = deployed("link", &deployer);
+        let file = folder.0.join("new/guards/policy.yaml");
+        std::fs::rename(&file, file.with_extension("txt")).expect("the file is there");
+        std::os::unix::fs::symlink("policy.txt", file).expect("a link");
+        expect_gap(&folder, reason);
+    }
 }
 
 #[test]

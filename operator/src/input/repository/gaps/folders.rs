@@ -5,6 +5,7 @@ use std::path::{Component, Path, PathBuf};
 
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Gap, Reach};
+use postern_translate::kinds::ObjectRef;
 use postern_translate::manifest::{self, Source, object_name};
 use postern_translate::relations::GUARD_KINDS;
 use serde_json::{Value, json};
@@ -31,6 +32,7 @@ const SKIPS: [&str; 4] = [
 const USUAL: [&str; 3] = ["enabled", "merge", "override"];
 /// The comment with which a file does the same.
 const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
+const LEFT_OUT: &str = "--exclude the files that it leaves out";
 
 /// What is known about the deployed folders once all deployers are examined.
 #[derive(Default)]
@@ -63,6 +65,12 @@ impl Deployer<'_> {
         } else if self.search.tree.is_plain(folder) {
             for file in self.search.disk.below(folder) {
                 self.unread_manifest("spec.path", folder, &file);
+                // The artifacts of Flux have no links.
+                if self.search.disk.path(&file).is_symlink()
+                    && (self.search.matters(&file) || self.search.tree.has_folder(&file))
+                {
+                    self.left_out("spec.path", folder, &file);
+                }
             }
             if is_top(path) {
                 self.left_out_of_top("spec.path", folder, |file| {
@@ -89,6 +97,18 @@ impl Deployer<'_> {
         if is_top(text(&source["path"])) && search.tree.is_plain(folder) {
             self.left_out_of_top("spec.source.path", folder, is_entered);
         }
+        let patterns = ["exclude", "include"].map(|field| text(&directory[field]));
+        if !search.tree.is_plain(folder) && (directory["recurse"] == true || patterns != ["", ""]) {
+            // Argo CD then runs neither Helm nor Kustomize.
+            return self.unapplied("spec.source.directory", directory);
+        }
+        if search.tree.is_chart(folder) && search.tree.kustomization(folder).is_none() {
+            for file in search.tree.below(folder).filter(|file| search.tree.chart_of(file).is_none()) {
+                if search.objects_of(file).iter().any(|(kind, _)| is_routing(kind.as_str())) {
+                    self.left_out("spec.source.path", folder, file);
+                }
+            }
+        }
         for (field, keeps_matches) in [("exclude", false), ("include", true)] {
             let Some(pattern) =
                 directory[field].as_str().filter(|text| !text.is_empty()).map(Pattern::of_paths)
@@ -96,20 +116,18 @@ impl Deployer<'_> {
                 continue;
             };
             let is_kept = |path: &Path| pattern.as_ref().is_some_and(|it| it.matches(path) == keeps_matches);
-            let files = search.tree.below(folder).filter(|file| is_entered(file) && search.matters(file));
-            for path in files.filter_map(|file| file.strip_prefix(folder).ok()).filter(|path| !is_kept(path))
-            {
-                let (field, path) = (format!("spec.source.directory.{field}"), path.display().to_string());
-                let hint = "--exclude the files that it leaves out";
-                self.note(
-                    Reach::Adds,
-                    &field,
-                    &format!("may leave out `{path}`"),
-                    hint,
-                    &path.as_str().into(),
-                );
+            for file in search.tree.below(folder).filter(|file| is_entered(file) && search.matters(file)) {
+                if !file.strip_prefix(folder).is_ok_and(is_kept) {
+                    self.left_out(&format!("spec.source.directory.{field}"), folder, file);
+                }
             }
         }
+    }
+
+    /// Records a file of a folder that was read, and that the deployer may not take.
+    fn left_out(&mut self, field: &str, folder: &Path, file: &Path) {
+        let path = file.strip_prefix(folder).unwrap_or(file).display().to_string();
+        self.note(Reach::Adds, field, &format!("may leave out `{path}`"), LEFT_OUT, &path.as_str().into());
     }
 
     /// Records the guards that a deployer of a whole repository does not take, unless another one does. The layout follows only the
@@ -118,13 +136,12 @@ impl Deployer<'_> {
         let search = self.search;
         let deployed = deployed_files(search);
         for (file, objects) in &search.used().files {
-            if let Ok(path) = file.strip_prefix(top)
+            if file.starts_with(top)
                 && !is_taken(file)
                 && !deployed.contains(file)
                 && objects.iter().any(|(kind, _)| GUARD_KINDS.contains(kind))
             {
-                let (path, hint) = (path.display().to_string(), "--exclude the files that it leaves out");
-                self.note(Reach::Adds, field, &format!("leaves out `{path}`"), hint, &path.as_str().into());
+                self.left_out(field, top, file);
             }
         }
     }
@@ -169,12 +186,15 @@ fn may_route(text: &str) -> bool {
 }
 
 impl Search<'_> {
+    fn objects_of(&self, file: &Path) -> &[ObjectRef] {
+        self.used().files.get(file).map(Vec::as_slice).unwrap_or_default()
+    }
+
     /// Returns whether a Gateway can depend on a file.
     fn matters(&self, file: &Path) -> bool {
-        let mut objects = self.used().files.get(file).into_iter().flatten();
         is_kustomization(file)
             || self.tree.text(file).is_some_and(may_route)
-            || objects.any(|(kind, key)| self.used().has(*kind, &key.name))
+            || self.objects_of(file).iter().any(|(kind, key)| self.used().has(*kind, &key.name))
     }
 }
 
@@ -210,7 +230,7 @@ impl Folders {
                 first_ignored(list, files.iter().filter_map(|file| file.strip_prefix(folder).ok()))
             {
                 let fact = format!("{subject} may leave out `{}`", path.display());
-                let gap = Gap::new(Reach::Adds, fact, "--exclude the files that it leaves out");
+                let gap = Gap::new(Reach::Adds, fact, LEFT_OUT);
                 gaps.push(Gap { digest: Some(digest((list, path))), is_wide: true, ..gap });
             }
         }
@@ -233,7 +253,7 @@ fn skipped(search: &Search<'_>) -> Vec<Gap> {
     let releases =
         search.reading.placed.iter().map(|it| &it.source).filter(|source| source.name.contains(RELEASE));
     for source in search.rendering.deployed.iter().map(|(source, _)| source).chain(releases) {
-        let objects = search.used().files.get(&location(Path::new(&source.name))).into_iter().flatten();
+        let objects = search.objects_of(&location(Path::new(&source.name))).iter();
         for name @ (kind, key) in objects.filter(|(kind, _)| is_routing(kind.as_str())) {
             let mark = loaded.objects.get(*kind, key).and_then(|object| skip_mark(&json!(object.metadata())));
             if let Some(mark) = mark.or(source.text.contains(SKIPS_FILE).then_some(SKIPS_FILE)) {

@@ -309,7 +309,7 @@ impl<'a> Walk<'a> {
         else {
             return;
         };
-        let files = if self.tree.is_plain(&folder)
+        let mut files: Vec<PathBuf> = if self.tree.is_plain(&folder)
             && source["directory"]["recurse"] != true
             && source["plugin"].is_null()
         {
@@ -317,6 +317,10 @@ impl<'a> Walk<'a> {
         } else {
             self.files_of(&folder)
         };
+        // Argo CD takes no `.YAML`.
+        files.retain(|file| {
+            file.extension().is_some_and(|end| end == "yaml" || end == "yml" || end == "json")
+        });
         let namespace = application["spec"]["destination"]["namespace"].as_str();
         let mut context = Context { deployer: Some(Deployer::Argo), ..self.fresh() };
         context.placement.default_namespace =
