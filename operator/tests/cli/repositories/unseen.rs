@@ -54,6 +54,10 @@ fn helm_is_told_where_a_chart_is() {
     fs::set_permissions(folder.0.join("bin/helm"), fs::Permissions::from_mode(0o755)).expect("it is ours");
     fails("--repo=https://charts.test --version=1.2.3 -- orders app");
     expect(&folder, "table -f . --render --chart app=bin", 3, &["--dependency-update -- orders "]);
+    let optional = "valuesFiles: [values.yaml, open.yaml], ignoreMissingValuesFiles: true, version";
+    folder.write("release.yaml", RELEASE.replace("version", optional));
+    fails("the values file `open.yaml` is not in the input");
+    folder.write("release.yaml", RELEASE);
     source("HelmRepository", "oci://charts.test/all/");
     fails("--version=1.2.3 -- orders oci://charts.test/all/app");
     source("HelmRepository", "file:///charts");

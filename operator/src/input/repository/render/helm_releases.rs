@@ -73,7 +73,8 @@ fn values_files(
     for path in paths.iter().skip(is_default_first.into()).map(text) {
         match surroundings.tree.file_from_top(&owner.file(), path) {
             Some(file) => files.push(file),
-            None if template["ignoreMissingValuesFiles"] == true => {}
+            // A remote chart may well have the file.
+            None if template["ignoreMissingValuesFiles"] == true && matches!(chart, Chart::Folder(_)) => {}
             None => return Err(Unrendered(format!("the values file `{path}` is not in the input"))),
         }
     }
