@@ -16,7 +16,7 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 
 /// Reads a file, or the manifests below a folder. The path begins at the current folder, as that of other arguments does.
 ///
-/// Fails with what Git says, if there is no manifest, and for links and submodules, whose content the revision does not have.
+/// Fails with what Git says, if there is no manifest, and for submodules and links that may hide manifests.
 pub fn read(revision: &str, path: &str, options: &Options) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
     let listed = git(&["ls-tree", "-r", "-l", "-z", revision, "--", &format!("./{path}")]).map_err(cannot)?;
@@ -31,13 +31,14 @@ pub fn read(revision: &str, path: &str, options: &Options) -> Result<Vec<InputFi
         {
             continue;
         }
-        // The modes of ordinary files are 100644 and 100755.
-        if !mode.starts_with("100") {
+        let is_read = below.as_os_str().is_empty() || is_manifest(below);
+        // The modes of ordinary files are 100644 and 100755. A link to a file, such as a README, hides no folder.
+        if !mode.starts_with("100") && (is_read || !whole.is_file()) {
             return Err(cannot(format!(
                 "`{name}` is a link or a submodule: compare with a `git worktree` instead"
             )));
         }
-        if below.as_os_str().is_empty() || is_manifest(below) {
+        if is_read {
             let is_too_large = size.parse().is_ok_and(|bytes: u64| bytes > MAX_BYTES);
             let text = if is_too_large {
                 Err(too_large(MAX_BYTES).to_string())

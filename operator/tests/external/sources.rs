@@ -118,3 +118,16 @@ fn a_revision_is_rendered_and_searched_as_it_was() {
     git(&folder, "git add .; git commit -qm fourth; rm .sourceignore; test -z \"$(git diff --cached)\"");
     expect(&folder, "diff HEAD:. . --render", 3, &["a `.sourceignore` may leave out `k8s/app.yaml`"]);
 }
+
+#[test]
+fn only_a_link_that_may_hide_manifests_keeps_a_revision_from_being_read() {
+    for (target, link, code) in
+        [("README.md", "NOTES.md", 0), ("k8s", "more", 3), ("README.md", "more.yaml", 3)]
+    {
+        let folder = checkout("links");
+        folder.write("README.md", "notes");
+        git(&folder, &format!("ln -s {target} {link}; git add .; git commit -qm link"));
+        let seen = expect(&folder, "diff HEAD:. .", code, &[]);
+        assert_eq!(seen.contains("is a link or a submodule"), code == 3, "{seen}");
+    }
+}
