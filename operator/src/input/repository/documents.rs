@@ -35,6 +35,11 @@ pub fn of(placed: &[Placed]) -> Vec<Document> {
     documents
 }
 
+/// Returns the documents of a text that stands in a field or in a file that is not loaded.
+pub fn parse(text: &str) -> Vec<Value> {
+    manifest::documents(&Source { name: String::new(), text: text.into() })
+}
+
 impl Document {
     /// Returns the location of its file.
     pub fn file(&self) -> PathBuf {

@@ -5,9 +5,10 @@ use std::path::{Path, PathBuf};
 
 use postern_convert::json::{items, text};
 use postern_translate::kinds::Kind;
-use postern_translate::manifest::{self, Placement, Source, Variables};
+use postern_translate::manifest::{Placement, Variables};
 use serde_json::Value;
 
+use super::documents::parse;
 use super::tree::{Tree, closeness};
 
 /// The API group of Flux Kustomizations.
@@ -91,9 +92,8 @@ impl VariableSources {
             target["kind"] == "Kustomization" && target["name"].is_null() && selects_all
         };
         let texts = items(&spec["patches"]).iter().filter(is_for_all).filter_map(|it| it["patch"].as_str());
-        let patches =
-            texts.flat_map(|text| manifest::documents(&Source { name: String::new(), text: text.into() }));
-        patches
+        texts
+            .flat_map(parse)
             .filter_map(|patch| self.variables(&patch["spec"]["postBuild"], entry))
             .reduce(Substitution::then)
     }

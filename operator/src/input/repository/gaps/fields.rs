@@ -3,12 +3,12 @@
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Reach, words};
 use postern_translate::kinds::Kind;
-use postern_translate::manifest::{self, Source};
 use serde_json::{Value, json};
 
 use super::layers::{Step, if_known};
 use super::patches::Patch;
 use super::used::{LOCAL, is_routing};
+use crate::input::repository::documents::parse;
 use crate::input::repository::tree::join;
 
 /// The fields that change nothing that a Gateway reads, or that only qualify another field.
@@ -60,7 +60,7 @@ impl Step<'_> {
         let given = text(entry.get("patch").or(entry.get("path")).unwrap_or(entry));
         let mut documents = self.search.documents(&join(self.layer.folder(), given));
         if documents.is_empty() {
-            documents = manifest::documents(&Source { name: String::new(), text: given.into() });
+            documents = parse(given);
         }
         documents.retain(Value::is_object);
         documents

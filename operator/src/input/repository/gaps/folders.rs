@@ -6,7 +6,7 @@ use std::path::{Component, Path, PathBuf};
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Gap, Reach};
 use postern_translate::kinds::ObjectRef;
-use postern_translate::manifest::{self, Source, object_name};
+use postern_translate::manifest::object_name;
 use postern_translate::relations::GUARD_KINDS;
 use serde_json::{Value, json};
 
@@ -15,7 +15,7 @@ use super::sources::is_top;
 use super::used::{self, is_routing};
 use super::{OF_PODS, Search, digest, is_blank, mentions_routes, without_pods};
 use crate::input::folder::{is_hidden, is_manifest};
-use crate::input::repository::documents::{Document, MARKS};
+use crate::input::repository::documents::{Document, MARKS, parse};
 use crate::input::repository::patterns::{Pattern, first_ignored};
 use crate::input::repository::render::RELEASE;
 use crate::input::repository::tree::is_kustomization;
@@ -171,7 +171,7 @@ impl Deployer<'_> {
 fn sets_only_pods(overrides: &str) -> bool {
     let is_of_pods =
         |parameter: &Value| text(&parameter["name"]).split('.').any(|key| OF_PODS.contains(&key));
-    manifest::documents(&Source { name: String::new(), text: overrides.into() }).iter().all(|document| {
+    parse(overrides).iter().all(|document| {
         let (mut rest, parameters) = (without_pods(document), items(&document["helm"]["parameters"]));
         if let Some(listed) = rest.pointer_mut("/helm/parameters") {
             listed.take();

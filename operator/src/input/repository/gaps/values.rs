@@ -6,11 +6,11 @@ use postern_config::ObjectKey;
 use postern_convert::json::{items, text};
 use postern_explain::gaps::words;
 use postern_translate::kinds::Kind;
-use postern_translate::manifest::{self, Source};
 use serde_json::{Value, json};
 
 use super::known::Fields;
 use super::{Search, without_pods};
+use crate::input::repository::documents::parse;
 use crate::input::repository::tree::join;
 
 /// A parameter with a longer path keeps only so many of its last keys.
@@ -109,10 +109,6 @@ pub(super) fn of_reference(search: &Search<'_>, release: &Value, reference: &Val
     }
     let is_encrypted = all.iter().flat_map(words::strings).any(|value| value.starts_with("ENC["));
     (!all.is_empty() && !is_encrypted).then_some(all)
-}
-
-fn parse(values: &str) -> Vec<Value> {
-    manifest::documents(&Source { name: String::new(), text: values.into() })
 }
 
 /// Returns the values that `helm --set PATH=VALUE` gives, apart from positions in lists.
