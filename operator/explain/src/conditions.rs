@@ -93,11 +93,14 @@ pub fn causes(
 ) -> Vec<(Conditions<'_>, &Condition)> {
     let mut all = Vec::new();
     for of in statuses.conditions().filter(|of| of.namespace.is_empty() || shows(of.namespace)) {
-        all.extend(of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)));
+        all.extend(
+            of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)),
+        );
     }
     // Each route repeats a broken guard that it inherits. One is enough, and none if the guard itself is among the causes.
     let guards = all.iter().filter(|(of, _)| GUARD_KINDS.contains(&of.kind));
-    let guards = BTreeSet::from_iter(guards.map(|(of, _)| format!("{} `{}/{}`", of.kind, of.namespace, of.name)));
+    let guards =
+        BTreeSet::from_iter(guards.map(|(of, _)| format!("{} `{}/{}`", of.kind, of.namespace, of.name)));
     let mut seen = BTreeSet::new();
     all.retain(|(_, Condition { reason, message, .. })| {
         reason != "InvalidPolicy"

@@ -37,28 +37,32 @@ const ABSENT: &str = "does not exist";
 pub(super) type Reported = Vec<(Finding, bool)>;
 
 /// Returns the problems, except for those that `known` findings explain.
-pub(super) fn check(linted: &Linted, known: &[Finding], is_unhealthy: fn(&Condition) -> bool, shows: impl Fn(&str) -> bool) -> Reported {
+pub(super) fn check(
+    linted: &Linted,
+    known: &[Finding],
+    is_unhealthy: fn(&Condition) -> bool,
+    shows: impl Fn(&str) -> bool,
+) -> Reported {
     let (input, mut reported) = (linted.input, missing_targets(linted));
     let known = BTreeSet::from_iter(known.iter().map(|finding| &finding.object));
     let (unused, mut seen) =
         (UnusedServices::new(&input.snapshot.objects, &input.translation), BTreeSet::new());
     for (of, condition) in causes(&input.translation.statuses, is_unhealthy, shows) {
         let key = ObjectKey::new(of.namespace, of.name);
-            let Condition { reason, message, .. } = condition;
-            let meant = unused.suggest(message);
-            let hint = meant
-                .clone()
-                .unwrap_or_else(|| format!("see the reason {reason} in the troubleshooting guide"));
-            let fact = format!("{}{}: {message}", summary(condition), place(&of));
-            let finding = linted.finding(FindingKind::Status, of.kind, &key, "status", fact, hint);
-            let is_repeated = match GUARD_KINDS.contains(&of.kind) && reason == "TargetNotFound" {
-                true => message.contains(ABSENT),
-                false => EXPLAINED.contains(&reason.as_str()) && known.contains(&finding.object),
-            };
-            if !is_repeated && seen.insert((of.kind, key.clone(), message)) {
-                let is_certain = !input.is_partial && (meant.is_some() || is_certain(input, &of, condition));
-                reported.push((finding, is_certain));
-            }
+        let Condition { reason, message, .. } = condition;
+        let meant = unused.suggest(message);
+        let hint =
+            meant.clone().unwrap_or_else(|| format!("see the reason {reason} in the troubleshooting guide"));
+        let fact = format!("{}{}: {message}", summary(condition), place(&of));
+        let finding = linted.finding(FindingKind::Status, of.kind, &key, "status", fact, hint);
+        let is_repeated = match GUARD_KINDS.contains(&of.kind) && reason == "TargetNotFound" {
+            true => message.contains(ABSENT),
+            false => EXPLAINED.contains(&reason.as_str()) && known.contains(&finding.object),
+        };
+        if !is_repeated && seen.insert((of.kind, key.clone(), message)) {
+            let is_certain = !input.is_partial && (meant.is_some() || is_certain(input, &of, condition));
+            reported.push((finding, is_certain));
+        }
     }
     reported
 }

@@ -123,7 +123,9 @@ fn inherited(
     listeners: &BTreeMap<String, BTreeSet<Broken>>,
 ) -> BTreeSet<Broken> {
     let mut all = BTreeSet::new();
-    for place in Place::of_route(config, name).iter().filter(|place| leads_to(parent, &name.key.namespace, place)) {
+    for place in
+        Place::of_route(config, name).iter().filter(|place| leads_to(parent, &name.key.namespace, place))
+    {
         if let Some(of_listener) = listeners.get(place.listener_name) {
             all.extend(at(place).intersection(of_listener).cloned());
         }
@@ -143,7 +145,12 @@ fn leads_to(parent: &ParentReference, namespace: &str, place: &Place<'_>) -> boo
 fn at(place: &Place<'_>) -> BTreeSet<Broken> {
     let mut all = BTreeSet::new();
     for guard in place.enforced().filter(|guard| guard.policy.fault.is_some() || guard.obstacle.is_some()) {
-        all.insert(Broken { condition: ACCESS_AFFECTED, kind: Kind::AccessPolicy, name: guard.name.clone(), has_obstacle: guard.obstacle.is_some() });
+        all.insert(Broken {
+            condition: ACCESS_AFFECTED,
+            kind: Kind::AccessPolicy,
+            name: guard.name.clone(),
+            has_obstacle: guard.obstacle.is_some(),
+        });
     }
     for attached in place.config.limits(place.listener_name, None) {
         let policy = place.config.rate_limit_policies.get(&attached.policy);
@@ -152,7 +159,7 @@ fn at(place: &Place<'_>) -> BTreeSet<Broken> {
                 condition: LIMITS_AFFECTED,
                 kind: Kind::RateLimitPolicy,
                 name: attached.policy.clone(),
-has_obstacle: false,
+                has_obstacle: false,
             });
         }
     }

@@ -25,7 +25,8 @@ fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
         let class = ObjectKey::new("", &gateway.spec.gateway_class_name);
         let fact = format!("Gateway {key} moves from or to a GatewayClass that is not in the input");
         let gap = Gap::new(Reach::Class, fact, "add the manifests of both classes to the files");
-        (!objects.gateway_classes.contains_key(&class)).then(|| Gap { parent: Some((Kind::Gateway, key.clone())), ..gap })
+        (!objects.gateway_classes.contains_key(&class))
+            .then(|| Gap { parent: Some((Kind::Gateway, key.clone())), ..gap })
     })
 }
 
@@ -46,7 +47,9 @@ fn find(objects: &ObjectSet, why: &str, hint: &'static str) -> Vec<Gap> {
         });
     };
     for (key, set) in &objects.listener_sets {
-        if let Some(gateway) = set.spec.parent_ref.gateway(&key.namespace).filter(|it| !objects.gateways.contains_key(it)) {
+        if let Some(gateway) =
+            set.spec.parent_ref.gateway(&key.namespace).filter(|it| !objects.gateways.contains_key(it))
+        {
             add(Kind::ListenerSet, key, (Kind::Gateway, gateway));
         }
     }
@@ -69,14 +72,16 @@ pub fn missing(objects: &ObjectSet, parent: &ParentReference, namespace: &str) -
     objects.get(kind, &key).is_none().then_some((kind, key))
 }
 
-/// Returns the gaps of the parents that neither version has, if anything below them differs, and those of the Gateways that change
-/// their class. A parent that one version has was really added or removed.
+/// Returns the gaps of the parents that neither version has, if anything below them differs, and those of the Gateways that
+/// change their class. A parent that one version has was really added or removed.
 pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
     let sets = [old, new].map(|input| &input.snapshot.objects);
     let is_unknown = |(kind, key): &ObjectRef| sets.iter().all(|objects| objects.get(*kind, key).is_none());
     let has_moved = |(_, key): &ObjectRef| {
         let [before, after] = sets.map(|objects| objects.gateways.get(key));
-        before.zip(after).is_some_and(|(one, other)| one.spec.gateway_class_name != other.spec.gateway_class_name)
+        before
+            .zip(after)
+            .is_some_and(|(one, other)| one.spec.gateway_class_name != other.spec.gateway_class_name)
     };
     let all = new.gaps.iter().chain(&old.gaps);
     let mut gaps = Vec::from_iter(all.clone().filter(|gap| gap.parent.as_ref().is_some_and(is_unknown)));
