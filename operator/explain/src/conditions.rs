@@ -91,7 +91,7 @@ pub fn causes(
     is_unhealthy: fn(&Condition) -> bool,
     shows: impl Fn(&str) -> bool,
 ) -> Vec<(Conditions<'_>, &Condition)> {
-    let mut all = Vec::new();
+    let mut all: Vec<(Conditions<'_>, &Condition)> = Vec::new();
     for of in statuses.conditions().filter(|of| of.namespace.is_empty() || shows(of.namespace)) {
         all.extend(
             of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)),
