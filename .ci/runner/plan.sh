@@ -1,12 +1,12 @@
 # Reads the files in .ci/steps, and turns the command line into a list of steps.
 #
-# Each file but common.sh is a tier or a long job, which its first line describes. It lists its steps in `steps`. A step is a function
-# without an underscore in its name, below a comment whose first sentence describes it. A file may add its steps to these lists:
+# Each file but common.sh is a tier, or a job in the folder of its tier. Its first line describes it, and `steps` lists its steps.
+# A step is a function without an underscore in its name, below a comment whose first sentence describes it. A file may add its
+# steps to these lists:
 beside=()            # they start in the background, after `tools`
 needs_no_build=()    # they run even if `build` or `programs` has failed
 reads_no_markdown=() # their results outlast a change of the manual
 reads_commit=()      # they read the last commit, and not only the working tree
-shares_node=()       # they leave a cluster fit for the next step
 
 # The steps of each tier and job, and the description of each step.
 declare -A group=() purpose=()
@@ -15,17 +15,16 @@ declare -A group=() purpose=()
 is_among() { [[ " ${*:2} " == *" $1 "* ]]; }
 
 source .ci/steps/common.sh
-groups=(check gate long)
-for name in "${groups[@]}"; do
-  # shellcheck source=/dev/null
-  source ".ci/steps/$name.sh"
-  group[$name]=${steps[*]}
-done
-for name in "${long_jobs[@]/#/long/}" bench; do
-  # shellcheck source=/dev/null
-  source ".ci/steps/$name.sh"
-  group[$name]=${steps[*]}
-  groups+=("$name")
+groups=()
+for tier in check gate long release weekly bench; do
+  for file in ".ci/steps/$tier.sh" ".ci/steps/$tier"/*.sh; do
+    [ -e "$file" ] || continue
+    # shellcheck source=/dev/null
+    source "$file"
+    name=${file#.ci/steps/}
+    groups+=("${name%.sh}")
+    group[${name%.sh}]=${steps[*]}
+  done
 done
 known=${group[*]//+/ }
 
@@ -40,8 +39,6 @@ for name in $known; do
   [ -n "${purpose[$name]:-}" ] || { echo ".ci/run: the step $name needs a function with a comment above it" >&2 && exit 2; }
 done
 
-is_benchmark() { is_among "$1" "${group[bench]//+/ }"; }
-
 print_list() {
   local name step
   for name in "${groups[@]}"; do
@@ -51,8 +48,8 @@ print_list() {
   done
 }
 
-# The entries to run, each a step or STEP+STEP, and the steps that run even if they have passed. The result of `tools` says nothing
-# about a machine that has only the cache of another.
+# The entries to run, each a step or STEP+STEP, and the steps that run even if they have passed. The result of `tools` says
+# nothing about a machine that has only the cache of another.
 plan=() forced=(tools)
 
 # add_group NAME: adds the entries of a tier or job that the plan does not have yet.
@@ -60,7 +57,7 @@ add_group() {
   local entry
   for entry in ${group[$1]}; do
     is_among "$entry" "${plan[@]}" || plan+=("$entry")
-    [[ $1 == long* && $mode != --force ]] || force "$entry"
+    [[ $1 != @(check|gate|bench) && $mode != --force ]] || force "$entry"
   done
 }
 
@@ -70,11 +67,11 @@ force() { [ "$mode" = --resume ] || forced+=("${1//+/ }"); }
 make_plan() {
   local argument name
   for argument in "$@"; do
-    if [ "$argument" = long ]; then
-      for name in long "${long_jobs[@]/#/long/}"; do add_group "$name"; done
-    elif is_among "$argument" "${groups[@]}"; then
-      [[ $argument == @(check|gate) ]] || add_group long
-      add_group "$argument"
+    if is_among "$argument" "${groups[@]}"; then
+      # A tier includes its jobs, and a job begins with the steps of its tier.
+      for name in "${groups[@]}"; do
+        if [[ $name == "$argument" || $name == "$argument"/* || $argument == "$name"/* ]]; then add_group "$name"; fi
+      done
     else
       [ -n "$argument" ] || { echo ".ci/run: an argument is empty" >&2 && exit 2; }
       for name in ${argument//+/ }; do

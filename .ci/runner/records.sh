@@ -8,9 +8,6 @@ print_sources() {
   while IFS= read -rd '' file; do
     if [ -L "$file" ]; then
       echo "link to $(readlink "$file")  $file"
-    elif [[ -f $file && $file == conformance/reports/*.yaml ]]; then
-      # Each run of the suite writes its report again, with a new date and the profiles in random order.
-      echo "$(sed '/^date: /d' "$file" | LC_ALL=C sort | sha256sum | cut -c-64)  $file"
     elif [ -f "$file" ]; then
       files+=("$file")
       [ ! -x "$file" ] || echo "executable  $file"
@@ -48,9 +45,9 @@ print_status() {
         result='not run'
         printf '  %-22s%s\n' "$step" "$result"
       fi
-      [[ $result == passed || $name == @(check|bench) ]] || is_among "$name" "${open[@]}" || open+=("$name")
+      [[ $result == passed || $name != @(gate|long|long/*) ]] || is_among "$name" "${open[@]}" || open+=("$name")
     done
   done
   [ ${#open[@]} = 0 ] || { printf '\nNot passed on this tree: %s\n' "${open[*]}" && return 1; }
-  printf '\nThe gate and all long jobs have passed on this tree.\n'
+  printf '\nThe gate and the long tier have passed on this tree.\n'
 }

@@ -1,11 +1,10 @@
 # Runs steps, in the foreground or the background.
 #
 # Bash ignores `set -e` in everything that is called from `if`, `!`, `&&` or `||`, however deep. A step would then pass although a
-# command in its middle has failed. So never call `attempt`, `start`, `run_together` or `untimed` in such a place.
+# command in its middle has failed. So never call `attempt`, `start`, `run_together` or `timed` in such a place.
 
 # The process of each step that runs in the background.
 declare -A started=()
-in_background=''
 
 # result_of STEP: prints `passed`, `passed earlier`, `skipped`, `FAILED` or `KILLED`.
 result_of() { cat "$work/$1.result" 2>/dev/null || echo KILLED; }
@@ -66,7 +65,6 @@ start() {
   set -m # gives it a process group, which can be ended as a whole
   (
     set +m
-    in_background=true
     "${@:2}"
     SECONDS=0
     attempt "$1"
@@ -110,10 +108,11 @@ run_together() {
   done
 }
 
-# untimed PATTERN COMMAND..: runs a benchmark, and forgives the lines `FAILED  PATTERN`, which are its limits on time. It has to run
-# to its end: its last line is such a line, or the totals of e2e/run.
-untimed() {
-  local output=$work/$step.output limit="^FAILED +($1)" code forgiven
+# timed PATTERN COMMAND..: runs a benchmark, and forgives its failure if it has only missed limits on time. Each line that begins
+# with FAILED has to match the pattern. To show that the benchmark has run to its end, so does its last line, unless that has the
+# totals.
+timed() {
+  local output=$work/$step.output code failures misses
   set +e
   (
     set -e
@@ -121,9 +120,13 @@ untimed() {
   ) 2>&1 | tee "$output"
   code=${PIPESTATUS[0]}
   set -e
-  [ "$code" != 0 ] || return 0
-  forgiven=$(grep -cE "$limit" "$output") || return "$code"
-  [ "$forgiven" = "$(grep -c ^FAILED "$output")" ] || return "$code"
-  [[ $(tail -n1 "$output") =~ $limit|^[0-9]+\ passed,\ $forgiven\ failed$ ]] || return "$code"
-  echo "Only limits on time were missed, which block nothing."
+  # Failed checks end with 1, and failed tests of cargo with 101.
+  [[ $code == @(1|101) ]] || return "$code"
+  failures=$(grep -c ^FAILED "$output") || true
+  misses=$(grep ^FAILED "$output" | grep -cE "$1") || true
+  [ "$misses" = "$failures" ] || return "$code"
+  [[ $(tail -n1 "$output") =~ $1 ]] || [[ $misses != 0 && $(tail -n1 "$output") == *" passed, $misses failed" ]] || return "$code"
+  note_missed_time
 }
+
+note_missed_time() { echo "$step has missed a limit on time, which blocks nothing" | tee "$work/$step.missed"; }

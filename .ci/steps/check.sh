@@ -33,6 +33,12 @@ hygiene() (
     echo "$file: the first line must be a //! comment that states the purpose of the file" >&2
     found=1
   done
+  for file in .ci/steps/weekly/*.sh; do
+    # shellcheck source=/dev/null
+    (source "$file" && git ls-files --error-unmatch -- "${covers[@]}" >/dev/null) && continue
+    echo "$file: \`covers\` has the path above, which no longer exists: name the new one" >&2
+    found=1
+  done
   git ls-files '*.rs' | xargs wc -l | awk '$2 != "total" && $1 > 400 { print "note: " $2 " has " $1 " lines, consider splitting it" }'
   exit $found
 )
@@ -72,8 +78,9 @@ build() (
   compiles_nothing "the image" linted env PROFILE=dev e2e/image/compile "$out/image"
 )
 
-# Runs the README's test command.
+# Runs the README's test command. As for a user, slow tests run at their small size.
 test() (
+  unset POSTERN_FULL_TESTS
   command=$(.ci/readme 'cargo test')
   echo "\$ $command"
   linted eval "$command"

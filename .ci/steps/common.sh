@@ -7,13 +7,16 @@ named_tests() {
   cargo metadata --no-deps --format-version 1 | tr '{}' '\n' | sed -n '/^"kind":\["test"\].*"test":false/p' |
     sed -E 's/.*"name":"([^"]*)"/--test \1 /; s/ ,.*"required-features":\[([^]]*)\].*/ --features \1/; s/ ,.*//; s/"//g'
 }
-# Each of them is a step. One that needs a feature compiles crates again, so it is in the long tier.
+# Each of them is a step. One that needs a feature compiles crates again, so it is in the weekly tier.
 named_arguments=$(named_tests)
 [ -n "$named_arguments" ] || { echo ".ci/run: cargo metadata names no test executable with test = false" >&2 && exit 1; }
 mapfile -t named < <(awk 'NF { print $2 }' <<<"$named_arguments")
 mapfile -t plain < <(awk 'NF == 2 { print $2 }' <<<"$named_arguments")
 mapfile -t featured < <(awk 'NF > 2 { print $2 }' <<<"$named_arguments")
 for name in "${named[@]}"; do purpose[$name]="Runs the test executable \`$name\`, which \`cargo test\` leaves out."; done
+
+# arguments_of NAME: prints the line of that executable.
+arguments_of() { grep -E -- "^--test $1( |\$)" <<<"$named_arguments"; }
 
 export CARGO_TARGET_DIR=${CARGO_TARGET_DIR:-$cache/target/$(rustc --version | awk '{ print $2 }')}
 export CARGO_INCREMENTAL=0 CARGO_TERM_COLOR=never INSTA_UPDATE=no POSTERN_FULL_TESTS=1
@@ -22,7 +25,7 @@ export PROPTEST_RNG_SEED=${PROPTEST_RNG_SEED:-2}
 unset UPDATE
 
 # Dependencies are compiled once, with the profile of the README's first command and linked as the image needs it. So are our crates:
-# .ci/compile optimizes them for the tests and the three programs together. The programs of long steps have the profile `release`.
+# .ci/compile optimizes them for the tests and the three programs together.
 source e2e/image/static.sh
 # `counts` needs the symbols.
 export CARGO_PROFILE_RELEASE_STRIP=debuginfo
@@ -43,17 +46,29 @@ print_environment() {
 # run_step STEP: the runner calls it in a subshell, so that a trap ends with its step. What a step could not check is a line of the
 # file $unchecked.
 run_step() {
-  local folder=release
-  [[ " ${group[gate]//+/ } e2e " != *" $1 "* ]] || folder=debug
+  local folder=debug name
+  # Only releases and benchmarks need the profile `release`. All other steps use the programs of the gate.
+  for name in "${groups[@]}"; do
+    if [[ $name == @(release/*|bench) ]] && is_among "$1" "${group[$name]//+/ }"; then folder=release; fi
+  done
   export POSTERN_PROGRAMS=$CARGO_TARGET_DIR/$CARGO_BUILD_TARGET/$folder
   if [[ " ${named[*]} " == *" $1 "* ]]; then named_test "$1"; else "$1"; fi
 }
 
 # Runs one of the test executables that `cargo t` leaves out.
 named_test() (
-  read -ra arguments < <(grep -E -- "^--test $1( |\$)" <<<"$named_arguments")
+  read -ra arguments < <(arguments_of "$1")
   linted cargo t --locked "${arguments[@]}"
 )
+
+# programs [ARGUMENT..]: compiles the three programs into POSTERN_PROGRAMS. The arguments go to cargo.
+# shellcheck disable=SC2120 # `build` passes some
+programs() (
+  compile=(cargo build --locked -p postern -p postern-dataplane -p postern-e2e --bins "$@")
+  if [[ $POSTERN_PROGRAMS == */release ]]; then "${compile[@]}" --release; else linted "${compile[@]}"; fi
+)
+purpose[programs]='Compiles the programs with the profile `release`, as `cargo install` does, but with their symbols.'
+reads_no_markdown+=(programs)
 
 # linted COMMAND..: lints our crates while cargo compiles them. All commands for tests need it, or they would compile them again.
 linted() { RUSTC_WORKSPACE_WRAPPER=$PWD/.ci/compile "$@"; }
@@ -66,11 +81,13 @@ scripts() {
 
 # conforms CHANNEL: runs upstream's suite with the CRDs of that channel. The results must be those of the published report.
 conforms() {
-  local report
-  report=$(git ls-files --error-unmatch "conformance/reports/*-$1-*")
-  CRDS=$1 conformance/run
+  local published new=$work/$step.report
+  published=$(git ls-files --error-unmatch "conformance/reports/*-$1-*")
+  # Tests read the published report at the same time, so it stays as it is.
+  CRDS=$1 REPORT_URL=https://unpublished.invalid conformance/run -- --report-output="$new"
   # The suite writes the profiles in random order.
-  diff <(git show "HEAD:$report" | sed '/^date: /d' | sort) <(sed '/^date: /d' "$report" | sort)
+  results() { sed '/^date: /d; /^  contact:$/d; /unpublished\.invalid$/d' | sort; }
+  diff <(git show "HEAD:$published" | results) <(results <"$new")
 }
 
 # if_stale ARGUMENT..: with STALE_PROFILE=true, prints these arguments, which lift limits that assume a current compiler profile.
@@ -94,12 +111,8 @@ as_developer() (
   "$@"
 )
 
-# on_node NAME COMMAND..: runs the command with a cluster of its own. Steps in `shares_node` that follow each other use the same one.
+# on_node NAME COMMAND..: runs the command with a cluster of its own.
 on_node() (
-  if is_among "$step" "${shares_node[@]}" && [ -z "$in_background" ]; then
-    on_shared_node "${@:2}"
-    exit
-  fi
   export POSTERN_NODE=ci-$1
   programs
   trap 'e2e/cluster down' EXIT
@@ -107,27 +120,3 @@ on_node() (
   e2e/cluster down
   "${@:2}"
 )
-
-# on_shared_node COMMAND..: the next step gets the same cluster only if the command succeeds, and its namespaces go away.
-on_shared_node() {
-  local phases
-  export POSTERN_NODE=ci-shared
-  programs
-  touch "$work/node-is-up"
-  if [ -e "$work/node-is-clean" ]; then rm "$work/node-is-clean"; else e2e/cluster down; fi
-  e2e/cluster up
-  "$@"
-  for _ in {1..60}; do
-    phases=$(e2e/cluster kubectl get namespaces -o 'jsonpath={.items[*].status.phase}') || break
-    [[ $phases == *Terminating* ]] || { touch "$work/node-is-clean" && break; }
-    sleep 1
-  done
-}
-
-# tidy_before [STEP]: the runner calls it before each step, and at its end. An idle cluster would disturb steps that measure.
-tidy_before() {
-  if [ -e "$work/node-is-up" ] && ! is_among "${1:-}" "${shares_node[@]}"; then
-    rm -f "$work/node-is-up" "$work/node-is-clean"
-    POSTERN_NODE=ci-shared e2e/cluster down
-  fi
-}

@@ -1,13 +1,13 @@
 # Everything that must hold before a change is merged.
 
-# Upstream's suite mostly waits for pods, so the browser runs beside it. `smoke` counts lost requests, and runs alone.
-steps=(tools format+hygiene+lint workflows build test readme "${plain[@]}" charts packaging node conformance+page smoke fresh suites
-  site dependencies)
+# Upstream's suite mostly waits for pods, so the tests run beside it.
+steps=(tools format+hygiene+lint workflows build lint-featured charts node test+conformance readme "${plain[@]}" suites site
+  dependencies)
 # These steps mostly download and compile, and need only `tools`. They run beside the others, one at a time in this order, mostly with
 # processors that downloads, linkers, sockets and clusters leave idle. Where they stand among the steps, their end is awaited.
-beside=(node fresh dependencies)
-needs_no_build+=(tools lint workflows charts node fresh dependencies)
-reads_no_markdown+=(tools workflows node dependencies suites)
+beside=(lint-featured node dependencies)
+needs_no_build+=(tools lint lint-featured workflows charts node dependencies)
+reads_no_markdown+=(tools lint-featured workflows node dependencies suites)
 
 # Installs the programs that the other steps need. It needs root if one is missing.
 tools() (
@@ -36,6 +36,17 @@ tools() (
 # Lints and type-checks the files in Python, Go, JavaScript and TypeScript.
 lint() (
   .ci/lint
+)
+
+# Lints the test executables that need a feature, which no step of the gate compiles.
+lint-featured() (
+  # In the folder of `build`, one cargo would wait for the other.
+  export CARGO_TARGET_DIR=$CARGO_TARGET_DIR/lint
+  export CARGO_BUILD_BUILD_DIR=$CARGO_TARGET_DIR
+  for name in "${featured[@]}"; do
+    read -ra arguments < <(arguments_of "$name")
+    cargo clippy --locked "${arguments[@]}" -- -D warnings
+  done
 )
 
 # Lints the workflows of GitHub, and the scripts in them.
@@ -77,16 +88,6 @@ charts() (
   fi
 )
 
-# Builds and checks a release of the programs that are compiled already, for this machine's architecture.
-packaging() (
-  programs
-  folder=$(mktemp -d)
-  trap 'rm -r "$folder"' EXIT
-  source charts/release/common.sh
-  ln -s "$POSTERN_PROGRAMS" "$folder/$host"
-  charts/release/tests/packaging "$folder"
-)
-
 # Downloads and compiles what clusters need, and tests their load balancer.
 node() (
   e2e/cluster build
@@ -96,41 +97,6 @@ node() (
 
 # Runs upstream's conformance suite on the experimental channel.
 conformance() { on_node conformance conforms experimental; }
-
-# Drives the page of `postern ui` in Chromium.
-page() (
-  programs
-  operator/tests/page/run "$POSTERN_PROGRAMS/postern"
-)
-
-# Installs, upgrades and uninstalls, with the short suites about the channel, Ingresses and guards.
-smoke() { on_node smoke e2e/run channel skew ingress 'policies access secrets'; }
-
-# Runs every script that keeps files outside of the checkout with nothing kept, as on a new machine. Compilers' own caches stay.
-fresh() (
-  empty=$(mktemp -d)
-  trap 'rm -rf "$empty"' EXIT
-  # The second run finds what the first has kept.
-  for _ in first second; do
-    (
-      GOCACHE=$(go env GOCACHE)
-      export GOCACHE XDG_CACHE_HOME=$empty
-      crds/fetch
-      charts/helm version --short
-      charts/promtool --version || true
-      dataplane/tests/h2spec/run --build
-      dataplane/tests/grpc-interop/run --build
-      dataplane/tests/external-auth/run --build
-      dataplane/tests/differential/run --build
-      for program in archive coredns suite; do e2e/tool $program; done
-    )
-  done
-  # The following steps need the same files.
-  cd "$empty/postern"
-  for kept in */*; do
-    [ -e "$cache/$kept" ] || { mkdir -p "$cache/${kept%/*}" && mv "$kept" "$cache/$kept"; }
-  done
-)
 
 # Runs the conformance suites of HTTP/2 and gRPC, and authorization services and backends of others, against the whole program.
 suites() (

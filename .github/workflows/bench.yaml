@@ -1,4 +1,4 @@
-# Runs the benchmarks each week and on request. Their figures are in the log, and a missed limit does not fail the run.
+# Runs the benchmarks each week and on request. Their figures are in the log, and a missed time does not fail the run.
 name: Benchmarks
 
 on:
@@ -20,4 +20,5 @@ jobs:
       - uses: ./.github/actions/checks
         with:
           steps: --force bench
-          cache: long
+          cache: optimized
+          save: "true"

@@ -35,10 +35,36 @@ jobs:
     needs: version
     uses: ./.github/workflows/check.yaml
 
-  # The benchmarks have a workflow of their own, and hold up no release.
+  # The weekly tier and the benchmarks have workflows of their own, and hold up no release.
   long:
     needs: version
     uses: ./.github/workflows/long.yaml
+
+  test:
+    needs: version
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        name: [install, load, scale]
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/checks
+        with:
+          steps: tools
+          cache: optimized
+      - name: Run the job
+        env:
+          JOB: release/${{ matrix.name }}
+        run: |
+          # A stale compiler profile must not hold up a security update.
+          stale=false
+          charts/release/train --check || stale=true
+          sudo env "PATH=$PATH" "HOME=$HOME" "STALE_PROFILE=$stale" .ci/run --force "$JOB"
 
   # The build scripts of dependencies run here, where there is no key and no permission to write. What is signed uses no cache.
   compile:
@@ -63,7 +89,7 @@ jobs:
           if-no-files-found: error
 
   publish:
-    needs: [check, long, compile]
+    needs: [check, long, test, compile]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

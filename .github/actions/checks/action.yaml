@@ -42,8 +42,7 @@ runs:
         STEPS: ${{ inputs.steps }}
       run: |
         read -ra steps <<<"$STEPS"
-        sudo env "PATH=$PATH" "HOME=$HOME" "DEBIAN_MIRROR=${DEBIAN_MIRROR:-}" "STALE_PROFILE=${STALE_PROFILE:-}" \
-          .ci/run "${steps[@]}"
+        sudo env "PATH=$PATH" "HOME=$HOME" "DEBIAN_MIRROR=${DEBIAN_MIRROR:-}" .ci/run "${steps[@]}"
     - name: Leave out what the next commit compiles again
       if: inputs.save == 'true' && steps.cache.outputs.cache-hit != 'true'
       shell: bash

@@ -1,5 +1,6 @@
 # Real clients and applications, and the values files of platforms.
 steps=(applications page-cluster platforms)
+covers=(dataplane/tests/applications dataplane/src/guards/login '*/page/cluster.test.mjs' docs/platforms e2e/platforms)
 
 # Drives git, a registry, S3, psql, MQTT, kubectl, clients of HTTP/3, and a browser with real logins through `postern serve`.
 applications() { on_node applications dataplane/tests/applications/run "$POSTERN_PROGRAMS/postern"; }

@@ -1,5 +1,7 @@
-# Controllers and tools that run together with Postern. They install their own CRDs, so each step gets a new cluster.
-steps=(policy gitops neighbors migration flagger)
+# Controllers and tools that run together with Postern, or that it replaces.
+steps=(policy gitops neighbors migration flagger observability drop-in)
+covers=(charts/gitops charts/postern/files dataplane/tests/external-auth docs/guides/ingress-nginx.md
+  e2e/{flagger,gitops,jaeger,neighbors} e2e/src/{ingress,neighbors,observability})
 
 # Lets a policy of Open Policy Agent decide on requests. Its library takes too long to compile for the gate.
 policy() (
@@ -16,7 +18,7 @@ gitops() (
 # Runs cert-manager, Pebble and external-dns. Their libraries take too long to compile for the gate, so our Go files over them are vetted
 # here.
 neighbors() {
-  .ci/lint long
+  .ci/lint all
   on_node neighbors e2e/run neighbors
 }
 
@@ -25,3 +27,9 @@ migration() { on_node migration e2e/run migration; }
 
 # Installs the charts as GitOps tools do, and lets Flagger promote one canary and roll back another.
 flagger() { on_node flagger e2e/gitops; }
+
+# Sends traces to Jaeger and metrics to Prometheus, and checks the dashboards and alerts.
+observability() { on_node observability e2e/run observability; }
+
+# Replaces three installations of a real nginx with Postern under load, up to their removal.
+drop-in() { POSTERN_NODES=3 on_node drop-in e2e/run drop-in; }

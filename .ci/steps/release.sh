@@ -1,0 +1,2 @@
+# The optimized programs, and the tests that need them. Run it before a release.
+steps=(tools)
