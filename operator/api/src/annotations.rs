@@ -1,10 +1,10 @@
-//! Reads the names and values of an Ingress's annotations, for the conversion, for relations and for input that cannot be read.
+//! Reads the names and values of an Ingress's annotations. The conversion, relations and the handling of invalid input use this.
 
 use postern_config::{Hostname, ObjectKey};
 
 use crate::types::Ingress;
 
-/// The beginning of ingress-nginx's annotations.
+/// The prefix of ingress-nginx's annotations.
 pub const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
 
 /// The domains of other Ingress controllers' annotations. Subdomains count.
@@ -25,7 +25,8 @@ const CONTROLLERS: [&str; 14] = [
     "zalando.org",
 ];
 
-/// What the names of their guards contain. Middlewares, plugins and filters count, since any of them could be a login.
+/// Words that suggest a guard in another controller's annotation. Middlewares, plugins and filters count, since any may be a
+/// login.
 const GUARDS: [&str; 20] = [
     "allow-list",
     "allowed_",
@@ -60,13 +61,13 @@ pub fn is_of_other_controller(name: &str) -> bool {
     !name.starts_with(NGINX_PREFIX) && CONTROLLERS.iter().any(|domain| is_of_domain(name, domain))
 }
 
-/// Returns whether the part of an annotation after its slash could name a guard of such a controller.
+/// Returns whether the part of an annotation after its slash could name a guard of another Ingress controller.
 pub fn resembles_foreign_guard(name: &str) -> bool {
     let rest = name.split_once('/').map_or(name, |(_, rest)| rest);
     GUARDS.iter().any(|word| rest.contains(word))
 }
 
-/// Returns the host from which `from-to-www-redirect` redirects to a host, which is also the reverse.
+/// Adds or removes `www.`, which gives the other host of a `from-to-www-redirect`.
 pub fn counterpart(host: &str) -> String {
     host.strip_prefix("www.").map_or_else(|| format!("www.{host}"), Into::into)
 }
@@ -83,12 +84,12 @@ pub fn annotation<'a>(ingress: &'a Ingress, name: &str) -> Option<&'a str> {
     all.find(|(key, _)| key.strip_prefix(NGINX_PREFIX) == Some(name)).map(|(_, value)| value.trim())
 }
 
-/// Returns whether an annotation is one of ingress-nginx's with these names, which lack the prefix.
+/// Returns whether an annotation is the prefix of ingress-nginx followed by one of `names`.
 pub(crate) fn is_among(annotation: &str, names: &[&str]) -> bool {
     annotation.strip_prefix(NGINX_PREFIX).is_some_and(|name| names.contains(&name))
 }
 
-/// Reads `[NAMESPACE/]NAME` for an object in the namespace `own`.
+/// Parses `[NAMESPACE/]NAME`. The namespace defaults to `own`.
 pub fn reference(text: &str, own: &str) -> Option<ObjectKey> {
     let (namespace, name) = text.split_once('/').unwrap_or(("", text));
     (!name.is_empty()).then(|| ObjectKey::new(if namespace.is_empty() { own } else { namespace }, name))
@@ -113,14 +114,14 @@ pub struct Url<'t> {
 }
 
 impl<'t> Url<'t> {
-    /// Splits a URL. Fails with what to do.
+    /// Splits a URL. The error tells the user how to correct it.
     pub fn parse(text: &'t str) -> Result<Self, String> {
         let fix = || {
             "use a URL that begins with `http://` or `https://`, with a host and without a user".to_owned()
         };
         let (scheme, rest) =
             text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
-        // A variable can be the host, or else it begins the path.
+        // A variable at the start is the host. A later variable begins the path.
         let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
         let (authority, target) =
             rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));
@@ -131,7 +132,7 @@ impl<'t> Url<'t> {
         Ok(Self { is_tls: scheme == "https", host, port, target })
     }
 
-    /// Returns the port, which may be the scheme's.
+    /// Returns the port, or the scheme's default port if the URL has none.
     pub fn port(&self) -> u16 {
         self.port.unwrap_or(if self.is_tls { 443 } else { 80 })
     }

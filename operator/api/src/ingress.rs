@@ -11,11 +11,11 @@ use postern_config::{ObjectKey, PathMatch};
 use crate::kinds::{Kind, Objects};
 use crate::types::{GROUP, Ingress, IngressClass};
 
-/// The annotation that named the class before there was a field for it.
+/// The annotation that named an Ingress's class before `ingressClassName` existed.
 pub const CLASS_ANNOTATION: &str = "kubernetes.io/ingress.class";
 
-/// In place of a Gateway's namespace, marks a Gateway that is unknown because of a mistake in files. The name is then that of the
-/// IngressClass concerned. No real namespace can have this name.
+/// A placeholder for the namespace of a Gateway that is unknown because of a mistake in the manifests. The Gateway's name is then
+/// that of the IngressClass concerned. No real namespace can have this name.
 pub const UNKNOWN_GATEWAY: &str = "(unknown)";
 
 /// Returns the class that an Ingress names.
@@ -29,24 +29,25 @@ pub fn host(rule: &IngressRule) -> String {
     rule.host.clone().unwrap_or_default().to_ascii_lowercase()
 }
 
-/// Returns the hosts that the rules of an Ingress name. An empty one is all hosts.
+/// Returns the hosts that the rules of an Ingress name. An empty string stands for all hosts.
 pub fn hosts(ingress: &Ingress) -> impl Iterator<Item = String> {
     ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(host)
 }
 
-/// Returns the text of a path, and whether it is the whole path of requests. ImplementationSpecific is Prefix.
+/// Returns the text of a path, and whether its type is `Exact`. `ImplementationSpecific` counts as `Prefix`.
 pub fn path(path: &HTTPIngressPath) -> (&str, bool) {
     let text = path.path.as_deref().filter(|path| !path.is_empty()).unwrap_or("/");
     (text, path.path_type == "Exact")
 }
 
-/// Returns what a path matches.
+/// Converts a path of an Ingress to a `PathMatch`.
 pub fn path_match(wanted: &HTTPIngressPath) -> PathMatch {
     let (text, is_exact) = path(wanted);
     literal(text, is_exact)
 }
 
-/// Returns the Secret with the certificate of a host: that of the entry that names the host, or else of the first that can be for it.
+/// Returns the TLS Secret of a host: from the `tls` entry that lists the host, or else from the first entry that has a matching
+/// wildcard or no hosts.
 pub fn secret<'a>(spec: &'a IngressSpec, host: &str) -> Option<&'a str> {
     let entries = spec.tls.iter().flatten();
     let names = |entry: &&IngressTLS| entry.hosts.iter().flatten().any(|it| it.eq_ignore_ascii_case(host));
@@ -61,7 +62,7 @@ pub fn secret<'a>(spec: &'a IngressSpec, host: &str) -> Option<&'a str> {
 /// The most Secrets of an Ingress whose certificates are compared with a host that `tls` does not list.
 const MAX_CANDIDATES: usize = 32;
 
-/// Returns the Secrets among which the names in the certificates choose, unless an entry names the host.
+/// Returns the Secrets whose certificates are searched for a host's name. Returns none if a `tls` entry lists the host.
 pub fn candidates<'a>(spec: &'a IngressSpec, host: &str) -> Vec<&'a str> {
     let entries = spec.tls.iter().flatten();
     let mut listed = entries.clone().flat_map(|entry| entry.hosts.iter().flatten());
@@ -84,11 +85,11 @@ pub fn is_below(host: &str, wildcard: &str) -> bool {
     })
 }
 
-/// Returns the match of a location whose path ingress-nginx takes as it is written.
+/// Returns the match for a path that ingress-nginx takes literally, not as a regular expression.
 pub fn literal(path: &str, is_exact: bool) -> PathMatch {
     let escaped = escaped(path);
     if !is_normal(path) {
-        // The API has no place for a path that no request has, but for such an expression.
+        // Gateway API rejects `//` and dot segments in exact and prefix matches, but accepts them in a regular expression.
         let special = |char: char| if ".$()*+".contains(char) { format!(r"\{char}") } else { char.into() };
         return PathMatch::RegularExpression(escaped.chars().map(special).collect());
     }
@@ -100,24 +101,24 @@ pub fn escaped(path: &str) -> String {
     utf8_percent_encode(path, const { &all_but(b"-/._~!$&'()*+,;=:@") }).collect()
 }
 
-/// Returns whether requests can have a path. Without escapes, slashes are merged, and dot segments removed, before it is looked at.
+/// Returns whether a path has no `//` and no dot segments. A request's path loses both before matching, unless they are escaped.
 pub fn is_normal(path: &str) -> bool {
     !path.contains("//") && !path.split('/').any(|segment| [".", ".."].contains(&segment))
 }
 
-/// What IngressClasses of ours have in `spec.controller`.
+/// The `spec.controller` of Postern's IngressClasses.
 pub const CONTROLLER: &str = "postern.dev/ingress-controller";
-/// What those of ingress-nginx have there by default.
+/// The default `spec.controller` of ingress-nginx's IngressClasses.
 pub const NGINX_CONTROLLER: &str = "k8s.io/ingress-nginx";
 /// The class that ingress-nginx serves by default.
 pub const NGINX_CLASS: &str = "nginx";
-/// Marks the class of the Ingresses that name none.
+/// The annotation that marks the default IngressClass, which applies to Ingresses that name no class.
 pub const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
-/// Marks a class whose name counts only in `ingressClassName`. The mark has the value of [`CLASS_ANNOTATION`] that selects the
-/// class, and is empty if none does.
+/// An annotation on an IngressClass, whose value is the value of [`CLASS_ANNOTATION`] that selects the class, or empty if none
+/// does. The name of such a class counts only in `ingressClassName`.
 pub const SELECTED_BY: &str = "postern.dev/class-annotation";
 
-/// Returns the class of an Ingress, if it is ours. One class is looked up for `ingressClassName`, and otherwise all of them.
+/// Returns the class of an Ingress, if it is Postern's. Calls `named` if the Ingress has `ingressClassName`, and `all` otherwise.
 pub fn our_class<'a>(
     named: impl FnOnce(&ObjectKey) -> Option<&'a Arc<IngressClass>>,
     all: impl FnOnce() -> &'a Objects<IngressClass>,

@@ -8,14 +8,14 @@ pub fn hash(text: &str) -> u64 {
         .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
 }
 
-/// As much of `text` as `longest` characters have room for, and a hash of `all`, so that what differs in the rest stays apart.
+/// Truncates `text` and appends a hash of `all`, within `longest` characters. The hash keeps truncated names distinct.
 pub fn hashed(text: &str, all: &str, longest: usize) -> String {
     let hash = format!("{:08x}", hash(all) >> 32);
     let end = text.floor_char_boundary(longest - 1 - hash.len());
     format!("{}-{hash}", text[..end].trim_end_matches(['-', '.']))
 }
 
-/// A name of at most `longest` characters, which are at least ten.
+/// Shortens a name to at most `longest` characters. `longest` must be at least ten.
 pub fn short(name: &str, longest: usize) -> String {
     if name.len() <= longest { name.into() } else { hashed(name, name, longest) }
 }

@@ -1,6 +1,6 @@
 //! Suggestions for misspelled names.
 
-/// The most candidates that are compared, and the longest. Whoever may create objects could otherwise make translation slow.
+/// Limits on the number and length of candidates. A tenant who can create objects could otherwise make translation slow.
 const MAX_CANDIDATES: usize = 50;
 const MAX_LENGTH: usize = 63;
 
@@ -19,12 +19,12 @@ pub fn closest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Opt
         .map(|(_, candidate)| candidate)
 }
 
-/// Returns whether a word is a name, apart from case and one wrong letter. A name of eight letters or more may have two.
+/// Returns whether a word equals a name, apart from case and one typo. A name of eight letters or more may have two typos.
 pub fn is_typo_of(word: &str, name: &str) -> bool {
     is_within(if name.len() < 8 { 1 } else { 2 }, word, name)
 }
 
-/// Returns whether a word is a name, apart from case and at `most` so many wrong, missing, added or swapped letters.
+/// Returns whether a word equals a name, apart from case and up to `most` wrong, missing, added or swapped letters.
 pub fn is_within(most: usize, word: &str, name: &str) -> bool {
     word.len().abs_diff(name.len()) <= most
         && name.len() <= MAX_LENGTH

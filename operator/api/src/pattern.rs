@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use regex_automata::meta::Regex;
 
-/// A regular expression as upstream writes it; it is searched for unless it has anchors.
+/// A regular expression as upstream writes it. Without anchors, it may match anywhere in a value.
 pub(crate) struct Pattern {
     pub text: &'static str,
     /// A description that follows "must be".
@@ -45,7 +45,7 @@ patterns! {
     /// The name of a Service.
     DNS_1035_LABEL = r"^[a-z]([-a-z0-9]*[a-z0-9])?$",
         "lower-case letters, digits and '-', with a letter first and a letter or digit last";
-    /// The name of a ClusterTrustBundle. That of a signer begins with the signer's, in which colons stand for slashes.
+    /// The name of a ClusterTrustBundle. If the bundle has a signer, it begins with the signer's name, with colons for slashes.
     TRUST_BUNDLE_NAME = r"^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*:){2})?[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$",
         "a name such as corporate, or example.com:signer:corporate for a signer";
     GROUP = r"^$|^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$",
@@ -91,7 +91,7 @@ patterns! {
         "a URI such as spiffe://cluster.example/ns/shop/sa/cart";
     WELL_KNOWN_AUTHORITIES = r"^(System|([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*/([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]))$",
         "System, or a name with a domain such as example.com/authorities";
-    /// Unlike `AMOUNT`, it has no `m`: nginx users write `10m` for megabytes, and Kubernetes reads it as thousandths.
+    /// A size in bytes. Unlike `AMOUNT`, it has no `m`: nginx users write `10m` for megabytes, but Kubernetes reads thousandths.
     SIZE = r"^[0-9]{1,15}(\.[0-9]{1,9})?([KMGTP]i|[kMGTP])?$", "a size in bytes such as 512Ki, 10Mi or 1G";
     SHARE = r"^(100|[0-9]{1,2})%$", "a percentage such as 30%";
     STATUS_RANGE = r"^[1-5][0-9]{2}(-[1-5][0-9]{2})?$", "a status code such as 200, or a range such as 200-399";

@@ -7,7 +7,7 @@ use std::fmt::Display;
 pub fn message(error: &impl Display) -> String {
     let text = error.to_string();
     if text.starts_with("data did not match any variant of untagged enum") {
-        // All of ours are a number or a string.
+        // All of our untagged enums accept a number or a string.
         return "must be a whole number or a string".into();
     }
     if let Some(rest) = text.strip_prefix("unknown variant ") {
@@ -35,7 +35,7 @@ fn kind(wanted: &str) -> &str {
         "IntOrString" | "a 32-bit integer" => "a whole number or a string",
         "Quantity" => "a quantity such as 500m or 256Mi",
         "Time" | "MicroTime" => "a time such as 2026-01-31T12:00:00Z",
-        // The types of Kubernetes give only their names.
+        // For the types of Kubernetes, serde's message has only the type's name.
         _ if wanted.starts_with("struct ") || wanted.starts_with(char::is_uppercase) => "a mapping",
         _ => wanted,
     }

@@ -1,4 +1,4 @@
-//! Finds the matches of a table that take no request, and requests that go to the older of two routes.
+//! Finds the matches of a routing table that get no request, and requests for which only route age or name picks the route.
 
 use std::collections::{HashMap, HashSet};
 
@@ -8,17 +8,17 @@ use postern_config::routing::{Advantage, Candidate, RouteTable};
 use crate::explore::{Pair, Search, Undecided, explore};
 use crate::{Decision, SampleRequest};
 
-/// What is odd about a table.
+/// The findings about a routing table.
 pub struct Audit<'a, A> {
-    /// The matches that take no request, in the order of ports, listeners and precedence.
+    /// The matches that get no request, in the order of ports, listeners and precedence.
     pub obscured: Vec<Obscured<'a, A>>,
-    /// Matches of different routes that could both take a request, where nothing in them says which of them does.
+    /// Matches of different routes that accept the same request, where only the age or name of the routes decides.
     pub ties: Vec<Tie<'a, A>>,
-    /// The hosts whose matches were not judged.
+    /// The hosts whose matches could not be checked.
     pub undecided: Vec<Undecided>,
 }
 
-/// A match that takes no request.
+/// A match that gets no request.
 pub struct Obscured<'a, A> {
     /// The port of its listener.
     pub port: Port,
@@ -26,23 +26,23 @@ pub struct Obscured<'a, A> {
     pub listener: &'a str,
     /// The match.
     pub candidate: &'a Candidate<A>,
-    /// Those that take its requests. Empty if no host leads to it, or if one of its conditions is invalid.
+    /// The matches that get its requests instead. Empty if no host leads to the match, or if one of its conditions is invalid.
     pub by: Vec<&'a Candidate<A>>,
 }
 
-/// Two matches of different routes that are equal but for their age or name.
+/// Two matches of different routes that have equal precedence, apart from the age or name of the routes.
 pub struct Tie<'a, A> {
-    /// The one that takes the request.
+    /// The match that gets the request.
     pub winner: &'a Candidate<A>,
-    /// The one that would, if its route were the older one.
+    /// The match that would get the request if its route came first.
     pub loser: &'a Candidate<A>,
-    /// Whether age decides, or the name.
+    /// Whether the age or the name of the routes decides.
     pub advantage: Advantage,
     /// A request that both match.
     pub request: SampleRequest,
 }
 
-/// Looks at all requests that the matches of a table can take.
+/// Audits a routing table by trying sample requests for all of its matches.
 pub fn audit<A>(table: &RouteTable<A>) -> Audit<'_, A> {
     let mut search = Reach {
         table,
@@ -67,9 +67,9 @@ pub fn audit<A>(table: &RouteTable<A>) -> Audit<'_, A> {
 
 struct Reach<'a, A> {
     table: &'a RouteTable<A>,
-    /// The matches that take a request, or that were not judged.
+    /// The matches that get a request, or that could not be checked.
     reached: HashSet<*const Candidate<A>>,
-    /// Who takes the requests for a match.
+    /// For each match, the other matches that get its requests.
     takers: HashMap<*const Candidate<A>, Vec<&'a Candidate<A>>>,
     tied: HashSet<[*const Candidate<A>; 2]>,
     ties: Vec<Tie<'a, A>>,
@@ -94,7 +94,7 @@ impl<'a, A> Search<'a, A> for Reach<'a, A> {
         let Some(taker) = Decision::new(self.table, request).taken_by() else { return };
         self.reached.insert(taker);
         match *pair {
-            // A request for this match alone.
+            // The sample was built for this match alone, but another match gets it.
             [Some(candidate), other]
                 if other.is_none_or(|other| std::ptr::eq(other, candidate))
                     && !std::ptr::eq(candidate, taker) =>
@@ -120,7 +120,7 @@ impl<'a, A> Search<'a, A> for Reach<'a, A> {
     }
 }
 
-/// Returns the reason why `a` precedes `b`, if only age or name of their routes tells them apart.
+/// Returns the reason why `a` precedes `b`, if only age or name of their routes distinguishes them.
 fn tie<A>(a: &Candidate<A>, b: &Candidate<A>) -> Option<Advantage> {
     let advantage = a.rank().advantage_over(&b.rank());
     advantage.filter(|advantage| matches!(advantage, Advantage::OlderRoute | Advantage::Name))

@@ -1,4 +1,4 @@
-//! Regular expressions for the same text, as one automaton whose states know which of them match.
+//! Combines the regular expressions for one part of a request into a DFA, whose states show which expressions match.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::sync::Arc;
@@ -12,51 +12,51 @@ use regex_automata::{Anchored, MatchKind};
 
 use crate::Obstacle;
 
-/// Maximum size in bytes of an automaton, and again of the space to build it in.
+/// Maximum size in bytes of an automaton. The same limit applies to the memory for building it.
 const MAX_SIZE: usize = 32 << 20;
 
 /// Maximum size in bytes of all automata of a comparison.
 const MAX_TOTAL_SIZE: usize = 512 << 20;
 
-/// The positions of the domain's expressions in an automaton. The others follow.
+/// The pattern indexes of the domain's two expressions in an automaton. The other expressions start at `OTHERS`.
 const READABLE: usize = 0;
 const ALL: usize = 1;
 const OTHERS: usize = 2;
 
-/// The texts that a part of a request can be.
+/// The set of values that a part of a request, such as the path, can have.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
 pub(crate) struct Domain {
-    /// An expression for those that can be shown. Samples are made of them.
+    /// An expression for the printable values. Sample requests use only these.
     readable: &'static str,
-    /// An expression for all of them.
+    /// An expression for all values.
     all: &'static str,
 }
 
-/// An automaton of expressions, each of which matches whole texts.
+/// A DFA for several regular expressions, each of which must match a whole text.
 pub(crate) struct Automaton {
     states: dense::DFA<Vec<u32>>,
     start: StateID,
-    /// One byte of each kind that the automaton tells apart, the most readable one.
+    /// The most readable byte of each byte class that the automaton distinguishes.
     pub(crate) alphabet: Vec<u8>,
-    /// The classes into which the expressions cut all texts.
+    /// The partition of all texts by which expressions match them.
     pub(crate) classes: Vec<TextClass>,
 }
 
-/// Texts that the same expressions match.
+/// A class of texts that are all matched by the same expressions.
 #[derive(Debug)]
 pub(crate) struct TextClass {
-    /// The shortest of them. It is empty only if there is no other.
+    /// The shortest text of the class. It is empty only if the class has no other text.
     pub(crate) text: String,
-    /// The expressions.
+    /// The expressions that match the texts of the class.
     pub(crate) matching: BTreeSet<String>,
 }
 
-/// Builds automata, each once.
+/// Builds automata and caches them.
 pub(crate) struct Automata {
     known: HashMap<(Domain, BTreeSet<String>), Result<Arc<Automaton>, Obstacle>>,
-    /// The size in bytes that others may have.
+    /// The bytes that are left for further automata.
     left: usize,
-    /// The size in bytes that one may have.
+    /// The maximum size in bytes of one automaton.
     max_size: usize,
 }
 
@@ -67,21 +67,21 @@ impl Default for Automata {
 }
 
 impl Domain {
-    /// Creates a domain from expressions for those texts that can be shown, and for all.
+    /// Creates a domain from an expression for its printable values and an expression for all of its values.
     pub(crate) const fn new(readable: &'static str, all: &'static str) -> Self {
         Self { readable, all }
     }
 }
 
 impl Automata {
-    /// Allows so many bytes for one automaton, and for all of them.
+    /// Creates a cache that allows `max_size` bytes for one automaton, and `total` bytes for all.
     pub(crate) fn within(max_size: usize, total: usize) -> Self {
         Self { known: HashMap::new(), left: total, max_size }
     }
 
-    /// Returns the automaton of expressions for the texts of a domain. All have to be valid.
+    /// Returns the automaton of expressions for the texts of a domain. All expressions must be valid.
     ///
-    /// Fails if it would be too large, or if some texts that the expressions tell apart from all others cannot be shown.
+    /// Fails if the automaton would be too large, or if a class of texts has no printable member.
     pub(crate) fn of(
         &mut self,
         domain: Domain,
@@ -95,7 +95,7 @@ impl Automata {
             0 => Err(Obstacle::LargeExpressions),
             _ => Automaton::new(domain, &key.1, self.max_size).map(Arc::new),
         };
-        // Those that became too large took their time, too.
+        // A failed automaton counts with the maximum size, because the attempt also took time.
         let size = made.as_ref().map_or(self.max_size, |automaton| automaton.states.memory_usage());
         self.left = self.left.saturating_sub(size);
         self.known.insert(key, made.clone());
@@ -119,13 +119,13 @@ impl Automaton {
         text.bytes().try_fold(self.start, |state, byte| self.next(state, byte))
     }
 
-    /// Returns the state after another byte; `None` if nothing goes on like that.
+    /// Returns the state after another byte; `None` if no expression can match after it.
     pub(crate) fn next(&self, state: StateID, byte: u8) -> Option<StateID> {
         Some(self.states.next_state(state, byte)).filter(|next| !self.states.is_dead_state(*next))
     }
 
-    /// Returns which expressions match a text that ends in this state, by their positions; `None` if it is no readable text of the
-    /// domain.
+    /// Returns the indexes of the expressions that match a text which ends in this state; `None` if that text is not a printable
+    /// value of the domain.
     pub(crate) fn matching(&self, state: StateID) -> Option<Vec<usize>> {
         self.matching_in(READABLE, state)
     }
@@ -141,9 +141,9 @@ impl Automaton {
         patterns.contains(&domain).then(|| patterns.range(OTHERS..).map(|pattern| pattern - OTHERS).collect())
     }
 
-    /// Walks through all states, from the shortest text on.
+    /// Finds the classes of texts by a breadth-first search of all states, so that each gets its shortest text.
     fn classes(&self, expressions: &[&String]) -> Result<Vec<TextClass>, Obstacle> {
-        // Each state with the step before it and the byte between them.
+        // Each entry has a state, the index of the previous entry, and the byte that leads from there.
         let mut steps = vec![(self.start, 0, 0)];
         let mut seen = HashSet::from([self.start]);
         let mut shortest: BTreeMap<Vec<usize>, usize> = BTreeMap::new();
@@ -192,7 +192,7 @@ fn alphabet(states: &dense::DFA<Vec<u32>>) -> Vec<u8> {
     readable().chain(0..=u8::MAX).filter(|byte| seen.insert(kinds.get(*byte))).collect()
 }
 
-/// Returns the printable characters of ASCII, those first that people would choose for an example.
+/// Returns the printable ASCII characters, starting with those that look most natural in an example.
 pub(crate) fn readable() -> impl Iterator<Item = u8> {
     let is_first = |byte: &u8| byte.is_ascii_alphanumeric() || b"/-_.".contains(byte);
     let first = (b'a'..=b'z').chain(b'0'..=b'9').chain(b'A'..=b'Z').chain(*b"/-_.");

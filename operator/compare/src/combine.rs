@@ -1,16 +1,16 @@
-//! Intersects and subtracts regular expressions, for conversions from proxies that can ask several things of one text.
+//! Intersects and subtracts regular expressions, for conversions from proxies that can put several conditions on one value.
 //!
-//! Both expressions are followed byte by byte (Brzozowski's derivatives) until one of them accepts all texts or none. That works
-//! wherever one has a fixed beginning, and keeps the result short. Texts have no line feeds.
+//! Both expressions are stepped through byte by byte (Brzozowski's derivatives) until one of them accepts all texts or none. That
+//! works whenever one has a fixed prefix, and keeps the result short. Texts have no line feeds.
 
 use postern_config::routing::compiled::{Search, check_size, read, unanchored};
 use postern_config::routing::{TextMatcher, TextPattern, check_regex};
 use regex_syntax::hir::{Class, Hir, HirKind, Look};
 
-/// The work of one [`RegexCombiner`], and of one of its operations, in parts of expressions that are visited.
+/// The work budget of one [`RegexCombiner`], and of one of its operations, counted in visited nodes of expressions.
 const ALL_WORK: usize = 4 << 20;
 const WORK_OF_OPERATION: usize = 128 << 10;
-/// The most bytes that are followed.
+/// The most bytes that an operation steps through.
 const LONGEST_PREFIX: usize = 200;
 
 /// Combines expressions that match whole texts, with bounded work.
@@ -19,14 +19,14 @@ pub struct RegexCombiner {
     work_left: usize,
 }
 
-/// The texts of a first expression that are left by a second one.
+/// Which texts of a first expression a second expression also matches.
 #[derive(Debug, Eq, PartialEq)]
 pub enum Overlap {
-    /// None of them.
+    /// No text of the first expression.
     Nothing,
-    /// All of them.
+    /// All texts of the first expression.
     Everything,
-    /// Those that this expression matches.
+    /// The texts that this expression matches.
     Part(String),
     /// The expressions are too complex, or not supported.
     Unknown,
@@ -53,12 +53,12 @@ impl RegexCombiner {
         }
     }
 
-    /// Returns the expression for the texts of `first` that `second` does not match; `None` if they are too complex.
+    /// Returns the expression for the texts of `first` that `second` does not match; `None` if the expressions are too complex.
     pub fn subtract(&mut self, first: &str, second: &str) -> Option<String> {
         self.combine(first, second, false).map(|node| node.text())
     }
 
-    /// Returns whether an expression matches a text; `None` if it is not supported, or the work is used up.
+    /// Returns whether an expression matches a text; `None` if it is not supported, or the work budget is used up.
     pub fn is_match(&mut self, pattern: &str, text: &str) -> Option<bool> {
         if let Some(common) = self.combine(&regex_syntax::escape(text), pattern, true) {
             return Some(common != Node::NOTHING);
@@ -208,7 +208,7 @@ impl Node {
         1 + self.parts().iter().map(Self::size).sum::<usize>()
     }
 
-    /// Returns whether it matches without a byte. `Start` does, since it is removed after the first byte.
+    /// Returns whether the node matches the empty text. `Start` does, since it is removed after the first byte.
     fn is_optional(&self, is_at_end: bool) -> bool {
         match self {
             Self::Start | Self::Anything | Self::Repeated(_) => true,
@@ -219,13 +219,13 @@ impl Node {
         }
     }
 
-    /// Returns the parts that can read its first byte.
+    /// Returns the parts of the node that can consume the first byte.
     fn leading(&self) -> &[Self] {
         let Self::Sequence(parts) = self else { return self.parts() };
         &parts[..parts.iter().position(|part| !part.is_optional(false)).map_or(parts.len(), |at| at + 1)]
     }
 
-    /// Divides sets until it treats all bytes of each alike as its first one.
+    /// Splits `sets` until the node treats all bytes of each set alike as the first byte of a text.
     fn divide(&self, sets: &mut Vec<Bytes>) {
         if let Self::Byte(own) = self {
             let halves = sets.iter().flat_map(|set| [set.without(*own), set.without(set.without(*own))]);
@@ -263,7 +263,7 @@ impl Node {
 struct Operation {
     wants_second: bool,
     work_left: usize,
-    /// What was left of both expressions after each byte so far.
+    /// The remainders of both expressions after each byte so far.
     followed: Vec<(Node, Node)>,
 }
 
@@ -317,7 +317,7 @@ impl Operation {
         parts.iter().map(|part| self.node(part)).collect()
     }
 
-    /// Returns what has to follow a byte of a set that [`Node::divide`] has made.
+    /// Returns the derivative of a node: what must follow a byte of `set`, which is a result of [`Node::divide`].
     fn after(&mut self, node: &Node, set: Bytes) -> Option<Node> {
         self.spend(1)?;
         match node {

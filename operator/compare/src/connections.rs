@@ -7,7 +7,7 @@ use postern_config::routing::{Layer4Candidate, Layer4Table, RouteTable};
 
 use crate::hosts::Hostnames;
 
-/// The routes of layer 4 of a Gateway, beside the table that has its listeners.
+/// The TCP, TLS and UDP routes of a Gateway, together with the table that has its listeners.
 pub struct Connections<'a, A, B> {
     /// The listeners.
     pub listeners: &'a RouteTable<A>,
@@ -19,11 +19,11 @@ pub struct Connections<'a, A, B> {
 pub struct ConnectionDifference<'a, B> {
     /// The port.
     pub port: Port,
-    /// The server name of one of them. It only matters where connections begin with TLS.
+    /// The server name (SNI) of one such connection. It only matters where connections begin with TLS.
     pub server_name: String,
-    /// The route that takes them in the first table.
+    /// The route that gets the connections in the first table.
     pub old: Option<&'a Layer4Candidate<B>>,
-    /// The route that takes them in the second table.
+    /// The route that gets the connections in the second table.
     pub new: Option<&'a Layer4Candidate<B>>,
 }
 

@@ -5,24 +5,24 @@ use postern_config::routing::compiled::PathCondition;
 
 use crate::Obstacle;
 
-/// The most effort for all requests together, in estimated nanoseconds: some ten seconds. A clock would let a slow machine decide less
-/// than a fast one.
+/// The budget of a whole comparison, in estimated nanoseconds: about ten seconds. With a real clock, a slow machine would decide
+/// less than a fast one.
 const MAX: u64 = 10_000_000_000;
 
-/// What is left of the effort that a comparison may take.
+/// The remaining budget of a comparison, in estimated nanoseconds.
 pub(crate) struct Effort(u64);
 
 impl Effort {
-    /// Skipping a pair of matches.
+    /// The cost of skipping a pair of matches.
     pub(crate) const PAIR: u64 = 10;
-    /// Evaluating one condition.
+    /// The cost of evaluating one condition.
     pub(crate) const CONDITION: u64 = 50;
-    /// A step towards the path of a sample.
+    /// The cost of one step in the search for a sample path.
     pub(crate) const STEP: u64 = 200;
-    /// Making a sample, or sending it to the tables.
+    /// The cost of making a sample request, or of routing it in the tables.
     pub(crate) const SAMPLE: u64 = 1_000;
 
-    /// Allows so many estimated nanoseconds.
+    /// Creates a budget of this many estimated nanoseconds.
     pub(crate) fn of(nanoseconds: u64) -> Self {
         Self(nanoseconds)
     }
@@ -43,7 +43,7 @@ impl Effort {
         Self::SAMPLE + Self::CONDITION * (candidates.len() + conditions) as u64
     }
 
-    /// Takes off what something costs. Fails if nothing is left.
+    /// Subtracts a cost from the budget. Fails if nothing is left.
     pub(crate) fn spend(&mut self, cost: u64) -> Result<(), Obstacle> {
         self.0 = self.0.saturating_sub(cost);
         if self.0 == 0 { Err(Obstacle::ManyConditions) } else { Ok(()) }

@@ -1,4 +1,4 @@
-//! Visits sample requests for everything that the matches of one or two tables can lead to.
+//! Visits sample requests for every routing outcome that the matches of one or two tables can have.
 
 use std::collections::BTreeSet;
 
@@ -13,44 +13,44 @@ use crate::hosts::{HostClass, Hostnames};
 use crate::sample::{SampleRequest, Sampler, is_possible};
 use crate::{Obstacle, paths};
 
-/// A match of each table; `None` if no match of it is asked for.
+/// One match from each of two tables; `None` if the request need not fulfill any match of that table.
 pub(crate) type Pair<'a, A> = [Option<&'a Candidate<A>>; 2];
 
-/// Hosts whose requests could not all be looked at.
+/// Hosts whose requests could not all be examined.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Undecided {
     /// The port.
     pub port: Port,
-    /// The hostname that they are for, and none that is more specific; `*` for all other hosts.
+    /// The most specific hostname that matches these hosts; `*` for all other hosts.
     pub hostname: String,
     /// The reason.
     pub obstacle: Obstacle,
 }
 
-/// What to look for among the requests that one or two tables take.
+/// A search among the sample requests of one or two routing tables.
 pub(crate) trait Search<'a, A> {
-    /// Whether to visit requests also for matches that others precede on the whole path.
+    /// Whether to also visit requests for a match that comes after another match which gets all requests for the path.
     const VISITS_OBSCURED: bool = false;
 
-    /// Learns which listener of each table takes the requests of a class of hosts.
+    /// Called with the listener of each table that gets the requests of a class of hosts.
     fn meet(&mut self, _port: Port, _listeners: [Option<&'a ListenerTable<A>>; 2]) {}
 
-    /// Returns whether these candidates of the tables, which some requests can lead to, need not be looked at.
+    /// Returns whether these candidates can be skipped. They are the matches of each table for some host or path.
     fn is_settled(&self, candidates: [&[&'a Candidate<A>]; 2]) -> bool;
 
-    /// Returns whether it matters which requests this pair takes.
+    /// Returns whether the search needs sample requests for this pair of matches.
     fn is_wanted(&self, pair: &Pair<'a, A>) -> bool;
 
-    /// Looks at a request that the conditions of a pair allow.
+    /// Examines a sample request that was built for the conditions of a pair of matches.
     fn visit(&mut self, request: &SampleRequest, pair: &Pair<'a, A>);
 
-    /// Learns that some requests for these candidates could not be looked at.
+    /// Called if some requests for these candidates could not be examined.
     fn give_up(&mut self, _candidates: [&[&'a Candidate<A>]; 2]) {}
 }
 
-/// Visits requests such that each pair of matches which takes any request takes one of them.
+/// Visits enough sample requests to have one for each pair of matches that can get the same request.
 ///
-/// Left out are requests for `*`, and those that are refused because a regular expression would have to read too much.
+/// Requests for the path `*` are left out, as are those that are refused because a regular expression would read too much.
 pub(crate) fn explore<'a, A>(
     tables: [Option<&'a RouteTable<A>>; 2],
     search: &mut impl Search<'a, A>,
@@ -80,7 +80,7 @@ pub(crate) fn explore<'a, A>(
     undecided
 }
 
-/// What one analysis may use.
+/// The resources of one analysis: its automata and its budget.
 #[derive(Default)]
 pub(crate) struct Explorer {
     pub(crate) automata: Automata,
@@ -130,8 +130,8 @@ pub(crate) fn on_path<'a, A>(buckets: &[&'a Bucket<A>], path: &str) -> Vec<&'a C
     candidates.filter(|candidate| is_possible(candidate)).collect()
 }
 
-/// Returns the candidates for a path that can take a request, and `None` if there may be none for it: all up to the first without a
-/// condition other than the path.
+/// Returns the candidates for a path that can get a request: all up to the first that has no condition other than the path. If
+/// there is no such candidate, the list ends with `None`, which stands for no match.
 pub(crate) fn takers<'a, A>(on_path: &[&'a Candidate<A>]) -> Vec<Option<&'a Candidate<A>>> {
     match on_path.iter().position(|candidate| candidate.other.is_none()) {
         Some(last) => on_path[..=last].iter().copied().map(Some).collect(),

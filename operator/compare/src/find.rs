@@ -1,6 +1,6 @@
-//! Finds the requests that a match takes, that lie in some regions, and that avoid others.
+//! Finds requests that a given match gets, and that are inside some regions of requests and outside others.
 //!
-//! A header less never fulfills more conditions. So if there is such a request, then one is among those that have only what the
+//! Removing a header never makes more conditions hold. So if such a request exists, there is also one that has only what the
 //! match and the required regions ask for.
 
 use std::collections::{HashMap, HashSet};
@@ -22,20 +22,20 @@ use crate::hosts::{HostClass, Hostnames};
 use crate::sample::{Sampler, is_possible};
 use crate::{Obstacle, SampleRequest, Undecided, paths};
 
-/// The requests for some hosts that fulfill a match, as routing reads them.
+/// A set of requests: those for some hosts that fulfill a match, evaluated as in routing.
 pub struct Region {
-    /// Empty for all hosts.
+    /// The region's hostnames; empty for all hosts.
     hostnames: Vec<Hostname>,
     conditions: Candidate<()>,
 }
 
-/// Some of the requests that a match takes.
+/// A description of the requests to find, among those that one match gets.
 pub struct Wanted<T> {
-    /// They lie in a region of each of these lists.
+    /// A request must be in at least one region of each of these lists.
     pub within: Vec<Vec<Rc<Region>>>,
-    /// They lie in none of these regions.
+    /// A request must be in none of these regions.
     pub outside: Vec<Rc<Region>>,
-    /// What the caller gets with each of them.
+    /// The value that is passed to the caller with each request that is found.
     pub tag: T,
 }
 
@@ -43,7 +43,7 @@ pub struct Wanted<T> {
 type Taker = (*const ListenerTable<()>, Option<*const Candidate<()>>);
 
 impl Region {
-    /// Compiles a match. Without hostnames, it holds on all hosts. An invalid condition holds for nothing.
+    /// Compiles a match into a region. Without hostnames, the region covers all hosts. An invalid condition matches nothing.
     pub fn new(hostnames: Vec<Hostname>, wanted: RouteMatch) -> Rc<Self> {
         let action = RuleAction::Forward {
             filters: Vec::new(),
@@ -60,7 +60,7 @@ impl Region {
         Rc::new(Self { hostnames, conditions: conditions.expect("the rule has a match") })
     }
 
-    /// Returns whether a request lies in it.
+    /// Returns whether a request is in the region.
     pub fn contains(&self, request: &SampleRequest) -> bool {
         self.has_host(&request.host) && request.fulfills(&self.conditions)
     }
@@ -70,9 +70,9 @@ impl Region {
     }
 }
 
-/// Visits wanted requests until `visit` returns `true`. If it visits none and returns no hosts, there is no such request.
+/// Visits wanted requests until `visit` returns `true`. If none is visited and no host is undecided, there is no such request.
 ///
-/// `wanted` is asked once for each match of each listener, and with `None` for the requests that no match takes. Requests that
+/// `wanted` is called once for each match of each listener, and with `None` for the requests that no match takes. Requests that
 /// routing refuses as ambiguous or too long are visited too, and so is `OPTIONS *`. So are those that a match loses in a tie
 /// between routes of unknown age.
 pub fn find<'a, T>(
@@ -96,7 +96,7 @@ pub fn find<'a, T>(
             region.hostnames.iter().for_each(|hostname| hostnames.add(hostname));
             hostnames.add_conditions(&region.conditions);
         }
-        // Hosts that are named make the best examples.
+        // Try exact hostnames first, because they make the best examples.
         let mut hosts = hostnames.classes();
         hosts.sort_by_key(|host| !host.is_single);
         for host in hosts {
@@ -111,8 +111,8 @@ pub fn find<'a, T>(
     undecided
 }
 
-/// Returns a connection for each class of those that routes of layer 4 take, with its listener and its route. The host of a
-/// sample is the server name. `named` cuts the classes further.
+/// Returns a sample for each class of connections that layer 4 routes get, with its listener and its route. The host of a sample
+/// is the server name. The hostnames in `named` split the classes further.
 pub fn connections<'a>(
     table: &'a RouteTable<()>,
     routes: &'a Layer4Table<()>,
@@ -142,7 +142,7 @@ fn taker(listener: &ListenerTable<()>, candidate: Option<&Candidate<()>>) -> Tak
     (ptr::from_ref(listener), candidate.map(ptr::from_ref))
 }
 
-/// Returns the [`takers`], and the matches after them up to the last one that could precede them in a cluster.
+/// Returns the [`takers`], and the matches after them up to the last one that could precede them if the routes had ages.
 fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candidate<()>>> {
     let mut all = takers(on_path);
     if let Some(&Some(last)) = all.last() {
@@ -162,14 +162,14 @@ fn may_swap(winner: &Candidate<()>, loser: &Candidate<()>) -> bool {
         && !winner.rule().provenance().is_converted()
 }
 
-/// Returns each of their regions once.
+/// Returns each region of the `Wanted` values once.
 fn regions<'w, T: 'w>(wanted: impl Iterator<Item = &'w Wanted<T>>) -> Vec<&'w Region> {
     let mut seen = HashSet::new();
     let all = wanted.flat_map(|wanted| wanted.within.iter().flatten().chain(&wanted.outside));
     all.filter(|region| seen.insert(Rc::as_ptr(region))).map(|region| &**region).collect()
 }
 
-/// Returns the conditions of the regions that have requests for a host and a path.
+/// Returns the conditions of the regions that cover a host and a path.
 fn present<'r>(regions: &'r [Rc<Region>], host: &str, path: &str) -> Vec<&'r Candidate<()>> {
     let on_host = regions.iter().filter(|region| region.has_host(host)).map(|region| &region.conditions);
     on_host.filter(|conditions| conditions.path.holds(path) && is_possible(conditions)).collect()
@@ -177,7 +177,7 @@ fn present<'r>(regions: &'r [Rc<Region>], host: &str, path: &str) -> Vec<&'r Can
 
 struct Finder<'f, T> {
     explorer: Explorer,
-    /// The condition on the only method that can have the path `*`.
+    /// A condition that requires `OPTIONS`, the only method that can have the path `*`.
     options: &'f Candidate<()>,
     visit: &'f mut dyn FnMut(&SampleRequest, &T) -> bool,
 }
@@ -188,12 +188,12 @@ struct Class<'c> {
     host: &'c str,
     path: &'c str,
     taker: Option<&'c Candidate<()>>,
-    /// The matches that precede it.
+    /// The matches that precede `taker`.
     earlier: &'c [&'c Candidate<()>],
 }
 
 impl<T> Finder<'_, T> {
-    /// Returns whether the search is over.
+    /// Visits the wanted requests for a class of hosts. Returns whether `visit` has ended the search.
     fn on_host(
         &mut self,
         port: Port,
@@ -239,7 +239,7 @@ impl<T> Finder<'_, T> {
         Ok(false)
     }
 
-    /// Returns whether the search is over.
+    /// Visits the wanted requests of one class. Returns whether `visit` has ended the search.
     fn in_class(&mut self, class: &Class<'_>, wanted: &Wanted<T>) -> Result<bool, Obstacle> {
         let Class { port, host, path, taker, earlier } = *class;
         let Explorer { automata, effort } = &mut self.explorer;

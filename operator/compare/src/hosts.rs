@@ -1,4 +1,4 @@
-//! Cuts hosts into classes: those of one class have the same listeners and routes.
+//! Partitions hosts into classes, so that all hosts of one class have the same listeners and routes.
 
 use std::collections::BTreeSet;
 
@@ -9,19 +9,19 @@ use postern_config::routing::{Candidate, PortTable};
 
 /// A class of hosts.
 pub(crate) struct HostClass {
-    /// The hostname that they are for, and none that is more specific; `*` for all other hosts.
+    /// The most specific hostname that matches these hosts; `*` for all other hosts.
     pub(crate) hostname: String,
-    /// One of them.
+    /// One host of the class.
     pub(crate) sample: String,
-    /// Whether it is the only one.
+    /// Whether `sample` is the only host of the class.
     pub(crate) is_single: bool,
 }
 
-/// The hostnames that tell hosts apart.
+/// The hostnames by which listeners and routes distinguish hosts.
 #[derive(Default)]
 pub(crate) struct Hostnames<'a> {
     exact: BTreeSet<&'a str>,
-    /// The suffixes of wildcards, each after its length.
+    /// The suffixes of wildcards, each with its length as the sort key.
     wildcards: BTreeSet<(usize, &'a str)>,
 }
 
@@ -58,7 +58,7 @@ impl<'a> Hostnames<'a> {
         }
     }
 
-    /// Returns the classes, from the most general one.
+    /// Returns the classes of hosts, starting with the most general one.
     pub(crate) fn classes(&self) -> Vec<HostClass> {
         let Self { exact, wildcards } = self;
         let class = |hostname: String, sample| HostClass { hostname, sample, is_single: false };
@@ -81,7 +81,7 @@ impl<'a> Hostnames<'a> {
     }
 }
 
-/// Returns names that nobody is likely to have used, without end.
+/// Returns an endless sequence of labels that are unlikely to be in use.
 pub(crate) fn labels() -> impl Iterator<Item = String> {
     std::iter::once("other".into()).chain((2..).map(|number: usize| format!("other-{number}")))
 }

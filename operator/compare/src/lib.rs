@@ -1,11 +1,11 @@
-//! Finds the requests that two tables answer differently, and the matches of a table that take none.
+//! Finds the requests that two routing tables handle differently, and the matches of a table that get no request.
 //!
-//! There are infinitely many requests, but a table tells apart only as many as its matches have conditions for. So requests are cut
-//! into classes, one after another by port, host, path, and everything else, and a sample of each class is sent to the tables
-//! themselves. What is reported of a sample is therefore true, and what holds for it holds for its whole class.
+//! There are infinitely many requests, but a table distinguishes only as many as its matches have conditions for. So requests are
+//! partitioned into classes, in turn by port, host, path and everything else, and a sample of each class is routed by the tables
+//! themselves. A reported result is therefore true for the sample, and also for its whole class.
 //!
-//! Regular expressions are cut by an automaton of all that apply to the same text, whose states know which of them match. Where it
-//! would be too large, the hosts are reported as [`Undecided`] rather than as equal.
+//! Regular expressions for the same value are combined into one automaton, whose states show which of them match. If the
+//! automaton would be too large, the hosts are reported as [`Undecided`] rather than as equal.
 
 mod audit;
 mod automaton;
@@ -38,17 +38,17 @@ pub use paths::{Plain, plain_path};
 pub use sample::SampleRequest;
 pub use shadows::{Shadow, shadows};
 
-/// What two tables answer differently.
+/// The differences between two routing tables.
 pub struct Comparison<'a, A> {
-    /// A request for each pair of different answers that a match of the one and a match of the other table give.
+    /// One sample request for each pair of decisions, one from each table, that handle it differently.
     pub differences: Vec<Difference<'a, A>>,
-    /// The listeners that take the same requests.
+    /// The pairs of an old and a new listener that get the same requests.
     pub listeners: Vec<ListenerPair<'a>>,
     /// The hosts that may have further differences.
     pub undecided: Vec<Undecided>,
 }
 
-/// Two listeners that take the same requests, each in its table.
+/// Two listeners, one from each table, that get the same requests.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct ListenerPair<'a> {
     /// The port.
@@ -59,30 +59,30 @@ pub struct ListenerPair<'a> {
     pub new: Option<&'a str>,
 }
 
-/// Requests that are answered differently.
+/// A class of requests that the two tables handle differently.
 pub struct Difference<'a, A> {
     /// One of the requests.
     pub request: SampleRequest,
-    /// What the first table makes of them.
+    /// The first table's decision.
     pub old: Decision<'a, A>,
-    /// What the second table makes of them.
+    /// The second table's decision.
     pub new: Decision<'a, A>,
 }
 
-/// What a table makes of a request.
+/// How a table routes a request.
 pub enum Decision<'a, A> {
-    /// The match whose rule takes it.
+    /// The rule of this match gets the request.
     Taken(&'a Candidate<A>),
-    /// No match takes it, or no listener is for its port and host.
+    /// No match accepts the request, or there is no listener for its port and host.
     NotFound,
-    /// Servers could read its path as one of another rule ([`postern_config::routing::ListenerTable::is_ambiguous`]).
+    /// Backends could read the request's path as that of another rule ([`postern_config::routing::ListenerTable::is_ambiguous`]).
     Refused,
 }
 
-/// Compares the answers of two tables to all requests.
+/// Compares how two tables route all possible requests.
 ///
-/// Answers are the same if the actions are, and any prefix that a filter replaces. Requests over TLS are taken to be for the server
-/// name of their connection.
+/// Two decisions are the same if their actions are equal, and so is any prefix that a filter replaces. The host of a request over
+/// TLS is assumed to be the server name of its connection.
 pub fn compare<'a, A: PartialEq>(old: &'a RouteTable<A>, new: &'a RouteTable<A>) -> Comparison<'a, A> {
     let mut changes =
         Changes { tables: [old, new], seen: HashSet::new(), differences: Vec::new(), met: BTreeSet::new() };
@@ -91,12 +91,12 @@ pub fn compare<'a, A: PartialEq>(old: &'a RouteTable<A>, new: &'a RouteTable<A>)
     Comparison { differences: changes.differences, listeners: listeners.collect(), undecided }
 }
 
-/// Tells decisions apart.
+/// The identity of a decision: its variant and its match.
 type Key<'a, A> = (Discriminant<Decision<'a, A>>, Option<*const Candidate<A>>);
 
 struct Changes<'a, A> {
     tables: [&'a RouteTable<A>; 2],
-    /// The pairs of decisions that have a request.
+    /// The pairs of decisions that already have a sample request.
     seen: HashSet<[Key<'a, A>; 2]>,
     differences: Vec<Difference<'a, A>>,
     /// The names of the listeners that take the same requests.
@@ -137,7 +137,7 @@ impl<'a, A: PartialEq> Search<'a, A> for Changes<'a, A> {
 }
 
 impl<'a, A> Decision<'a, A> {
-    /// Sends a request to a table.
+    /// Routes a request in a table.
     fn new(table: &'a RouteTable<A>, request: &SampleRequest) -> Self {
         let listener = table.port(request.port).and_then(|port| port.listener(&request.host));
         let Some(listener) = listener else { return Self::NotFound };

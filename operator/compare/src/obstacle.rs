@@ -1,18 +1,18 @@
 //! Why some requests cannot be examined.
 
-/// Why requests could not be looked at.
+/// Why some requests could not be examined.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum Obstacle {
-    /// The automaton of their regular expressions would be too large.
+    /// The automaton of the regular expressions would be too large.
     #[error("their combined regular expressions are too large")]
     LargeExpressions,
-    /// They depend on a regular expression for the header `Host`.
+    /// The requests depend on a regular expression for the header `Host`.
     #[error("they depend on a regular expression for the header Host")]
     HostExpression,
-    /// Some conditions only hold for text that is not UTF-8, or invisible.
+    /// Some conditions only hold for text that is not UTF-8, or not printable.
     #[error("some of their regular expressions match text that cannot be shown")]
     UnreadableText,
-    /// Their matches have too many conditions, or there are too many matches.
+    /// The matches have too many conditions, or there are too many matches.
     #[error("their matches have too many conditions")]
     ManyConditions,
 }

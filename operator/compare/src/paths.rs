@@ -1,4 +1,4 @@
-//! Cuts paths into classes: those of one class fulfill the same conditions.
+//! Partitions paths into classes, so that all paths of one class fulfill the same conditions.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
@@ -12,7 +12,8 @@ use crate::automaton::{Automata, Automaton, Domain, readable};
 use crate::effort::Effort;
 use crate::hosts::labels;
 
-/// A character of a normalized path other than slash and dot, or an escape: neither unreserved characters nor `\` can be one.
+/// A regular expression for one character of a normalized path other than slash and dot, or for a percent escape that
+/// normalization keeps.
 macro_rules! character {
     () => {
         r"(?:[!-~&&[^%?#\\/.]]|%(?:[0189A-F][0-9A-F]|2[0-9A-CF]|3[A-F]|40|5[B-E]|60|7[B-DF]))"
@@ -25,19 +26,19 @@ const PATHS: Domain = {
     Domain::new(all, all)
 };
 
-/// What tells paths apart.
+/// The exact paths and prefixes by which matches distinguish paths.
 #[derive(Default)]
 struct Literals<'a> {
     exact: BTreeSet<&'a str>,
-    /// Without slash at the end, so that `/` is empty.
+    /// The prefixes without a trailing slash, so that `/` is empty.
     prefixes: BTreeSet<&'a str>,
-    /// Both.
+    /// The exact paths and the prefixes together.
     all: BTreeSet<&'a str>,
     /// All characters that paths can have.
     alphabet: Vec<u8>,
 }
 
-/// Returns a path for each class into which some matches cut paths.
+/// Returns a sample path for each class of paths that these matches distinguish.
 ///
 /// Fails if the automaton of their regular expressions would be too large, or if there are too many paths to look at.
 pub(crate) fn samples<A>(
@@ -69,7 +70,7 @@ pub(crate) fn samples<A>(
 }
 
 impl Literals<'_> {
-    /// Returns a path below a prefix that no longer prefix and no exact path matches.
+    /// Returns a path that matches `prefix`, but neither a longer prefix nor an exact path.
     fn below(&self, prefix: &str) -> Option<String> {
         let itself = (!prefix.is_empty()).then(|| prefix.to_owned());
         let longer = std::iter::once(String::new()).chain(labels()).map(|label| format!("{prefix}/{label}"));
@@ -80,7 +81,7 @@ impl Literals<'_> {
             .find(|path| !self.exact.contains(path.as_str()) && !is_longer_prefix(path))
     }
 
-    /// Returns such a path for each combination of expressions that match one.
+    /// Like `below`, but returns a path for each combination of regular expressions that can match such a path.
     fn matched_below(
         &self,
         prefix: &str,
@@ -88,7 +89,7 @@ impl Literals<'_> {
         effort: &mut Effort,
     ) -> Result<Vec<String>, Obstacle> {
         let mut found: BTreeMap<Vec<usize>, String> = BTreeMap::new();
-        // Paths with `;` and some escapes are refused where servers could take them for others, so they are poor examples.
+        // Paths with `;` and some escapes are refused if backends could read them as other paths, so they are poor examples.
         let examples: [fn(&u8) -> bool; 2] = [|byte| !b";%".contains(byte), |_| true];
         for is_example in examples {
             self.walk(prefix, automaton, is_example, &mut found, effort)?;
@@ -96,8 +97,8 @@ impl Literals<'_> {
         Ok(found.into_values().collect())
     }
 
-    /// Walks through the states that paths below a prefix lead to, from the shortest one on. Paths that may become one of the
-    /// literals are followed one by one, and of all others, one for each state.
+    /// Searches the automaton's states for paths below a prefix, shortest path first. Each path that may still become one of the
+    /// literals is followed. Of all other paths, only one is followed for each state.
     fn walk(
         &self,
         prefix: &str,
@@ -119,10 +120,10 @@ impl Literals<'_> {
                     .for_each(|it| _ = found.entry(it).or_insert(path.clone()));
             }
             let literal = if is_literal { self.next(&path) } else { HashSet::new() };
-            // What the automaton does not tell apart, a literal may.
+            // A literal may distinguish bytes that the automaton treats alike.
             let alphabet = if is_literal { &self.alphabet } else { &automaton.alphabet };
             for &byte in alphabet.iter().filter(|byte| is_example(byte)) {
-                // What follows a prefix begins with a slash, and what follows a longer one belongs to that.
+                // A prefix is followed by a slash, and the paths below a longer prefix belong to that prefix.
                 if (path == prefix && byte != b'/') || (is_longer_prefix && byte == b'/') {
                     continue;
                 }
@@ -136,19 +137,19 @@ impl Literals<'_> {
         Ok(())
     }
 
-    /// Returns the bytes that follow a text in literals.
+    /// Returns each byte that follows `text` in a literal which begins with `text`.
     fn next(&self, text: &str) -> HashSet<u8> {
         let longer = self.all.range(text..).take_while(|literal| literal.starts_with(text));
         longer.filter_map(|literal| literal.as_bytes().get(text.len()).copied()).collect()
     }
 }
 
-/// A match without a regular expression, for the same paths as one with it.
+/// An exact or prefix match for the same paths as a regular expression.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Plain {
     /// The match.
     pub path: PathMatch,
-    /// The only path that it matches and the expression does not.
+    /// The one path, if any, that `path` matches and the expression does not.
     pub also: Option<String>,
 }
 
@@ -163,7 +164,7 @@ pub fn plain_path(expression: &str) -> Option<Plain> {
     let (exact, itself, below) = (escape(path), escape(prefix), escape(prefix) + "(?:/.*)?");
     let expressions = [expression, &exact, &itself, &below].map(String::from);
     let all = automata.of(PATHS, expressions.into()).ok()?;
-    // The classes that only one of the two matches.
+    // Returns the classes of paths that only one of `expression` and `other` matches.
     let differing = |other: &str| {
         let is_differing =
             |matching: &BTreeSet<String>| matching.contains(expression) != matching.contains(other);

@@ -1,6 +1,6 @@
-//! Sample requests: of those that two matches take, the ones that no other match takes if it can be helped.
+//! Builds sample requests that fulfill two matches and, where possible, no other match.
 //!
-//! Conditions hold only for what a request has, so that a header or parameter less never fulfills more of them. A sample
+//! Conditions only ask for what a request has, so removing a header or parameter never makes more of them hold. A sample
 //! therefore has what the two matches ask for, and nothing else.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +30,7 @@ const QUERY_VALUES: Domain = Domain::new("(?su:.*)", "(?s:.*)");
 /// The origin of preflight requests where no condition asks for one.
 const SOME_ORIGIN: &str = "https://other.example";
 
-/// A request that stands for all which the same matches take.
+/// A request that represents all requests which fulfill the same matches.
 #[derive(Clone, Debug)]
 pub struct SampleRequest {
     /// The port of the listener.
@@ -47,7 +47,7 @@ pub struct SampleRequest {
     pub headers: HeaderMap,
 }
 
-/// What a condition is about, besides host, path and method.
+/// A header or a query parameter that a condition tests.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 enum Field<'a> {
     Header(&'a str),
@@ -56,7 +56,7 @@ enum Field<'a> {
 
 /// Makes the samples for one host and path.
 pub(crate) struct Sampler<'s, 'a, A> {
-    /// A request without headers, whose method is in no condition.
+    /// A request without headers, with a method that no condition names.
     start: SampleRequest,
     /// All candidates that the path can lead to.
     candidates: Vec<&'a Candidate<A>>,
@@ -70,7 +70,7 @@ impl SampleRequest {
         Request { host, path, query: query.as_deref(), method, headers }
     }
 
-    /// Returns the URL on a port that speaks the scheme.
+    /// Returns the request's URL with this scheme.
     pub fn url(&self, scheme: Scheme) -> String {
         let Self { port, host, path, query, .. } = self;
         let port = if port.number == scheme.port() { String::new() } else { format!(":{}", port.number) };
@@ -84,7 +84,7 @@ impl SampleRequest {
             && candidate.other_conditions_hold(&self.routed(), &mut Scan::new(Budget::unlimited()))
     }
 
-    /// Returns the request with a value for a field, or `None` if it cannot have that.
+    /// Returns the request with a value for a field, or `None` if no request can have that value.
     fn with(&self, field: Field<'_>, value: &str) -> Option<Self> {
         let mut request = self.clone();
         match field {
@@ -125,7 +125,8 @@ impl<'s, 'a, A> Sampler<'s, 'a, A> {
         Self { start, candidates, automata }
     }
 
-    /// Returns requests such that, if any request is taken by all these matches, one of them is. Some may be taken by others.
+    /// Returns sample requests for these matches. If the matches can all get one request, they get one of the samples. Other
+    /// matches may get some of the samples.
     pub(crate) fn requests(
         &mut self,
         matches: &[Option<&'a Candidate<A>>],
@@ -177,14 +178,14 @@ impl<'s, 'a, A> Sampler<'s, 'a, A> {
         starts
     }
 
-    /// Returns a value for each class of those that fulfill the conditions on a field.
+    /// Returns one value from each class of values that fulfill the conditions on a field.
     fn values(&mut self, field: Field<'a>, wanted: &[&'a Value]) -> Result<Vec<String>, Obstacle> {
         let mut exact = wanted.iter().filter_map(|value| match value {
             Value::Exact(text) => Some(text),
             Value::RegularExpression(_) => None,
         });
         if let Some(text) = exact.next() {
-            // Servers leave out spaces around the value of a header.
+            // Servers strip spaces around the value of a header.
             let is_possible = matches!(field, Field::Query(_)) || text.trim_matches([' ', '\t']) == &**text;
             let is_fitting = is_possible && exact.all(|other| other == text);
             return Ok(if is_fitting { vec![text.to_string()] } else { Vec::new() });
@@ -216,7 +217,7 @@ pub(crate) fn is_possible<A>(candidate: &Candidate<A>) -> bool {
     })
 }
 
-/// Returns the conditions on headers and query parameters. That on `Host` is one on the host.
+/// Returns the conditions on headers and query parameters. A condition on `Host` is left out, since the host covers it.
 fn conditions<A>(candidate: &Candidate<A>) -> impl Iterator<Item = (Field<'_>, &Value)> {
     candidate.other.iter().flat_map(|conditions| {
         let headers = conditions.headers.iter().filter_map(|header| {
@@ -228,7 +229,7 @@ fn conditions<A>(candidate: &Candidate<A>) -> impl Iterator<Item = (Field<'_>, &
     })
 }
 
-/// Returns the method that a candidate asks for, and whether it takes the preflight requests for it.
+/// Returns the method that a candidate asks for, and whether the candidate also gets CORS preflights for that method.
 fn method<A>(candidate: &Candidate<A>) -> Option<(&str, bool)> {
     let method = candidate.other.as_ref()?.method.as_ref()?;
     Some((method.method(), method.has_cors))

@@ -1,4 +1,4 @@
-//! Finds the matches of one hostname that lose all their requests, with so little effort that an operator can do it for tenants.
+//! Finds the matches of one hostname that lose all their requests to other routes. This is cheap enough to run in the operator.
 
 use std::ptr;
 
@@ -19,17 +19,17 @@ const MAX_EFFORT: u64 = 300_000_000;
 const MAX_AUTOMATON: usize = 1 << 20;
 const MAX_AUTOMATA: usize = 8 << 20;
 
-/// A match that takes no request.
+/// A match that gets no request.
 pub struct Shadow<'a> {
     /// The match.
     pub loser: &'a Candidate<()>,
-    /// A request for it. It is made of the loser's conditions alone, so it tells nothing about other routes.
+    /// A sample request, built from the loser's conditions alone, so that it reveals nothing about other routes.
     pub request: SampleRequest,
     /// The match of another route that takes this request.
     pub winner: &'a Candidate<()>,
 }
 
-/// Returns the matches that take no request for a host, because of other routes.
+/// Returns the matches that get no request for a host, because other routes get them all.
 ///
 /// Matches on the header `Host` are ignored, so the result holds for all hosts with the same hostnames. A match that would take
 /// too much effort to judge is not returned.
@@ -55,7 +55,7 @@ struct Search<'s, 'a> {
     all: &'s [&'a Candidate<()>],
     /// The effort to find the candidates for a path.
     lookup: u64,
-    /// A path of each class, once they are needed.
+    /// A sample path of each class, computed when first needed.
     paths: Option<Result<Vec<String>, Obstacle>>,
     explorer: Explorer,
 }
@@ -79,7 +79,7 @@ impl<'a> Search<'_, 'a> {
         Ok((is_copy || !self.is_reached(loser)?).then_some(Shadow { loser, request, winner }))
     }
 
-    /// Returns the candidates for a path that precede one of them, up to the first that takes all its requests.
+    /// Returns the candidates for a path that precede `loser`, up to the first one that gets all requests for the path.
     fn earlier(&mut self, loser: &Candidate<()>, path: &str) -> Result<Vec<&'a Candidate<()>>, Obstacle> {
         let mut earlier = on_path(&self.buckets, path);
         self.explorer.effort.spend(self.lookup + Effort::PAIR * earlier.len() as u64)?;

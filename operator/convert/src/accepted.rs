@@ -1,5 +1,5 @@
-//! Remembers which converted objects were valid. Those of most Ingresses differ only in names and hosts, and validation would take
-//! more time than conversion.
+//! Caches which converted objects were valid. The objects of most Ingresses differ only in names and hosts, and validating each
+//! would take more time than converting it.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -7,26 +7,27 @@ use std::sync::{Arc, Mutex, PoisonError};
 use postern_config::Provenance;
 use serde_json::Value;
 
-/// The memory for outlines, in bytes. When it is full, all are forgotten.
+/// The size of the cache of outlines, in bytes. A full cache is cleared.
 const CAPACITY: usize = 1 << 20;
-/// An outline leaves out this many different names at most.
+/// The most distinct names that an outline replaces by numbers.
 const NAMES: usize = 64;
 
-/// The outlines that have passed, and their size. Clones share them.
+/// The outlines of the values that have passed a check, and their total size. Clones share the cache.
 #[derive(Clone, Debug, Default)]
 pub struct Accepted(Arc<Mutex<(BTreeSet<Vec<u8>>, usize)>>);
 
-/// A check that treats all ordinary names of objects alike, and all ordinary hostnames of routes.
+/// A cached check. Its result must not depend on which plain DNS names the objects and the hostnames of routes have.
 pub struct Check<'a> {
-    /// What it has accepted before.
+    /// The outlines that have passed before.
     pub accepted: &'a Accepted,
-    /// Tells it from other checks.
+    /// The name that distinguishes this check from others in the cache.
     pub name: &'a str,
-    /// Whether it accepts all names of objects that are made from Ingresses.
+    /// Whether the check accepts all names of objects that are made from Ingresses.
     pub exempts_converted: bool,
 }
 
-/// A value as text, with a number in place of each ordinary name. Equal names have equal numbers, since lists may have to be unique.
+/// A value serialized with a number in place of each plain name. Equal names get equal numbers, since lists may have to be
+/// unique.
 struct Outline<'a> {
     text: Vec<u8>,
     names: Vec<&'a str>,
@@ -34,12 +35,12 @@ struct Outline<'a> {
 }
 
 impl Check<'_> {
-    /// Returns the result of `run`, which is not called if it has accepted a value with the same outline.
+    /// Returns the result of `run`, or `Ok` without calling it if a value with the same outline has passed before.
     pub fn once<E>(&self, value: &Value, run: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
         self.once_for_fields([("", value)], run)
     }
 
-    /// Does the same for several values with their names.
+    /// Like `once`, but for several values, each with the name of its field.
     pub(crate) fn once_for_fields<'v, E>(
         &self,
         fields: impl IntoIterator<Item = (&'v str, &'v Value)>,
@@ -71,7 +72,7 @@ impl Check<'_> {
 }
 
 impl<'a> Outline<'a> {
-    /// Adds the value of `field`, or an item of it. `parent` is the field around that.
+    /// Adds the value of `field`, or one of its items. `parent` is the field that contains `field`.
     fn add(&mut self, value: &'a Value, parent: &str, field: &str) {
         match value {
             Value::Object(fields) => {
@@ -95,7 +96,7 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// Returns which kind of ordinary name a text is, if it is one.
+    /// Returns a tag for the kind of name that a text is, if the outline can replace it by a number.
     fn class(&self, text: &str, parent: &str, field: &str) -> Option<u8> {
         match (parent, field) {
             (
@@ -125,7 +126,7 @@ impl<'a> Outline<'a> {
     fn word(&mut self, class: u8, text: &str) {
         self.text.push(class);
         self.text.extend_from_slice(text.as_bytes());
-        // No UTF-8 has this byte.
+        // This byte never occurs in UTF-8, so it can end a word.
         self.text.push(0xff);
     }
 }

@@ -8,7 +8,7 @@ pub const X_GROUP: &str = "gateway.networking.x-k8s.io";
 pub const CERTIFICATES_GROUP: &str = "certificates.k8s.io";
 /// The API group of the Multi-Cluster Services API. Clusters have it only with an implementation of that API.
 pub const MULTICLUSTER_GROUP: &str = "multicluster.x-k8s.io";
-/// The API group of Ingresses. Its kinds are read where Ingresses are served, and nowhere else.
+/// The API group of Ingresses. Its kinds are read only if Postern serves Ingresses.
 pub const INGRESS_GROUP: &str = "networking.k8s.io";
 /// The API group of our own kinds.
 pub const OWN_GROUP: &str = "postern.dev";

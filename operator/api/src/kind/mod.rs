@@ -18,8 +18,8 @@ macro_rules! kind {
             $field:ident: $type:ident = $group:tt $kind:literal [$($version:literal),+] $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
-        /// A kind of object that Postern reads. Kinds are ordered by their names. What users write stays text, which can be compared
-        /// with a kind.
+        /// A kind of object that Postern reads. Kinds are ordered by their names. A `kind` that a user wrote stays a string,
+        /// which can be compared with a `Kind`.
         #[derive(Clone, Copy, Eq, Hash, PartialEq)]
         pub enum Kind {
             $($(#[doc = concat!("`", $kind, "`")] $type,)+)+
@@ -45,12 +45,12 @@ macro_rules! kind {
                 }
             }
 
-            /// Returns its name, as in `kind:`.
+            /// Returns the kind's name, as in `kind:`.
             pub const fn as_str(self) -> &'static str {
                 match self { $($(Self::$type => $kind,)+)+ }
             }
 
-            /// Returns its API group; empty is core.
+            /// Returns the kind's API group, which is empty for the core group.
             pub const fn group(self) -> &'static str {
                 match self { $($(Self::$type => $group,)+)+ }
             }
@@ -65,7 +65,7 @@ macro_rules! kind {
                 match self { $($(Self::$type => Role::$role,)+)+ }
             }
 
-            /// Returns whether its objects have a namespace.
+            /// Returns whether objects of the kind have a namespace.
             pub const fn scope(self) -> Scope {
                 match self { $($(Self::$type => Scope::$scope,)+)+ }
             }
@@ -74,7 +74,7 @@ macro_rules! kind {
 }
 kinds!(kind);
 
-/// Where the objects of a kind are.
+/// Whether the objects of a kind are cluster-scoped or namespaced.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Scope {
     /// In no namespace.
@@ -84,7 +84,7 @@ pub enum Scope {
 }
 
 impl Kind {
-    /// The kind that comes before all others, for ranges of maps.
+    /// The kind that sorts first, as the lower bound of a range in a map.
     pub const FIRST: Self = Self::AccessPolicy;
 
     /// Returns the kind of this name, in any case.
@@ -97,12 +97,12 @@ impl Kind {
         Self::find(name).filter(|kind| kind.group() == group)
     }
 
-    /// Returns whether a reference with this API group and kind names it.
+    /// Returns whether a reference with this API group and kind refers to this kind.
     pub fn is_named(self, group: &str, name: &str) -> bool {
         self.group() == group && name == self
     }
 
-    /// Returns the `apiVersion` of one of its versions.
+    /// Returns the `apiVersion` for a version of the kind.
     pub fn api_version(self, version: &str) -> String {
         if self.group().is_empty() { version.into() } else { format!("{}/{version}", self.group()) }
     }
@@ -112,17 +112,17 @@ impl Kind {
         self.api_version(self.versions()[0])
     }
 
-    /// Returns whether an operator that may not read the kind can serve everything else as if there were no object of it. What
-    /// refers to one is refused then, and nothing is let through that one would have kept out.
+    /// Returns whether an operator without RBAC permissions for the kind can run as if no object of the kind existed. References
+    /// to such objects then fail, and no request passes that one of them would have refused.
     ///
-    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and our own. Without a BackendTLSPolicy, its backends would get
-    /// cleartext, and without a ListenerSet or a route, its requests would go to others. AccessPolicy is optional only as long as
-    /// nobody uses it, which the operator tells from the statuses of the targets.
+    /// This holds for experimental kinds, ClusterTrustBundles, ServiceImports and Postern's kinds. Ignoring a BackendTLSPolicy
+    /// would send cleartext to its backends, and ignoring a ListenerSet or a route would give its requests to other routes.
+    /// AccessPolicy is optional only while none is in use, which the operator detects from the statuses of the targets.
     pub fn is_optional(self) -> bool {
         [CERTIFICATES_GROUP, MULTICLUSTER_GROUP, OWN_GROUP, X_GROUP].contains(&self.group())
     }
 
-    /// Returns whether a CustomResourceDefinition brings the kind. The others are built into Kubernetes.
+    /// Returns whether a CustomResourceDefinition defines the kind. The others are built into Kubernetes.
     pub fn has_crd(self) -> bool {
         !["", "discovery.k8s.io", CERTIFICATES_GROUP, INGRESS_GROUP].contains(&self.group())
     }
@@ -138,32 +138,32 @@ impl Kind {
         }
     }
 
-    /// Returns whether only those read the kind who serve Ingresses. In files, Ingresses are there to be converted.
+    /// Returns whether the kind is read only if Postern serves Ingresses. Otherwise, Ingresses in files are input for conversion.
     pub fn is_of_ingresses(self) -> bool {
         self.group() == INGRESS_GROUP
     }
 
-    /// Returns whether its objects have a status that we write.
+    /// Returns whether Postern writes a status to objects of the kind.
     pub fn has_status(self) -> bool {
         self.role() != Role::Support
     }
 
-    /// Returns whether it is a kind of route, or Ingress.
+    /// Returns whether this is a kind of route, or Ingress.
     pub fn is_route(self) -> bool {
         matches!(self.role(), Role::Route | Role::Ingress)
     }
 
-    /// Returns whether it is Secret or ConfigMap, whose objects are read only when another one refers to them.
+    /// Returns whether this is Secret or ConfigMap. Their objects are read only when another object refers to them.
     pub fn is_content(self) -> bool {
         matches!(self, Self::ConfigMap | Self::Secret)
     }
 
-    /// Returns whether it is Service or ServiceImport.
+    /// Returns whether this is Service or ServiceImport.
     pub fn is_service(self) -> bool {
         matches!(self, Self::Service | Self::ServiceImport)
     }
 
-    /// Returns it as a kind of route of the Gateway API.
+    /// Returns the kind as a `RouteKind`, if it is a route of the Gateway API.
     pub fn as_route(self) -> Option<RouteKind> {
         self.as_str().parse().ok()
     }

@@ -3,8 +3,8 @@
 /// Passes the table of kinds to a macro. The variants of [`crate::kinds::Kind`], the fields of [`crate::kinds::ObjectSet`], the
 /// loader of manifests, watches and RBAC rules all come from it.
 ///
-/// A kind stands under its role; objects of all roles but `Support` have a status of ours. That of a `Descendant` has an entry
-/// for each ancestor, as with policies. Kinds of Gateway API and our own have a schema, a module of `manifest/schema`.
+/// Kinds are grouped by role. Postern writes a status for all roles but `Support`, and the status of a `Descendant` has an entry
+/// for each ancestor, as with policies. Kinds of Gateway API and of Postern name their schema, a module of `manifest/schema`.
 #[macro_export]
 macro_rules! kinds {
     ($make:ident) => {

@@ -1,4 +1,4 @@
-//! Descendants of Gateways, for all that treats them alike: policies and XBackends.
+//! A common view of descendants: policies and XBackends, whose status lists Gateways as ancestors.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_config::ObjectKey;
@@ -17,7 +17,7 @@ macro_rules! descendants {
         Descendant { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $schema:ident,)+ }
         $($rest:tt)*
     ) => {
-        /// A descendant of Gateways as the object of its kind.
+        /// A reference to a policy or an XBackend, with one variant for each kind.
         #[derive(Clone, Copy, Debug, Serialize)]
         #[serde(untagged)]
         pub enum DescendantObject<'a> {
@@ -50,7 +50,7 @@ macro_rules! descendants {
 }
 kinds!(descendants);
 
-/// An object of any kind whose status has an entry for each ancestor, which is a Gateway at which it has an effect.
+/// A descendant of any kind: an object whose status has an entry for each ancestor, that is, each Gateway that it affects.
 #[derive(Clone, Copy, Debug)]
 pub struct AnyDescendant<'a> {
     /// The kind.
@@ -59,7 +59,7 @@ pub struct AnyDescendant<'a> {
     pub key: &'a ObjectKey,
     /// The object's metadata.
     pub metadata: &'a ObjectMeta,
-    /// The objects that a policy is for; other descendants have none.
+    /// The `targetRefs` of a policy. Other descendants have none.
     pub target_refs: &'a [PolicyTargetReference],
     /// The selectors for further targets.
     pub target_selectors: &'a [TargetSelector],
@@ -88,7 +88,7 @@ impl<'a> AnyDescendant<'a> {
 }
 
 impl AnyDescendant<'_> {
-    /// Returns whether it names an object, or selects objects of that kind and namespace by any labels.
+    /// Returns whether the policy names an object in `targetRefs`, or has a selector for the object's kind and namespace.
     pub fn may_target(&self, kind: Kind, key: &ObjectKey) -> bool {
         self.key.namespace == key.namespace
             && (self.target_refs.iter().any(|target| target.kind == kind && target.name == key.name)

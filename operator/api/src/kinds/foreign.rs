@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::Origin;
 
-/// Such objects by [`Foreign::name`], so that those of a namespace follow each other.
+/// Foreign objects by [`Foreign::name`], so that the objects of one namespace are adjacent.
 pub type ForeignObjects = SharedMap<(ObjectKey, String), Arc<Foreign>>;
 
 /// An object that may configure another implementation of the Gateway API. It is not validated.
@@ -19,26 +19,26 @@ pub struct Foreign {
     pub kind: String,
     /// Its namespace and name.
     pub key: ObjectKey,
-    /// Its place, if it is in a file.
+    /// The object's file and line, if it comes from a file.
     pub origin: Option<Origin>,
     /// The whole object.
     pub value: Value,
-    /// The first part of its text that `value` does not represent, such as a key that is there twice.
+    /// The first error in the object's YAML that `value` cannot show, such as a duplicate key.
     pub flaw: Option<String>,
 }
 
 impl Foreign {
-    /// Returns what identifies an object.
+    /// Returns the key in `ForeignObjects` for a group, kind and name.
     pub fn name_of(group: &str, kind: &str, key: ObjectKey) -> (ObjectKey, String) {
         (key, format!("{kind}.{group}"))
     }
 
-    /// Returns what identifies this object.
+    /// Returns this object's key in `ForeignObjects`.
     pub fn name(&self) -> (ObjectKey, String) {
         Self::name_of(&self.group, &self.kind, self.key.clone())
     }
 
-    /// Returns it as an entry of [`ForeignObjects`].
+    /// Returns the object as an entry of [`ForeignObjects`].
     pub fn into_entry(self) -> ((ObjectKey, String), Arc<Self>) {
         (self.name(), Arc::new(self))
     }

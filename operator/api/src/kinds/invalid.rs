@@ -15,7 +15,7 @@ pub enum Invalid {
     InCluster,
     /// A Secret or ConfigMap of a cluster that does not fit into this many bytes, together with the older ones of its namespace.
     OverBudget(usize),
-    /// The same where all namespaces share a total, so that the number of bytes depends on the others.
+    /// Like `OverBudget`, but all namespaces share one total, so the limit depends on what the other namespaces use.
     OverShare,
     /// A Secret or ConfigMap of a cluster that the operator has not been able to fetch yet.
     NotFetched,
@@ -49,7 +49,8 @@ impl ObjectSet {
         !self.gateways.contains_key(key) && !self.invalid.contains_key(&(Kind::Gateway, key.clone()))
     }
 
-    /// Returns why the set does not have an object, as the predicate of a sentence: that it is invalid, or else `otherwise`.
+    /// Returns why an object is missing, as the predicate of a sentence. Returns `otherwise` if the object is not recorded as
+    /// invalid.
     pub fn why_missing(&self, kind: Kind, key: &ObjectKey, otherwise: &str) -> String {
         match self.invalid.get(&(kind, key.clone())) {
             None => otherwise.into(),

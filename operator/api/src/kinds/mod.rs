@@ -62,9 +62,9 @@ macro_rules! objects {
                 }
             }
 
-            /// Returns whether the set has the object already, statuses and the API server's own bookkeeping aside: both
-            /// translate to the same. Supporting kinds are compared as a whole: the API server counts no generations of Secrets,
-            /// Services or ConfigMaps, and keeps for ever the one that a manifest brings along.
+            /// Returns whether the set already has the object, apart from its status and the API server's bookkeeping, so that
+            /// translation would not change. Supporting kinds are compared in full: the API server never increments the
+            /// generation of a Secret, Service or ConfigMap, and keeps any generation that the manifest sets.
             pub fn is_unchanged(&self, object: &AnyObject) -> bool {
                 match object {
                     $($(AnyObject::$type(object) => {
@@ -94,14 +94,14 @@ macro_rules! objects {
                 }
             }
 
-            /// Returns the names of the objects of a kind that came, went or changed in a `newer` set, if only in their status.
+            /// Returns the names of a kind's objects that were added, removed or changed in `newer`. A changed status counts.
             pub fn changed_keys(&self, newer: &Self, kind: Kind) -> Vec<ObjectKey> {
                 match kind {
                     $($(Kind::$type => self.$field.changed_keys(&newer.$field).cloned().collect(),)+)+
                 }
             }
 
-            /// Takes an object over from another set, or removes it where that set has none.
+            /// Copies an object from another set, or removes the object if that set lacks it.
             pub fn copy_from(&mut self, other: &Self, kind: Kind, key: &ObjectKey) {
                 match kind {
                     $($(Kind::$type => match other.$field.get(key) {
@@ -111,7 +111,7 @@ macro_rules! objects {
                 }
             }
 
-            /// Makes the set share its memory with an earlier one where both have the very same objects, so that they are quick to
+            /// Makes the set share memory with an earlier set for the objects that both have, so that the two are quick to
             /// compare.
             pub fn share_with(&mut self, earlier: &Self) {
                 $($(self.$field = self.$field.rebased(&earlier.$field);)+)+
@@ -137,7 +137,7 @@ macro_rules! objects {
         }
 
         impl AnyObject {
-            /// Reads an object that has been found valid. Fails where `value` is not of the kind's shape.
+            /// Parses an object that has passed validation. Fails if `value` does not fit the kind's type.
             pub fn parse(kind: Kind, value: &serde_json::Value) -> Result<Self, WrongShape> {
                 match kind {
                     $($(Kind::$type => parse::<types::$type>(value).map(|it| Self::$type(Arc::new(it))),)+)+
@@ -162,7 +162,7 @@ macro_rules! objects {
                 self
             }
 
-            /// Returns its metadata for a change, which clones of the object do not get.
+            /// Returns the metadata for editing. Clones of the object do not see the edits.
             pub fn metadata_mut(&mut self) -> &mut ObjectMeta {
                 match self {
                     $($(Self::$type(object) => &mut Arc::make_mut(object).metadata,)+)+
@@ -181,7 +181,8 @@ macro_rules! objects {
 kinds!(objects);
 
 impl AnyObject {
-    /// Reads an object like [`Self::parse`]. Controllers write the status: if that cannot be parsed, it is removed.
+    /// Reads an object like [`Self::parse`], but drops a status that cannot be parsed, because controllers write it, not the
+    /// user.
     pub(crate) fn parse_without_bad_status(
         kind: Kind,
         value: &mut serde_json::Value,
@@ -204,11 +205,11 @@ macro_rules! routes {
         Route { $($field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $schema:ident,)+ }
         $($rest:tt)*
     ) => {
-        /// The kinds of routes with the protocols of the listeners that carry them.
+        /// Each kind of route, with the listener protocols that it can attach to.
         const CARRIED: &[(RouteKind, &[ProtocolType])] =
             &[$((types::$type::ROUTE_KIND, types::$type::PROTOCOLS)),+];
 
-        /// A route as the object of its kind.
+        /// A reference to a route, with one variant for each kind.
         #[derive(Clone, Copy, Debug, Serialize)]
         #[serde(untagged)]
         pub enum RouteObject<'a> {
@@ -223,7 +224,7 @@ macro_rules! routes {
                 })))+)
             }
 
-            /// The names of the routes that came, went or changed in a `newer` set, if only in their status.
+            /// The names of the routes that were added, removed or changed in `newer`. A changed status counts.
             pub fn changed_routes(&self, newer: &Self) -> Vec<RouteName> {
                 let mut names = Vec::new();
                 $(names.extend(self.$field.changed_keys(&newer.$field).map(|key| {
@@ -245,17 +246,17 @@ macro_rules! routes {
 }
 kinds!(routes);
 
-/// Returns the kinds of routes that listeners of a protocol carry.
+/// Returns the kinds of routes that can attach to listeners of a protocol.
 pub fn routes_over(protocol: &ProtocolType) -> BTreeSet<RouteKind> {
     CARRIED.iter().filter(|(_, protocols)| protocols.contains(protocol)).map(|(kind, _)| *kind).collect()
 }
 
-/// Returns the protocols of listeners that carry any route.
+/// Returns the listener protocols that some kind of route can attach to.
 pub fn served_protocols() -> BTreeSet<&'static ProtocolType> {
     CARRIED.iter().flat_map(|(_, protocols)| *protocols).collect()
 }
 
-/// A route of any kind, for all that treats routes alike.
+/// A route of any kind, for code that treats all routes alike.
 #[derive(Clone, Copy, Debug)]
 pub struct AnyRoute<'a> {
     /// The kind.
@@ -264,9 +265,9 @@ pub struct AnyRoute<'a> {
     pub key: &'a ObjectKey,
     /// The object's metadata.
     pub metadata: &'a ObjectMeta,
-    /// The parents that it wants to attach to.
+    /// The parents that the route asks to attach to.
     pub parent_refs: &'a [ParentReference],
-    /// The hosts that it is for; empty is all of its listeners.
+    /// The route's `hostnames`. An empty list means all hosts of its listeners.
     pub hostnames: &'a [String],
     /// The status that the object came with.
     pub status: Option<&'a RouteStatus>,
@@ -275,7 +276,7 @@ pub struct AnyRoute<'a> {
 }
 
 impl<'a> AnyRoute<'a> {
-    /// Returns a route of a kind, which `object` is as well.
+    /// Returns the common view of a route. `route` and `object` refer to the same object.
     pub fn new<S: RouteSpec>(key: &'a ObjectKey, route: &'a Object<S>, object: RouteObject<'a>) -> Self {
         Self {
             kind: S::ROUTE_KIND,
@@ -294,7 +295,7 @@ impl<'a> AnyRoute<'a> {
     }
 }
 
-/// Returns whether all that a user can change is the same: a spec does not change without the generation.
+/// Returns whether everything that a user can edit is unchanged. The generation stands for the spec, since it changes with it.
 fn is_same(before: &ObjectMeta, after: &ObjectMeta) -> bool {
     before.generation == after.generation
         && before.uid == after.uid
@@ -307,7 +308,7 @@ pub fn key(metadata: &ObjectMeta) -> ObjectKey {
     ObjectKey::new(metadata.namespace.clone().unwrap_or_default(), metadata.name.clone().unwrap_or_default())
 }
 
-/// A value that is not of its kind's shape.
+/// The error for a JSON value that does not fit the type of its kind.
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 #[error("{path}: {message}")]
 pub struct WrongShape {
@@ -317,9 +318,9 @@ pub struct WrongShape {
     pub message: String,
 }
 
-/// Gives a value its type. Fails with the field that is not of the type's shape.
+/// Deserializes a JSON value. The error names the field that does not fit the type.
 ///
-/// Use it for all large types: serde compiles a type and everything in it once more for each other way of reading it.
+/// Use this function for all large types: serde compiles a type and all its fields again for each further deserializer.
 pub fn parse<'a, T: Deserialize<'a>>(value: &'a serde_json::Value) -> Result<T, WrongShape> {
     serde_path_to_error::deserialize(value).map_err(|error| {
         let path = error.path().to_string();

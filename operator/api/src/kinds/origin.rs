@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-/// A line of a text.
+/// A line in a source, such as a file.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Origin {
-    /// The name of the text.
+    /// The name of the source, such as a file name.
     pub source: String,
     /// The line, from 1.
     pub line: usize,

@@ -1,4 +1,4 @@
-//! Gives the type of each spec its kind and its status.
+//! Associates each spec type with its kind and its status type.
 
 use super::Kind;
 use crate::types::{
@@ -33,7 +33,7 @@ specs! {
     AccessPolicySpec = AccessPolicy with PolicyStatus,
     RateLimitPolicySpec = RateLimitPolicy with PolicyStatus,
     ReferenceGrantSpec = ReferenceGrant with (),
-    // Its status belongs to the controller that imports the Service, and is not read.
+    // The status of a ServiceImport belongs to the controller that imports the Service, and is not read.
     ServiceImportSpec = ServiceImport with serde_json::Value,
     ClusterTrustBundleSpec = ClusterTrustBundle with (),
 }

@@ -26,12 +26,12 @@ type Origins = SharedMap<ObjectRef, Origin>;
 pub struct Cache {
     /// The versions of each text that were loaded since the last sweep.
     current: BTreeMap<Key, Vec<Arc<Parsed>>>,
-    /// Those that were loaded before it.
+    /// The versions that were loaded before the last sweep.
     previous: BTreeMap<Key, Vec<Arc<Parsed>>>,
     last: Assembly,
 }
 
-/// The objects of some texts that have no error, and define no object twice.
+/// The combined objects of several texts, which have no error and define no object twice.
 #[derive(Default)]
 struct Assembly {
     texts: Vec<Arc<Parsed>>,
@@ -42,7 +42,7 @@ struct Assembly {
 /// One version of a text.
 struct Parsed {
     text: String,
-    /// Its documents, or else all of it as one part. They end before the first one with an error.
+    /// The text's documents, or the whole text as one part. The list ends before the first part with an error.
     parts: Vec<Part>,
     has_error: bool,
 }
@@ -53,7 +53,7 @@ struct Part {
     contribution: Arc<Contribution>,
 }
 
-/// What a document or a text without errors adds to the result, whichever others there are. Its lines count from its own start.
+/// What an error-free document or text adds to the result, independently of all others. Line numbers count from its own start.
 struct Contribution {
     objects: Vec<Found>,
     foreign: Vec<Foreign>,
@@ -65,7 +65,7 @@ struct Contribution {
 }
 
 impl Cache {
-    /// Returns what [`load_into`](super::load_into) returns, whatever was loaded before.
+    /// Returns the same as [`load_into`](super::load_into). The content of the cache affects only the speed.
     pub fn load_into(&mut self, sources: &[impl Text], namespace: &str) -> Loaded {
         self.read(sources, namespace).finish()
     }
@@ -134,7 +134,7 @@ impl Cache {
 }
 
 impl Assembly {
-    /// Exchanges the objects of the texts that differ. Returns `None` if all differ, or if an object is defined twice.
+    /// Updates the objects to those of `texts`. Returns `None` if no text is unchanged, or if an object is defined twice.
     fn into_objects_of(mut self, texts: &[Arc<Parsed>]) -> Option<(ObjectSet, Origins)> {
         let [old, new] =
             [self.texts.as_slice(), texts].map(|all| BTreeSet::from_iter(all.iter().map(Arc::as_ptr)));
@@ -158,7 +158,7 @@ impl Assembly {
 }
 
 impl Parsed {
-    /// Parses the documents that no other version has. Returns `None` if there is no `room` for their values.
+    /// Parses a text, reusing the unchanged documents of other versions. Returns `None` if it has more values than `room`.
     fn new(key: &Key, text: &str, others: &[Arc<Self>], room: usize) -> Option<Self> {
         let known = BTreeMap::from_iter(others.iter().flat_map(|other| {
             other.parts.iter().map(|part| (&other.text[part.bytes.clone()], &part.contribution))
@@ -191,7 +191,7 @@ impl Parsed {
         of_parts(vec![text])
     }
 
-    /// Returns its objects, with their lines in the whole text.
+    /// Returns the text's objects, with their lines in the whole text.
     fn objects(&self) -> impl Iterator<Item = Found> {
         self.parts.iter().flat_map(|part| {
             part.contribution.objects.iter().map(move |(origin, object)| {
@@ -209,9 +209,9 @@ impl Parsed {
     }
 }
 
-/// Returns whether each document of a text certainly parses alone as it does in the text.
+/// Returns whether each document of a text is certain to give the same result when it is parsed alone.
 fn has_independent_documents(text: &str) -> bool {
-    // The aliases of a text share one budget.
+    // A text with anchors cannot be split, because the limit on expanding aliases applies to the whole text.
     let is_anchor = |at: usize| {
         let begins_word =
             text[..at].chars().next_back().is_none_or(|it| it.is_whitespace() || "[{,:".contains(it));
@@ -252,7 +252,7 @@ impl Contribution {
         })
     }
 
-    /// Adds all but the objects.
+    /// Adds everything except the valid objects to `loading`, with line numbers shifted by `lines_before`.
     fn add_to(&self, loading: &mut Loading<'_>, lines_before: usize) {
         let moved = |origin: &Origin| Origin { line: origin.line + lines_before, ..origin.clone() };
         let placed =

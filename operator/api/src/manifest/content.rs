@@ -1,4 +1,5 @@
-//! Tells broken manifests of our kinds from the other files of a repository, and finds routes that only other tools can render.
+//! Distinguishes broken manifests of our kinds from the other files of a repository, and finds routes that only other tools can
+//! render.
 
 use super::foreign::ENVOY_GATEWAY;
 use super::tree::{Content, Node};
@@ -60,7 +61,7 @@ pub(super) fn declares_foreign_kind(text: &str) -> bool {
         || has_targets() && versions().next().is_some() && names_routing_kind(text)
 }
 
-/// Returns about how many keys and values the routes of a text have, up to a little more than `enough`, without parsing it.
+/// Estimates the number of keys and values in a text's routes without parsing it. Stops counting soon after `enough`.
 pub(super) fn values_of_routes(text: &str, enough: usize) -> usize {
     if !text.contains("Route") {
         return 0;
@@ -78,7 +79,7 @@ pub(super) fn values_of_routes(text: &str, enough: usize) -> usize {
     values
 }
 
-/// Returns whether a document without `kind` or `apiVersion` was meant to be one of our objects. Their names may be misspelled.
+/// Returns whether a document without `kind` or `apiVersion` was meant to be one of our objects. The two keys may be misspelled.
 pub(super) fn resembles_known_kind(node: &Node) -> bool {
     let has_type = node.entries().iter().any(|entry| {
         let is_kind = entry.key.eq_ignore_ascii_case("kind") || node.has("metadata");
@@ -93,7 +94,7 @@ pub(super) fn has_routes_in_values(node: &Node) -> bool {
     const HOLDERS: [&str; 6] =
         ["Application", "ApplicationSet", "HelmChart", "HelmChartConfig", "HelmRelease", "Kustomization"];
     let is_holder = node.text("kind").is_none_or(|kind| HOLDERS.contains(&kind)) || !node.has("apiVersion");
-    // Patches have lines of their own in the report.
+    // Patches are reported separately.
     let rest = node.entries().iter().filter(|entry| !entry.key.starts_with("patches"));
     is_holder && rest.into_iter().any(|entry| is_route(&entry.key, &entry.value))
 }

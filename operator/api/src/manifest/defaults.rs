@@ -7,7 +7,7 @@ use k8s_openapi::ByteString;
 use crate::kinds::AnyObject;
 
 const TCP: &str = "TCP";
-/// Set on every namespace; selectors use it.
+/// The label that the API server sets on every namespace. Selectors use it.
 const NAMESPACE_NAME: &str = "kubernetes.io/metadata.name";
 
 pub(super) fn set_defaults(object: &mut AnyObject) {

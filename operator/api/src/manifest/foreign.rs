@@ -15,7 +15,7 @@ pub const TARGET_FIELDS: [&str; 3] = ["targetRef", "targetRefs", "targetSelector
 /// Groups with objects that configure a gateway without naming it in one of the [`TARGET_FIELDS`].
 const GROUPS: [&str; 4] = [ENVOY_GATEWAY, "cilium.io", "configuration.konghq.com", "security.istio.io"];
 
-/// Returns an object as a [`Foreign`] if it may be one. It is of `namespace` if it names none.
+/// Returns an object as a [`Foreign`] if it may configure another implementation. Its namespace defaults to `namespace`.
 pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Foreign> {
     let (group, _) = node.text("apiVersion")?.split_once('/')?;
     let has_targets = node.field("spec").is_some_and(|spec| TARGET_FIELDS.iter().any(|it| spec.has(it)));
@@ -28,7 +28,7 @@ pub(super) fn keep(node: &Node, origin: &Origin, namespace: &str) -> Option<Fore
     whole(node, group, origin, namespace)
 }
 
-/// Does the same for a workload whose container has the image or the program of some nginx.
+/// Returns a Deployment or DaemonSet as a `Foreign` if its containers mention nginx, for example in an image or a command.
 pub(super) fn keep_nginx(node: &Node, origin: &Origin, namespace: &str) -> Option<Foreign> {
     node.text("kind").filter(|kind| ["DaemonSet", "Deployment"].contains(kind))?;
     let containers = ["spec", "template", "spec", "containers"]
@@ -52,8 +52,8 @@ fn whole(node: &Node, group: &str, origin: &Origin, namespace: &str) -> Option<F
     })
 }
 
-/// Returns the objects of a kind that [`super::load`] ignores, and an error for each that is not of the kind's shape. Texts that are
-/// no YAML are left out, since `load` reports them.
+/// Returns the objects of a kind that [`super::load`] ignores, and an error for each one that does not fit the type `T`. Texts
+/// that are not valid YAML are left out, since `load` reports them.
 pub fn read_kind<T: DeserializeOwned>(
     sources: &[impl Text],
     api_version: &str,

@@ -16,7 +16,7 @@ const COPIED: [&str; 4] = [
     "replicator.v1.mittwald.de/replicate-to",
     "replicator.v1.mittwald.de/replicate-to-matching",
 ];
-/// Where an object has the annotations of the Secret or ConfigMap that it stands for.
+/// The paths at which an object has the annotations of the Secret or ConfigMap that it is or generates.
 const ANNOTATIONS: [&str; 4] = [
     "metadata.annotations",
     "spec.secretTemplate.annotations",
@@ -28,7 +28,7 @@ const ANNOTATIONS: [&str; 4] = [
 const WITHOUT_SERVICES: [&str; 6] =
     ["cert-manager.io", "cilium.io", "external-secrets.io", "fluxcd.io", "k8s.io", "bitnami.com"];
 
-/// What is encrypted, or created by Helm or a controller. Analysis assumes that these objects exist, and nothing serves them.
+/// Objects that are encrypted, or that Helm or a controller creates. Analysis assumes that they exist, but they are never served.
 #[derive(Clone, Debug, Default)]
 pub struct Generated {
     /// The objects whose names are known, by kind.
@@ -37,12 +37,12 @@ pub struct Generated {
     charts: BTreeSet<String>,
     /// Custom resources. Their operators name Services after them.
     operated: BTreeSet<ObjectKey>,
-    /// The pods of workloads, in the order of the texts.
+    /// The pod templates of workloads, in the order of the texts.
     pub pods: Vec<PodTemplate>,
 }
 
 impl Generated {
-    /// Stands for a namespace or a name that the files do not tell.
+    /// A wildcard for a namespace or a name that the files do not reveal.
     pub const ANY: &str = "*";
 
     /// Returns whether nothing but pods is generated.
@@ -71,7 +71,7 @@ impl Generated {
         self.named.insert((kind, key));
     }
 
-    /// Records all that another text announces.
+    /// Adds the generated objects that were found in another text.
     pub(super) fn merge(&mut self, Self { named, charts, operated, pods }: &Self) {
         self.pods.extend(pods.iter().cloned());
         self.named.extend(named.iter().cloned());
@@ -84,7 +84,7 @@ impl Generated {
         self.charts.insert(namespace.filter(|it| !it.contains('{')).unwrap_or(Self::ANY).into());
     }
 
-    /// Records what a document announces. `default` is the namespace of objects that name none.
+    /// Records the objects that a document causes to be generated. `default` is the namespace of objects that name none.
     pub(super) fn observe(&mut self, node: &Node, placement: &Placement, default: &str) {
         let group = node.text("apiVersion").and_then(|it| it.split_once('/')).map_or("", |(group, _)| group);
         let kind = node.text("kind").unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Finds the kind of a document, and tells a misspelled kind of ours from somebody else's.
+//! Finds the kind of a document, and distinguishes a misspelled kind of ours from a kind of another API.
 
 use super::content::API_GROUPS;
 use super::object::finding;
@@ -7,13 +7,13 @@ use crate::kinds::Kind;
 use crate::nearest::{closest, is_typo_of};
 use crate::types::{INGRESS_GROUP, OWN_GROUP};
 
-/// What a document says that it is.
+/// The kind that a document declares.
 pub(super) enum Identity {
     Known(Kind),
     Ignored { api_version: String, kind: String },
 }
 
-/// Fails if the kind or its version is missing, or is probably a misspelling of one that is read.
+/// Returns a document's kind. Fails if the kind or version is missing, or is probably a misspelling of one that Postern reads.
 pub(super) fn identify(node: &Node, reads_ingresses: bool) -> Result<Identity, Finding> {
     let missing = |field: &str, hint: &str| finding(node, field, "is required", hint);
     if !matches!(node.content, Content::Map(_)) {
@@ -38,7 +38,7 @@ pub(super) fn identify(node: &Node, reads_ingresses: bool) -> Result<Identity, F
     }
     let ignored = || Ok(Identity::Ignored { api_version: api_version.into(), kind: kind.into() });
     let kinds = Kind::all().filter(|it| reads_ingresses || !it.is_of_ingresses());
-    // The rest of an ignored object is not checked, and may be one of ours that lacks its `---`.
+    // An ignored object is not checked further, but may hide one of our objects that lacks its leading `---`.
     if let [_, second, ..] = kind_fields(node)[..]
         && kind_fields(node).iter().any(|value| kinds.clone().any(|it| value.as_text() == Some(it.as_str())))
     {
@@ -87,7 +87,7 @@ pub(super) fn meant_kind(node: &Node) -> Option<Kind> {
     let kind = kind.as_text().filter(|_| node.has("apiVersion") || node.has("metadata"))?;
     let exact = Kind::find_ignoring_case(kind);
     let group = node.text("apiVersion").and_then(|text| text.split('/').next());
-    // Any unknown kind of our own could protect its targets.
+    // An unknown kind in Postern's API group could be a policy that protects its targets, so it counts as one.
     let unknown_policy = || {
         let targets = node.field("spec").map_or(&[][..], |spec| spec.items("targetRefs"));
         let is_for_backends = targets.iter().any(|target| target.text("kind") == Some("Service"));
@@ -102,7 +102,7 @@ fn kind_fields(node: &Node) -> Vec<&Node> {
     node.entries().iter().filter(|entry| entry.key == "kind").map(|entry| &entry.value).collect()
 }
 
-/// Returns whether a group is that of a kind, or a likely mistake for it. An object that is ignored protects nothing.
+/// Returns whether a group is the kind's group or a likely mistake for it. Ignoring such an object would drop its protection.
 fn may_mean_group(group: &str, kind: Kind) -> bool {
     let is_of_our_apis = || {
         let group = group.to_lowercase();
@@ -117,7 +117,7 @@ fn may_mean_group(group: &str, kind: Kind) -> bool {
         || API_GROUPS.contains(&kind.group()) && (is_typo_of(group, kind.group()) || is_of_our_apis())
 }
 
-/// Returns the routing kind that an unknown one is the plural of, or a typo away from.
+/// Returns the routing kind of which an unknown kind is the plural or a misspelling.
 fn misspelled(kind: &str, kinds: impl Iterator<Item = Kind>) -> Option<Kind> {
     // Real kinds of the Gateway API that are not read.
     if ["BackendLBPolicy", "ReferencePolicy", "XListenerSet", "XMesh"].contains(&kind) {

@@ -10,7 +10,7 @@ use crate::nearest::{closest, is_typo_of};
 
 const VERSION: &str = "networking.k8s.io/v1";
 
-/// Returns the fields of the mapping in a field of this name, or `None` if its keys are not checked.
+/// Given the name of a field, returns the keys that its mapping may have, or `None` if they are not checked.
 type Fields = fn(&str) -> Option<&'static [&'static str]>;
 
 fn ingress_fields(name: &str) -> Option<&'static [&'static str]> {
@@ -91,7 +91,7 @@ fn find_typos(node: &Node, fields: Fields, name: &str, path: &str, found: &mut V
     for entry in node.entries().iter().filter(|entry| !entry.value.is_null()) {
         let mut path = path.to_owned();
         push_key(&mut path, &entry.key);
-        // Every other type counts as a prefix, which would expose the paths below.
+        // Every type but `Exact` counts as a prefix, so a typo would expose all paths below this one.
         let path_type = entry.value.as_text().filter(|_| entry.key == "pathType");
         if let Some(written) = path_type.filter(|written| *written != "Exact" && is_typo_of(written, "Exact"))
         {

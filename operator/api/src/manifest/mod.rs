@@ -46,13 +46,13 @@ use crate::kinds::{AnyObject, Invalid, Kind, ObjectRef, ObjectSet};
 pub use crate::kinds::{Foreign, Origin};
 use crate::unread::{Effect, scope};
 
-/// The namespace of objects that name none, unless somebody who applies them chooses another.
+/// The namespace of objects that name none, unless the user chooses another, as with `kubectl apply -n`.
 pub const DEFAULT_NAMESPACE: &str = "default";
 
-/// The most values that the objects of our kinds may have together, so that they and their translation fit into memory. Those of
-/// Gateways, routes and policies count twice, because they are translated.
+/// The most YAML values that all loaded objects may have together, so that they and their translation fit into memory. The values
+/// of Gateways, routes and policies count twice, because they are translated.
 const MAX_LOADED_VALUES: usize = 8_000_000;
-/// The number of values that take as much memory as an error.
+/// How many values one error counts as, going by the memory that it takes.
 const ERROR_SIZE: usize = 16;
 
 /// The result of loading.
@@ -65,7 +65,7 @@ pub struct Loaded {
     /// The errors in the order of the texts. An object with an error is not in `objects`, but may have a
     /// [stand-in](crate::unread) there.
     pub errors: Vec<ManifestError>,
-    /// The documents that have those errors.
+    /// The documents that were rejected for the `errors`.
     pub rejections: Vec<Rejection>,
     /// Objects of other kinds, by apiVersion and kind.
     pub ignored: Vec<Ignored>,
@@ -73,11 +73,11 @@ pub struct Loaded {
     pub duplicates: Vec<Duplicate>,
     /// The ignored objects that may configure another implementation of the Gateway API, in the order of the texts.
     pub foreign: Vec<Foreign>,
-    /// Where Ingresses are read: the Deployments and DaemonSets that may run ingress-nginx.
+    /// The Deployments and DaemonSets that may run ingress-nginx. They are collected only if Ingresses are read.
     pub nginx_workloads: Vec<Foreign>,
-    /// What was not read because of its [`Treatment`], once for each text and reason.
+    /// The texts that were not read because of their [`Treatment`], once for each text and reason.
     pub skipped: Vec<Skipped>,
-    /// What the cluster has although the texts do not.
+    /// The objects that the cluster has although the texts do not define them in a readable form.
     pub generated: Generated,
     /// Whether the texts exceed the limit on all objects. No object is loaded then, because a part of them could lack a guard.
     pub is_too_large: bool,
@@ -91,12 +91,12 @@ pub fn load(sources: &[impl Text]) -> Loaded {
     load_into(sources, DEFAULT_NAMESPACE)
 }
 
-/// Does the same with objects that are of `namespace` where they name none, as `kubectl apply -n` puts them there.
+/// Like `load`, but puts objects without a namespace into `namespace`, as `kubectl apply -n` does.
 pub fn load_into(sources: &[impl Text], namespace: &str) -> Loaded {
     Loading::read(sources, namespace, |loading, source, placement| loading.text(source, placement)).finish()
 }
 
-/// Fails if the routes alone exceed the limit. That is quick to see, and parsing up to the limit is not.
+/// Fails if the routes alone exceed `MAX_LOADED_VALUES`. This estimate is quick, while parsing up to the limit is slow.
 fn refuse_early(sources: &[impl Text]) -> Result<(), Box<ManifestError>> {
     let is_limited = |it: &Placement| it.treatment.is_loaded() && !it.is_unlimited;
     let mut room = MAX_LOADED_VALUES / 2;
@@ -119,7 +119,7 @@ pub fn documents(text: &impl Text) -> Vec<serde_json::Value> {
     objects(text.source(), text.placement()).flatten().map(|node| node.to_value()).collect()
 }
 
-/// Returns the objects of a text, also those in lists, with their namespaces and variables.
+/// Returns the objects of a text, also those in lists, after setting their namespaces and substituting variables.
 fn objects(source: &Source, placement: &Placement) -> impl Iterator<Item = Result<Node, SyntaxError>> {
     let mut documents = yaml::documents(&source.text);
     let mut lists: Vec<std::vec::IntoIter<Node>> = Vec::new();
@@ -163,16 +163,16 @@ pub fn validate(object: &serde_json::Value) -> Vec<FieldError> {
 /// The state of loading, with ignored objects by apiVersion and kind.
 #[derive(Default)]
 struct Loading<'a> {
-    /// That of objects that name none.
+    /// The namespace of objects that name none.
     namespace: &'a str,
     loaded: Loaded,
     ignored: BTreeMap<(String, String), Ignored>,
     /// The documents with errors.
     rejected: Vec<Rejected>,
     skipped: BTreeMap<(Skip, String), Skipped>,
-    /// The values of the objects so far, and the equivalent of the errors.
+    /// The number of values loaded so far. Each error counts as `ERROR_SIZE` values.
     size: usize,
-    /// Takes the valid objects in place of `loaded`, if the text is loaded for a [`Cache`].
+    /// Collects the valid objects instead of `loaded`, if the text is loaded for a [`Cache`].
     held: Option<Vec<cache::Found>>,
 }
 
@@ -195,7 +195,7 @@ impl<'a> Loading<'a> {
         }
     }
 
-    /// Closes what the rejected documents could have protected, and returns the result.
+    /// Makes everything that the rejected documents could have protected fail closed, and returns the result.
     fn finish(self) -> Loaded {
         let Self { mut loaded, rejected, ignored, skipped, .. } = self;
         // Of two definitions the last one counts, as with `kubectl apply`.
@@ -211,7 +211,7 @@ impl<'a> Loading<'a> {
                 (Effect::StandIn(object), _) => {
                     _ = loaded.origins.insert((object.kind(), object.key()), place.clone())
                 }
-                // Its kind may be misspelled.
+                // The document's kind may be misspelled.
                 (Effect::FailsIngresses, Some(name)) => {
                     _ = loaded.objects.invalid.insert(name.clone(), Invalid::InFile(place.to_string()))
                 }
@@ -234,7 +234,7 @@ impl<'a> Loading<'a> {
             Treatment::Unlisted => {
                 let mut alone = Loading { namespace: self.namespace, size: self.size, ..Loading::default() };
                 alone.manifests(source, placement)?;
-                // Whatever would list the file would also provide its variables.
+                // A kustomization that listed the file would also provide its variables, so missing variables are not errors.
                 let errors = alone.loaded.errors.into_iter().filter(|error| error.variable().is_none());
                 self.loaded.errors.extend(errors);
                 self.size = alone.size;
@@ -279,7 +279,8 @@ impl<'a> Loading<'a> {
                 Ok(node) => {
                     let may_continue = neighbors.may_continue(&node);
                     self.document(name, node, placement, is_lenient);
-                    // A `---` that stands too high puts the end of one object in front of the next, which has another kind.
+                    // A `---` that is placed too early puts the end of one object at the start of the next document, which has
+                    // another kind.
                     if may_continue && (neighbors.follows_error() || self.rejected.len() > rejected) {
                         self.rejected.insert(rejected, Rejected::at(Origin::new(name.clone(), line)));
                     }
@@ -316,7 +317,7 @@ impl<'a> Loading<'a> {
             }
         }
         self.loaded.generated.pods.extend(PodTemplate::read(&node, self.namespace));
-        // SOPS can encrypt these fields, too.
+        // SOPS can encrypt `apiVersion` and `kind`, too.
         let has_type =
             ["apiVersion", "kind"].iter().all(|it| node.text(it).is_some_and(|it| !it.starts_with("ENC[")));
         let may_be_ours = || {
@@ -335,7 +336,8 @@ impl<'a> Loading<'a> {
         let is_core = node.text("apiVersion") == Some("v1");
         let is_renamable = placement.is_kustomized && is_core && node.text("kind") == Some("Namespace");
         self.object(source, node, placement.reads_ingresses);
-        // Most Secrets and Services of a repository have nothing to do with a Gateway. What refers to this one says that it is invalid.
+        // Most Secrets and Services of a repository have nothing to do with a Gateway, so a missing variable only skips them. An
+        // object that refers to a skipped one reports it as invalid.
         let errors_of_object = &self.loaded.errors[errors..];
         let needs_variable =
             !errors_of_object.is_empty() && errors_of_object.iter().all(|it| it.variable().is_some());
@@ -350,7 +352,7 @@ impl<'a> Loading<'a> {
             self.loaded.errors.truncate(errors);
             self.skip(Skip::Base, source, line, false);
         }
-        // Texts that are only analyzed get their variables before they are deployed, so other objects must be explained as usual.
+        // Input that is only analyzed gets its variables before deployment, so a missing variable must not close other objects.
         if self.loaded.errors.len() == errors || placement.accepts_encrypted && needs_variable && !is_policy {
             self.rejected.truncate(rejected);
         }

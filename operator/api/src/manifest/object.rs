@@ -19,10 +19,10 @@ pub(super) enum Validated {
     Invalid {
         /// Such as `HTTPRoute shop/app`, as far as it is known.
         label: Option<String>,
-        /// The kind and the name by which others would refer to it, if it has both.
+        /// The kind and the name by which other objects would refer to this one, if it has both.
         name: Option<ObjectRef>,
         findings: Vec<Finding>,
-        /// What could be read of it.
+        /// The part of the object that could be read.
         node: Node,
     },
     /// An object of a kind that is not read.
@@ -65,7 +65,7 @@ pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -
     invalid(node, namespace, found)
 }
 
-/// Reads an object, which is of `namespace` if it names none.
+/// Reads an object. Its namespace defaults to `namespace`.
 pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Validated {
     let kind = match identify(&node, reads_ingresses) {
         Ok(Identity::Known(kind)) => kind,
@@ -122,10 +122,10 @@ fn validate(node: &mut Node, kind: Kind, namespace: &str) -> Vec<Finding> {
     found
 }
 
-/// Sets the namespace of an invalid object, and returns all errors that it has as one of this kind.
+/// Sets the namespace of an invalid object, and returns all errors that it has when validated as `kind`.
 pub(super) fn all_findings(node: &mut Node, kind: Kind, namespace: &str) -> Vec<Finding> {
     set_namespace(node, kind, namespace);
-    // Validation removes empty fields, whose names say what the object was about.
+    // Validate a copy: validation removes empty fields, but their names show what the object was meant to configure.
     let of_fields = validate_fields(&mut node.clone(), kind);
     node.flaws().into_iter().chain(of_fields).collect()
 }
@@ -148,7 +148,7 @@ fn set_namespace(node: &mut Node, kind: Kind, namespace: &str) {
     }
 }
 
-/// Returns `HTTPRoute shop/app`, as far as it is known.
+/// Returns a label such as `HTTPRoute shop/app`, with the parts that the object has.
 pub(super) fn label(node: &Node) -> Option<String> {
     let kind = node.text("kind")?;
     let metadata = node.field("metadata");
@@ -170,8 +170,8 @@ fn validate_custom(node: &mut Node, kind: Kind) -> Vec<Finding> {
     found
 }
 
-/// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every
-/// release of Kubernetes. In an Ingress or an IngressClass, they are errors, and in a Service if they are near misses.
+/// Validates the metadata of a core kind. Unknown fields are dropped, because core kinds grow with every release of Kubernetes.
+/// They are errors in an Ingress or an IngressClass, and in a Service if they look like a typo of a known field.
 fn validate_core(node: &mut Node, kind: Kind) -> Vec<Finding> {
     let typos = match kind {
         Kind::IngressClass => ingress::check_class(node),
@@ -225,7 +225,7 @@ fn secret_types(node: &Node, field: &str) -> Vec<Finding> {
     findings.collect()
 }
 
-/// Returns whether a value seems to name a file, where its content belongs.
+/// Returns whether a value looks like the path of a file, which a user may have written instead of the file's content.
 pub fn is_like_path(value: &str) -> bool {
     let value = value.trim();
     !value.contains('\n')
@@ -257,7 +257,7 @@ fn canonical_base64(node: &mut Node, field: &str, text: &str) -> Vec<Finding> {
     found
 }
 
-/// Replaces null values in a mapping of strings by empty ones, which is what they are to the API server.
+/// Replaces null values in a mapping of strings by empty strings, as the API server does.
 fn empty_nulls(node: &mut Node, field: &str) {
     if let Some(Node { content: Content::Map(entries), .. }) = node.field_mut(field) {
         let nulls = entries.iter_mut().filter(|entry| entry.value.is_null());

@@ -1,4 +1,4 @@
-//! Texts, and what the tools that deploy them add: a namespace and the values of variables.
+//! Source texts and their placement: what the tools that deploy them add, such as a namespace and the values of variables.
 
 use std::sync::Arc;
 
@@ -19,24 +19,24 @@ pub struct Source {
 pub struct Placed {
     /// The text.
     pub source: Arc<Source>,
-    /// How it is read.
+    /// How the text is read.
     pub placement: Placement,
 }
 
 /// How a text is read. The default reads it as `kubectl apply -f` does.
 #[derive(Clone, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Placement {
-    /// Which of its documents count.
+    /// Which documents of the text are loaded.
     pub treatment: Treatment,
     /// Whether Secrets that SOPS has encrypted count as [generated](super::Generated). Otherwise they are invalid.
     pub accepts_encrypted: bool,
-    /// Whether its objects can announce [generated](super::Generated) ones, as a Certificate announces its Secret.
+    /// Whether the text's objects can imply [generated](super::Generated) objects, as a Certificate implies its Secret.
     pub announces: bool,
-    /// Whether a kustomization lists it, so that an overlay may still rename its Namespace.
+    /// Whether a kustomization lists the text, so that an overlay may still rename its Namespace.
     pub is_kustomized: bool,
-    /// Whether the input also has the result of its Helm values.
+    /// Whether the input also has the manifests that Helm renders from the values in this text.
     pub is_rendered: bool,
-    /// Whether it is loaded however large the whole input is.
+    /// Whether the text is loaded even if the whole input exceeds the size limit.
     pub is_unlimited: bool,
     /// Whether Ingresses and IngressClasses are loaded, and not ignored.
     pub reads_ingresses: bool,
@@ -48,7 +48,7 @@ pub struct Placement {
     pub variables: Option<Arc<Variables>>,
 }
 
-/// Which documents of a text count.
+/// Which documents of a text are loaded.
 #[derive(Clone, Copy, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Treatment {
     /// Every document has to be an object.
@@ -70,7 +70,7 @@ pub enum Treatment {
 pub trait Text {
     /// Returns the text.
     fn source(&self) -> &Source;
-    /// Returns how it is read.
+    /// Returns how the text is read.
     fn placement(&self) -> &Placement;
 }
 

@@ -1,4 +1,4 @@
-//! The labels and ports of the pods that the workloads in files create. They decide where Services lead.
+//! The labels and ports of the pods that the workloads in files create. They determine the endpoints of Services.
 
 use std::collections::BTreeMap;
 
@@ -11,16 +11,16 @@ use super::tree::Node;
 pub struct PodTemplate {
     /// The kind of the workload, such as `Deployment`.
     pub kind: String,
-    /// Its name.
+    /// The workload's namespace and name.
     pub key: ObjectKey,
     /// The labels of its pods.
     pub labels: BTreeMap<String, String>,
-    /// The numbers of their named ports.
+    /// The numbers of the pods' named ports.
     pub ports: BTreeMap<String, i32>,
 }
 
 impl PodTemplate {
-    /// Reads a Pod, or an object of any kind with a template of pods. It is of `namespace` if it names none.
+    /// Reads a Pod, or an object of any kind with a pod template. Its namespace defaults to `namespace`.
     pub(super) fn read(node: &Node, namespace: &str) -> Option<Self> {
         let (kind, metadata) = (node.text("kind")?, node.field("metadata")?);
         let pod = if kind == "Pod" { node } else { node.field("spec")?.field("template")? };

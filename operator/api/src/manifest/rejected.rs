@@ -7,7 +7,7 @@ use super::{Origin, identity, object};
 use crate::kinds::{Invalid, ObjectRef, Role};
 use crate::unread::{Keys, Mistake, Unread};
 
-/// The fields that follow the kind of an object.
+/// The top-level fields that usually come after an object's `kind`.
 const PARTS: [&str; 4] = ["metadata", "spec", "data", "stringData"];
 
 /// A document with an error.
@@ -15,7 +15,7 @@ pub(super) struct Rejected {
     /// The place of its first error.
     pub place: Origin,
     pub unread: Unread,
-    /// Whether no document follows it in its text, which may therefore be cut off.
+    /// Whether this is the last document of its text, and may therefore be truncated.
     pub is_last: bool,
 }
 
@@ -26,12 +26,13 @@ impl Rejected {
         Self { place, unread: Unread { why, ..Unread::default() }, is_last: true }
     }
 
-    /// Describes a document that is valid YAML. It is of `namespace` if it names none.
+    /// Describes a document that is valid YAML. Its namespace defaults to `namespace`.
     pub(super) fn object(place: Origin, mut node: Node, findings: &[Finding], namespace: &str) -> Self {
         let mut rejected = Self::at(place);
         let Some(kind) = identity::meant_kind(&node) else { return rejected };
         let unread = &mut rejected.unread;
-        // Validation stops at a wrong kind or a repeated key, and further errors may hide the scope.
+        // Validation stops at a wrong kind or a repeated key, and further errors may make it uncertain what the object applies
+        // to.
         let further = object::all_findings(&mut node, kind, namespace);
         unread.mistakes = findings.iter().chain(&further).map(|finding| mistake(&node, finding)).collect();
         // Controllers write the status, so it says nothing about what the author meant.
@@ -45,26 +46,26 @@ impl Rejected {
         rejected
     }
 
-    /// Returns its kind and name, unless an error may have hidden them.
+    /// Returns the document's kind and name, unless an error may have hidden them.
     pub(super) fn name(&self) -> Option<ObjectRef> {
         let unread = &self.unread;
         Some((unread.kind?, ObjectKey::new(unread.namespace()?, unread.name()?)))
     }
 }
 
-/// Follows the documents of one text, to find the lines of those whose kind is unknown. A parser may skip any amount of text after
-/// an error, so these are all lines between two documents whose kinds are known.
+/// Tracks the documents of one text, to find the lines of those whose kind is unknown. A parser may skip any amount of text after
+/// an error, so an unknown document gets all lines between two documents whose kinds are known.
 #[derive(Default)]
 pub(super) struct Neighbors<'t> {
     text: &'t str,
-    /// Empty until they are needed.
+    /// The lines of `text`, split only when they are first needed.
     lines: Vec<&'t str>,
     /// The line at which the last document of a known kind begins, from 1.
     known: Option<usize>,
-    /// The name in that document, and in the latest one.
+    /// The `metadata.name` of the last document of a known kind, and of the latest document.
     known_name: String,
     latest_name: String,
-    /// The index of the first rejected document since then.
+    /// The index of the first rejected document after the last document of a known kind.
     unknown: Option<usize>,
     /// The index of the latest document, if it was rejected.
     latest: Option<usize>,
@@ -77,7 +78,7 @@ impl<'t> Neighbors<'t> {
         Self { text, ..Self::default() }
     }
 
-    /// Takes the next document before it is loaded. Returns whether it begins with a part that the previous one lacks.
+    /// Records the next document before it is loaded. Returns whether it begins with one of `PARTS` that the previous one lacks.
     pub(super) fn may_continue(&mut self, node: &Node) -> bool {
         self.latest_name = node.field("metadata").and_then(|it| it.text("name")).unwrap_or_default().into();
         let lacked = std::mem::replace(&mut self.lacks, PARTS.map(|part| !node.has(part)));
@@ -90,7 +91,7 @@ impl<'t> Neighbors<'t> {
         self.latest.is_some()
     }
 
-    /// Takes the next document, which is at `index` if it was rejected. `line` is its first line, unless it has a syntax error.
+    /// Records a loaded document, which is at `index` if it was rejected. `line` is its first line, unless it has a syntax error.
     pub(super) fn follow(&mut self, rejected: &mut [Rejected], index: usize, line: Option<usize>) {
         if let Some(earlier) = std::mem::replace(&mut self.latest, (index < rejected.len()).then_some(index))
         {
@@ -104,7 +105,7 @@ impl<'t> Neighbors<'t> {
         }
     }
 
-    /// Gives the unknown document its keys, which reach up to the line `next` or to the end of the text.
+    /// Collects the keys of the document of unknown kind, from its lines up to the line `next` or to the end of the text.
     pub(super) fn end(&mut self, rejected: &mut [Rejected], next: Option<usize>) {
         let Some(Rejected { place, unread, .. }) = self.unknown.take().map(|index| &mut rejected[index])
         else {
@@ -125,7 +126,7 @@ impl<'t> Neighbors<'t> {
         {
             (unread.keys, unread.fragment_of) = (Keys::of_lines(with_known), Some(self.known_name.clone()));
         }
-        // Each line counts once, because one line of JSON can have any number of documents.
+        // Clear the lines so that each is scanned once, because one line of JSON can have any number of documents.
         with_known.fill("");
     }
 }
@@ -135,7 +136,7 @@ fn after_marker(line: &str) -> Option<&str> {
     line.strip_prefix("---").or_else(|| line.strip_prefix("..."))
 }
 
-/// Only the first key can tell, since the next object may follow the rest of another without a `---`.
+/// Returns whether lines begin a new object. Only the first key counts, since an object may follow a fragment without a `---`.
 fn begins_like_object(lines: &[&str]) -> bool {
     let mut contents = lines.iter().map(|line| after_marker(line).map_or(*line, str::trim_start));
     let first = contents.find(|line| !matches!(line.trim_start().chars().next(), None | Some('#' | '%')));

@@ -28,9 +28,9 @@ pub struct ManifestError {
     pub hint: Option<String>,
 }
 
-/// How the hint begins that names a variable.
+/// The beginning of the hint about a variable without a value.
 const VARIABLE_HINT: &str = "`${` is part of a template, and there is no value for `";
-/// How the hint begins that names a placeholder.
+/// The beginning of the hint about a placeholder without a value.
 const PLACEHOLDER_HINT: &str = "there is no value for the placeholder `";
 
 /// Returns the hint for an error in a value that has a variable.
@@ -44,7 +44,7 @@ pub(super) fn variable_hint(name: &str) -> String {
 }
 
 impl ManifestError {
-    /// Places a finding in a text and, unless it is about the text itself, in an object.
+    /// Creates an error from a finding in a source. `object` is `None` if the finding is about the text itself.
     pub(super) fn new(source: &str, object: Option<String>, finding: Finding) -> Self {
         let Finding { at: Position { line, column }, path, message, hint } = finding;
         Self { source: source.into(), line, column, object, path, message, hint }
@@ -79,13 +79,13 @@ impl fmt::Display for ManifestError {
 pub struct Rejection {
     /// The place of its first error.
     pub place: Origin,
-    /// Its kind and name, unless an error may have hidden them.
+    /// The document's kind and name, unless an error may have hidden them.
     pub name: Option<ObjectRef>,
-    /// Whether no document follows it in its text, which may therefore be cut off.
+    /// Whether this is the last document of its text, and may therefore be truncated.
     pub is_last: bool,
-    /// Whether it may be a Gateway whose name cannot be read.
+    /// Whether the document may be a Gateway whose name cannot be read.
     pub hides_gateway: bool,
-    /// What has become of it.
+    /// How the rejection affects what is served.
     pub effect: Effect,
 }
 
@@ -124,18 +124,18 @@ impl fmt::Display for Ignored {
 /// A text, or a part of one, that was not read.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Skipped {
-    /// Why it was not read.
+    /// Why the text was not read.
     pub reason: Skip,
-    /// Where it begins.
+    /// Where the skipped part begins.
     pub origin: Origin,
-    /// Whether it has Gateways, routes, policies or Ingresses.
+    /// Whether the text has Gateways, routes, policies or Ingresses.
     pub has_routing: bool,
 }
 
 /// Why something was not read.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Skip {
-    /// It is no Kubernetes object.
+    /// The document is not a Kubernetes object.
     NoManifest,
     /// Helm values from which a chart makes routes.
     Values,
@@ -169,7 +169,7 @@ pub struct Duplicate {
 }
 
 impl Duplicate {
-    /// Returns whether two definitions of a Secret differ, and may have what a guard accepts. Those of a certificate admit nobody.
+    /// Returns whether two definitions of a Secret differ and may hold credentials for a guard. A TLS key admits no client.
     pub fn has_credentials(&self) -> bool {
         let Some(AnyObject::Secret(secret)) = &self.lost else { return false };
         let binary = secret.data.iter().flat_map(|entries| entries.keys());

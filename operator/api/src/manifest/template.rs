@@ -1,12 +1,12 @@
 //! Recognizes errors that come from a template which was not rendered, and says so.
 //!
-//! Valid manifests may contain what looks like a template, in annotations for example. So only errors are explained, and only by
-//! a marker at their own place, or by one that stands where YAML allows no text.
+//! Valid manifests may contain what looks like a template, in annotations for example. So a template is only blamed for an
+//! existing error, and only if its marker is at the error's position or where YAML allows no text.
 
 use super::report::ManifestError;
 use super::yaml;
 
-/// How the expressions of template languages begin, and what renders them. `$` has to follow the longer ones.
+/// The opening marker of each template language, and the tool that renders it. `$` must come after the longer markers.
 const MARKERS: [(&str, &str); 8] = [
     ("{{", "`helm template`"),
     ("{%", "Jinja"),
@@ -24,7 +24,7 @@ const MAX_LINES: usize = 1_000_000;
 
 type Marker = (&'static str, &'static str);
 
-/// Names the template in those errors of a text that it has caused.
+/// Adds a hint about rendering to each error that an unrendered template has caused.
 pub(super) fn explain(text: &str, errors: &mut [ManifestError]) {
     if errors.is_empty() {
         return;
@@ -97,8 +97,8 @@ fn outside_quotes(line: &str) -> String {
     if open.is_some() || is_nested { line.to_owned() } else { outside }
 }
 
-/// Returns for each line the last one up to it in its document that begins with a marker, outside of block scalars: its number,
-/// and the marker. The parser notices such a line only at one of the next.
+/// Returns for each line the number and marker of the latest line in its document that begins with a marker, outside of block
+/// scalars. The parser reports such a line only at a later line.
 fn directives(lines: &[&str]) -> Vec<Option<(usize, Marker)>> {
     let (mut last, mut block_indent) = (None, None);
     let of_line = |(index, line): (usize, &&str)| {

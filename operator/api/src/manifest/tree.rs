@@ -15,7 +15,7 @@ pub(super) struct Position {
     pub column: usize,
 }
 
-/// A value with its position: that of a scalar itself, and that of the key for lists and mappings.
+/// A value with its position. For a list or a mapping, that is the position of its key.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub at: Position,

@@ -1,4 +1,4 @@
-//! Substitutes `${NAME}` as the `postBuild` of a Flux Kustomization does, and the placeholders of Argo CD's plugins for secrets.
+//! Substitutes `${NAME}` as the `postBuild` of a Flux Kustomization does, and the placeholders of Argo CD's secret plugins.
 //!
 //! Values are put into the tree and not into the text, so lines keep their numbers, and a value cannot add a field or an object.
 //! Unlike in Flux, a variable without a value or default stays as it is, so that the error about it can name it.
@@ -11,7 +11,7 @@ use super::yaml;
 /// The values of variables, by name.
 pub type Variables = BTreeMap<String, String>;
 
-/// The label or annotation with which an object opts out.
+/// The label or annotation with which an object opts out of substitution.
 const SWITCH: &str = "kustomize.toolkit.fluxcd.io/substitute";
 /// The most bytes that variables add to one object. Further variables stay as they are.
 const MAX_ADDED: usize = 1 << 20;
@@ -25,7 +25,7 @@ pub fn is_variable_name(text: &str) -> bool {
 
 /// Returns whether a value still has a variable or a placeholder.
 ///
-/// A random key can have `${a}` by chance, so inside of other text, a name needs three characters and none in lower case.
+/// A random key can contain `${a}` by chance, so inside other text, a name needs three characters and no lowercase letter.
 pub fn has_unset_variable(value: &str) -> bool {
     let value = value.trim();
     let is_variable = |(at, _): (usize, &str)| {
@@ -39,7 +39,7 @@ pub fn has_unset_variable(value: &str) -> bool {
     value.match_indices("${").any(is_variable) || placeholder_at(value) == Some(value) && value.contains('#')
 }
 
-/// Returns the placeholder that a text begins with, such as `<path:shop/data/dns#domain>`. It is its own name.
+/// Returns the placeholder that a text begins with, such as `<path:shop/data/dns#domain>`. All of it is the variable's name.
 fn placeholder_at(text: &str) -> Option<&str> {
     let inner = text.strip_prefix('<')?;
     let end = inner.find(|c: char| !c.is_ascii_alphanumeric() && !":/#._-".contains(c))?;
@@ -194,9 +194,9 @@ fn operate(value: &str, operation: &str) -> Option<String> {
     })
 }
 
-/// Reads the result as YAML, as Flux does: `port: ${PORT}` is a number, and `${HOSTS}` can be `[a, b]`.
+/// Parses a substituted value as YAML, as Flux does: `port: ${PORT}` is a number, and `${HOSTS}` can be `[a, b]`.
 fn typed(text: &str, at: Position) -> Option<Content> {
-    // Aliases could multiply the value.
+    // YAML aliases could multiply the size of the value.
     if text.contains(['\n', '&']) || text.starts_with(['-', '?']) && text.contains(' ') {
         return None;
     }

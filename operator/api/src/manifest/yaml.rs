@@ -1,7 +1,7 @@
 //! Parses YAML into trees with positions, one per document. A document that is not valid YAML is an error.
 //!
-//! JSON is parsed as the YAML that it is. Aliases and merge keys are resolved within a budget, so that a
-//! small text cannot become a large tree.
+//! JSON is parsed as a subset of YAML. Aliases and merge keys are resolved within a budget, so that a small text cannot become a
+//! large tree.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,13 +15,13 @@ use super::tree::{Content, Entry, Node, Position};
 
 /// The deepest nesting of lists and mappings. Gateway API nests 16 levels deep.
 const MAX_DEPTH: usize = 128;
-/// What all aliases of one text may expand to, in bytes, besides eight times its length.
+/// The most bytes that all aliases of one text may expand to, in addition to eight times the text's length.
 const ALIAS_BUDGET: usize = 16 << 20;
-/// The most keys and values of one object. None that fits into the 1.5 MiB of etcd has as many.
+/// The most keys and values of one object. No object that fits into etcd's limit of 1.5 MiB has as many.
 const MAX_OBJECT_VALUES: usize = 1_000_000;
-/// The number of values from which on an object is large, and a list of objects is handed out in parts.
+/// The number of values above which an object counts as large, and a list of objects is returned in parts.
 const MANY_VALUES: usize = 100_000;
-/// The most text that may follow those values in a document that is one object. It refuses most such objects without parsing them.
+/// The most bytes that may follow the first `MANY_VALUES` of an object. This refuses most oversized objects without parsing them.
 const MAX_OBJECT_BYTES: usize = 16 << 20;
 /// What the aliases of one document may expand to, in bytes, however long its text is.
 const DOCUMENT_ALIAS_BUDGET: usize = 256 << 20;
@@ -89,7 +89,7 @@ impl<'a> Documents<'a> {
         Position { line: marker.line() + self.before.line, column: marker.col() + after + 1 }
     }
 
-    /// Names a character that looks like a space where YAML needs one, on the line of an error or shortly before it.
+    /// Returns a hint about a Unicode space where YAML needs a plain one, on the line of an error or shortly before it.
     fn odd_space(&self, error: &Marker) -> Option<String> {
         let offset = self.text.floor_char_boundary(error.byte_offset()?);
         let end = self.text[offset..].find('\n').map_or(self.text.len(), |length| offset + length);
@@ -121,10 +121,10 @@ impl<'a> Documents<'a> {
         self.ended = !self.parser.proceed_next_document().unwrap_or(false);
     }
 
-    /// Returns the bytes from a place to the next line with `---` or `...`, which YAML allows nowhere but between documents.
+    /// Returns the bytes from a position to the next line with `---` or `...`, which YAML allows nowhere but between documents.
     fn rest(&self, from: &Marker) -> Range<usize> {
         let text = self.text;
-        // The place of an empty value can be that of the marker itself.
+        // The position of an empty value can be that of the `---` itself.
         let from = text.floor_char_boundary(from.byte_offset().unwrap_or(text.len()).saturating_sub(1));
         let is_marker = |line: &str| {
             let rest = line.strip_prefix("---").or_else(|| line.strip_prefix("..."));
@@ -147,7 +147,7 @@ impl<'a> Documents<'a> {
         (self.rest(at).len() > MAX_OBJECT_BYTES).then(|| format!("more than {} MiB", MAX_OBJECT_BYTES >> 20))
     }
 
-    /// Skips the rest of a document that is too large. The parser would read every token of it, so a new one begins after it.
+    /// Skips the rest of a document that is too large. The parser would read every token of it, so a new parser starts after it.
     fn jump(&mut self, from: &Marker) {
         let (text, budget, start) = (self.text, self.builder.budget, self.rest(from).end);
         let line = self.before.line + text[..start].matches('\n').count();
@@ -203,13 +203,13 @@ struct TreeBuilder {
     open: Vec<Open>,
     root: Option<Node>,
     anchors: BTreeMap<usize, Finished>,
-    /// What aliases and anchors may still cost.
+    /// The bytes that aliases and anchors may still expand to in the whole text.
     budget: usize,
-    /// What they may still cost in this document.
+    /// The bytes that aliases and anchors may still expand to in this document.
     document_budget: usize,
-    /// The keys and values so far.
+    /// The number of keys and values so far.
     values: usize,
-    /// How many of them belong to earlier objects of a list.
+    /// How many of `values` belong to earlier objects of a list.
     earlier_values: usize,
 }
 
@@ -245,7 +245,7 @@ struct Finished {
 const MERGE: &str = "<<";
 /// What `!!` stands for.
 const YAML_TAGS: &str = "tag:yaml.org,2002:";
-/// How the messages of the parser begin.
+/// The prefix of the parser's error messages.
 pub(super) const INVALID: &str = "invalid YAML";
 pub(super) const NO_KEY: &str = "a mapping key must be a string";
 
@@ -262,7 +262,7 @@ impl TreeBuilder {
         }
     }
 
-    /// Returns how many nodes are open up to the list of objects that the document is, or has in `items`, if that list is open.
+    /// Returns the depth of the list of objects being parsed: 1 if the document is a list, 2 if it is `items`, and else `None`.
     fn list_depth(&self) -> Option<usize> {
         match &self.open[..] {
             [Open { kind: OpenKind::List(_), anchor: 0, .. }, ..] => Some(1),
@@ -283,7 +283,8 @@ impl TreeBuilder {
             _ => Content::Null,
         };
         let Open { at, kind, .. } = &self.open[0];
-        // The items of an `HTTPRouteList` get their type from it. kubectl prints `kind: List` after items that have their own.
+        // The items of an `HTTPRouteList` get their kind from the list. kubectl prints `kind: List` last, but its items have
+        // kinds.
         if let OpenKind::Map { entries, .. } = kind {
             let fields = entries.iter().filter(|it| ["apiVersion", "kind"].contains(&it.key.as_str()));
             let mut list = Node::new(*at, Content::Map(fields.cloned().collect()));

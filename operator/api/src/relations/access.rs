@@ -28,7 +28,8 @@ impl Relations {
         external.iter().for_each(|it| self.backend(&(&it.backend_ref).into()));
     }
 
-    /// The Secret that `clientCertificate` names is only compared with that of the listener, which reads it.
+    /// Adds the Secrets of an authentication method. The Secret of `clientCertificate` is left out: the listener reads it, and
+    /// the policy only compares its name.
     fn method(&mut self, method: &AuthenticationMethod) {
         let AuthenticationMethod { basic, api_key, jwt, oidc, client_certificate: _ } = method;
         for file in basic.iter().map(|it| &it.secret_ref) {

@@ -9,7 +9,7 @@ use crate::types::{
     XBackendSpec, XBackendTlsMode,
 };
 
-/// Returns the Service that has a DNS name; `None` for any other name. One with another domain may belong to another cluster.
+/// Returns the Service that a DNS name refers to, if any. A domain other than `cluster.local` may belong to another cluster.
 pub fn service_named(host: &str) -> Option<ObjectKey> {
     let host = host.strip_suffix('.').unwrap_or(host);
     let (name, namespace) =
@@ -18,7 +18,7 @@ pub fn service_named(host: &str) -> Option<ObjectKey> {
         .then(|| ObjectKey::new(namespace, name))
 }
 
-/// Returns the kind, namespace and name of the Service and of the ServiceImport that a slice belongs to.
+/// Returns the kind, namespace and name of the Service and of the ServiceImport that an EndpointSlice belongs to.
 pub fn services_of(slice: &EndpointSlice) -> impl Iterator<Item = (BackendKind, &str, &str)> {
     let namespace = slice.metadata.namespace.as_deref().unwrap_or_default();
     let labels = slice.metadata.labels.as_ref();

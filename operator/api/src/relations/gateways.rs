@@ -11,7 +11,7 @@ use crate::types::{
 
 /// The option of a listener that names the Secret with the CAs of its clients.
 pub const CLIENT_CA_SECRET: &str = "postern.dev/client-ca-secret";
-/// Where parameters name the collector of traces, and that of the access log.
+/// The JSON pointers in PosternParameters to the collector of traces and the collector of the access log.
 pub const PROVIDERS: [&str; 2] = ["/telemetry/tracing/provider", "/telemetry/accessLog/provider"];
 
 /// Reads the `[NAMESPACE/]NAME` of [`CLIENT_CA_SECRET`] for an object in `namespace`.
@@ -64,7 +64,7 @@ impl Relations {
         listeners.iter().for_each(|it| self.listener(it));
     }
 
-    /// Parameters have no type before they are merged and validated.
+    /// Adds the references of PosternParameters. Their spec is plain JSON until it is merged and validated.
     pub(super) fn parameters(&mut self, spec: &Value) {
         for provider in PROVIDERS.iter().filter_map(|place| spec.pointer(place)) {
             parse(&provider["backendRef"]).iter().for_each(|it| self.backend(it));

@@ -1,6 +1,6 @@
 //! The relations of Ingresses, their classes, and the ConfigMaps of ingress-nginx.
 //!
-//! The options that name those ConfigMaps and turn annotations on are not known here, so all ConfigMaps and annotations count.
+//! This module does not know which ConfigMaps the controller uses or whether annotations are on, so it considers all of them.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use crate::ingress;
 use crate::kinds::Kind;
 use crate::types::{ConfigMap, Ingress, IngressClass};
 
-/// Words in the annotations that can refuse a request or its cleartext. A test of the conversion checks that none is missed.
+/// Words that mark an annotation which can refuse a request or require TLS. A test of the conversion checks that none is missed.
 const GUARD_ANNOTATIONS: &[&str] = &[
     "allowlist",
     "auth",
@@ -29,7 +29,7 @@ const GUARD_ANNOTATIONS: &[&str] = &[
     "snippet",
     "whitelist",
 ];
-/// The keys of the ConfigMap that can refuse requests of all Ingresses, or their cleartext.
+/// The keys of ingress-nginx's ConfigMap that can refuse requests or require TLS for all Ingresses.
 pub const GUARD_KEYS: &[&str] = &[
     "block-cidrs",
     "block-referers",
@@ -44,7 +44,7 @@ pub const GUARD_KEYS: &[&str] = &[
     "whitelist-source-range",
 ];
 
-/// Returns whether an annotation makes an Ingress that is not served count as protected.
+/// Returns whether an annotation may be a guard, so that its Ingress counts as protected if it cannot be served.
 pub fn may_be_guard_annotation(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     name.split(|letter: char| !letter.is_ascii_alphabetic()).any(|word| GUARD_ANNOTATIONS.contains(&word))
@@ -79,7 +79,7 @@ pub fn annotated(ingress: &Ingress) -> impl Iterator<Item = Reference> {
     })
 }
 
-/// Returns the ConfigMaps that the data of the controller's ConfigMap in `namespace` names.
+/// Returns the ConfigMaps of headers that the controller's ConfigMap refers to, given its `data` and `namespace`.
 pub fn named_globally(data: &BTreeMap<String, String>, namespace: &str) -> Vec<ObjectKey> {
     let keys = ["add-headers", "proxy-set-headers"];
     keys.iter().filter_map(|name| reference(data.get(*name)?.trim(), namespace)).collect()
@@ -91,7 +91,7 @@ fn service_of_url(text: &str) -> Option<Reference> {
     Some(Reference { kind: Kind::Service, key, need: Need::Port(url.port()) })
 }
 
-/// Reads an entry of the TCP or UDP services, which is `PORT: NAMESPACE/NAME:PORT`.
+/// Reads an entry of the `tcp-services` or `udp-services` ConfigMap, which is `PORT: NAMESPACE/NAME:PORT`.
 fn service_of_stream((port, text): (&String, &String)) -> Option<Reference> {
     port.parse::<u16>().ok()?;
     let mut parts = text.trim().split(':');

@@ -1,7 +1,8 @@
 //! What each kind of object refers to, which hosts it asks for, and how it protects requests.
 //!
-//! Each kind has one function here. It takes the spec apart without `..`, so a new field does not compile until it is classified.
-//! Relations are what an object says: it need not be valid, and what it names need not exist or be permitted.
+//! Each kind has one function here. It destructures the spec without `..`, so a new field does not compile until it is
+//! classified. Relations reflect what an object says: the object need not be valid, and its references need not exist or be
+//! permitted.
 
 mod access;
 mod backends;
@@ -27,22 +28,23 @@ pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::X
 /// The relations of one object. Names of kinds that Postern does not read are left out.
 #[derive(Debug, Default)]
 pub struct Relations {
-    /// What it belongs to: its Gateways, its class, or the Service of an EndpointSlice. An Ingress has a class with an empty name,
-    /// because annotations of the classes decide which one applies.
+    /// What the object belongs to: its Gateways, its class, or the Service of an EndpointSlice. The class of an Ingress has an
+    /// empty name here, because annotations of the IngressClasses decide which one applies.
     pub parents: Vec<Reference>,
-    /// The objects that its spec uses.
+    /// The objects that the spec refers to.
     pub references: Vec<Reference>,
-    /// The objects that only ingress-nginx's conventions make it use: in the annotations of an Ingress, or the entries of a ConfigMap.
+    /// The objects that are referred to only by ingress-nginx's conventions: in an Ingress's annotations or a ConfigMap's
+    /// entries.
     pub annotated: Vec<Reference>,
-    /// The objects that a policy names.
+    /// The objects in a policy's `targetRefs`.
     pub targets: Vec<Reference>,
     /// The kinds among which a policy selects targets by their labels.
     pub selected_kinds: Vec<Kind>,
-    /// The keys of the labels that its selectors read.
+    /// The label keys that the object's selectors read.
     pub labels: Vec<String>,
-    /// The hostnames of a route, of listeners, or of an Ingress and its annotations, where an empty one is all hosts.
+    /// The hostnames of a route, of listeners, or of an Ingress and its annotations. An empty string stands for all hosts.
     pub hosts: Vec<String>,
-    /// How it protects requests, if it does.
+    /// How the object protects requests, if it does.
     pub protection: Option<Protection>,
     /// Whether a route has unknown fields, which may protect requests too.
     pub(crate) has_unknown_fields: bool,
@@ -57,11 +59,11 @@ pub struct Reference {
     pub kind: Kind,
     /// The namespace is empty if the kind has none.
     pub key: ObjectKey,
-    /// What is needed of the object.
+    /// The part of the object that the referrer needs.
     pub need: Need,
 }
 
-/// What a reference needs of its object. The string of a Secret or ConfigMap is the key of an entry.
+/// The part of an object that a reference needs. For a Secret or ConfigMap, the string is the key of an entry.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Need {
     /// The object as a whole, or the entries that its purpose implies, such as `tls.crt`.
@@ -99,7 +101,7 @@ pub enum Protection {
     Restriction,
     /// Requests to a backend are encrypted.
     BackendTls,
-    /// A filter, a rule, an annotation or a setting can refuse the object's own requests, or their cleartext.
+    /// A filter, a rule, an annotation or a setting of the object itself can refuse its requests or require TLS.
     OwnGuard,
 }
 
@@ -111,12 +113,12 @@ impl ObjectSet {
 }
 
 impl Reference {
-    /// Returns whether it names a Secret or a ConfigMap.
+    /// Returns whether the reference names a Secret or a ConfigMap.
     pub fn is_to_content(&self) -> bool {
         self.kind.is_content()
     }
 
-    /// Returns whether it names the Secret of an authentication method.
+    /// Returns whether the reference names the Secret of an authentication method.
     pub fn is_to_credential(&self) -> bool {
         matches!(self.need, Need::Passwords(_) | Need::ApiKeys | Need::KeySet(_) | Need::Token(_))
     }
@@ -166,7 +168,7 @@ impl Relations {
         all
     }
 
-    /// Returns the objects that it uses, also by annotations.
+    /// Returns all objects that the object refers to, in its spec or by annotations.
     pub fn used(&self) -> impl Iterator<Item = &Reference> {
         self.references.iter().chain(&self.annotated)
     }
@@ -177,8 +179,8 @@ impl Relations {
         self.references.push(Reference { kind, key, need });
     }
 
-    /// Reads a reference whose author chooses the kind. The group is ignored, because translation reports what was probably meant.
-    /// Such a reference never leads to a Secret or ConfigMap, which the operator would then keep in memory.
+    /// Reads a reference with a `kind` field. The group is ignored, because translation reports what was probably meant. Returns
+    /// `None` for a Secret or ConfigMap, which the operator would otherwise keep in memory.
     fn chosen(&self, kind: &str, namespace: Option<&str>, name: &str, need: Need) -> Option<Reference> {
         let kind = Kind::find(kind)?;
         let namespace =

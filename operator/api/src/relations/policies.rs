@@ -54,7 +54,7 @@ impl Relations {
         let BackendTlsPolicySpec { target_refs, validation, options: _, unknown: _ } = spec;
         self.policy_targets(target_refs, &[]);
         self.authorities(&validation.ca_certificate_refs);
-        // No other kind can have its CAs in a Secret.
+        // Only a BackendTLSPolicy can have its CAs in a Secret.
         for secret in validation.ca_certificate_refs.iter().filter(|it| it.kind == Kind::Secret) {
             self.add(Kind::Secret, secret.namespace.as_deref(), &secret.name, Need::Whole);
         }

@@ -105,7 +105,7 @@ impl Relations {
         {
             self.references.extend(self.chosen(kind, None, name, Need::Whole));
         }
-        // Either the type or the settings could be meant if they disagree.
+        // If a filter's type and settings disagree, either could be meant, so both are checked.
         if matches!(kind, FilterType::ExtensionRef | FilterType::ExternalAuth)
             || extension_ref.is_some()
             || external_auth.is_some()

@@ -1,8 +1,8 @@
-//! `ClusterTrustBundle`: certificates of authorities for the whole cluster.
+//! `ClusterTrustBundle`: CA certificates for the whole cluster.
 
 use serde::{Deserialize, Serialize};
 
-/// `ClusterTrustBundle.spec`, as far as it is read. All versions of the kind have it in common.
+/// The fields of `ClusterTrustBundle.spec` that Postern reads. They are the same in all versions of the kind.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClusterTrustBundleSpec {

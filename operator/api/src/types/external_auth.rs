@@ -28,8 +28,8 @@ pub struct ExternalAuthFilter {
 }
 
 impl ExternalAuthFilter {
-    /// Returns whether it asks a service over HTTP and has no `allowedResponseHeaders`. Gateway API v1.7.0 copies all headers of
-    /// the service's response then, and v1.7.1 copies none.
+    /// Returns whether the filter calls an HTTP service and has no `allowedResponseHeaders`. In that case, Gateway API v1.7.0
+    /// copies all headers of the service's response, and v1.7.1 copies none.
     pub fn lists_no_response_headers(&self) -> bool {
         self.protocol == ExternalAuthProtocol::Http
             && self.http.as_ref().is_none_or(|http| http.allowed_response_headers.is_empty())
@@ -46,11 +46,11 @@ open_enum! {
     }
 }
 
-/// What an authorization service that speaks gRPC gets.
+/// What is sent to an authorization service over gRPC.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GrpcAuthConfig {
-    /// The request headers that it gets; all by default.
+    /// The request headers that are sent to the service; all by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_headers: Vec<String>,
     /// Fields of a newer API.
@@ -58,17 +58,17 @@ pub struct GrpcAuthConfig {
     pub unknown: UnknownFields,
 }
 
-/// What an authorization service that speaks HTTP gets, and what the backend gets of its response.
+/// What is sent to an authorization service over HTTP, and which headers of its response go to the backend.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HttpAuthConfig {
-    /// The prefix that it sees before the paths of requests; none by default.
+    /// The prefix that is added to the request's path for the service; none by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
-    /// The request headers that it gets besides `Host`, `Content-Length` and `Authorization`.
+    /// The request headers that are sent to the service in addition to `Host`, `Content-Length` and `Authorization`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_headers: Vec<String>,
-    /// The headers of its response that the backend gets; none by default.
+    /// The headers of the service's response that the backend gets; none by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_response_headers: Vec<String>,
     /// Fields of a newer API.

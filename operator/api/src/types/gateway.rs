@@ -63,9 +63,9 @@ pub struct GatewayAddress {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayInfrastructure {
-    /// Labels for all of them.
+    /// Labels for all created objects.
     pub labels: BTreeMap<String, String>,
-    /// Annotations for all of them.
+    /// Annotations for all created objects.
     pub annotations: BTreeMap<String, String>,
     /// Parameters for this Gateway.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -76,7 +76,7 @@ pub struct GatewayInfrastructure {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct AllowedListeners {
-    /// By namespace.
+    /// The namespaces whose ListenerSets may attach.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespaces: Option<RouteNamespaces>,
     /// Fields of a newer API.
@@ -88,7 +88,7 @@ pub struct AllowedListeners {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Listener {
-    /// Unique in the Gateway.
+    /// The name, which is unique in the Gateway.
     pub name: SectionName,
     /// The hostname to serve; absent or empty means all hosts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -116,7 +116,7 @@ pub struct Listener {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ListenerFilters {
-    /// For each request, in this order. Only ExternalAuth and ExtensionRef are allowed.
+    /// The filters that run for each request, in order. Only ExternalAuth and ExtensionRef are allowed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<HttpFilter>,
     /// Fields of a newer API.
@@ -172,10 +172,10 @@ open_enum! {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct AllowedRoutes {
-    /// By namespace of the route.
+    /// The namespaces whose routes may attach.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespaces: Option<RouteNamespaces>,
-    /// By kind; the kinds that the protocol carries by default.
+    /// The kinds that may attach; by default, all that fit the listener's protocol.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kinds: Vec<RouteGroupKind>,
     /// Fields of a newer API.
@@ -187,7 +187,7 @@ pub struct AllowedRoutes {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RouteNamespaces {
-    /// `Same` for routes and `None` for ListenerSets by default.
+    /// Which namespaces are selected. The default is `Same` for routes and `None` for ListenerSets.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<FromNamespaces>,
     /// For `Selector`: labels of the namespace.
@@ -201,13 +201,13 @@ pub struct RouteNamespaces {
 open_enum! {
     /// Which namespaces to select.
     FromNamespaces {
-        /// All of them
+        /// All namespaces
         All = "All",
-        /// Those that match the selector
+        /// The namespaces that match the selector
         Selector = "Selector",
-        /// The object's own
+        /// The object's own namespace
         Same = "Same",
-        /// None
+        /// No namespace
         None = "None",
     }
 }

@@ -1,4 +1,4 @@
-//! `Gateway.spec.tls`: the certificate that backends see, and whose certificates clients need.
+//! `Gateway.spec.tls`: the client certificate for backends, and the validation of client certificates.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,10 +9,10 @@ use super::{AuthorityReference, SecretObjectReference, UnknownFields};
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayTls {
-    /// Towards backends.
+    /// TLS towards backends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend: Option<GatewayBackendTls>,
-    /// Towards clients.
+    /// TLS towards clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frontend: Option<FrontendTls>,
     /// Fields of a newer API.
@@ -20,7 +20,7 @@ pub struct GatewayTls {
     pub unknown: UnknownFields,
 }
 
-/// TLS towards backends. Which of them speak it is up to BackendTLSPolicies.
+/// TLS towards backends. BackendTLSPolicies decide which backends use TLS.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayBackendTls {
@@ -36,7 +36,7 @@ pub struct GatewayBackendTls {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FrontendTls {
-    /// The settings of ports that `per_port` does not have.
+    /// The settings of all ports that are not in `per_port`.
     pub default: FrontendTlsConfig,
     /// The settings of single ports, in place of `default`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -52,18 +52,18 @@ pub struct FrontendTls {
 pub struct FrontendPortTls {
     /// The port of the listeners.
     pub port: u16,
-    /// Its settings.
+    /// The TLS settings of the port.
     pub tls: FrontendTlsConfig,
     /// Fields of a newer API.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
 
-/// Settings of one port, or of all others.
+/// The TLS settings of one port, or the default for all other ports.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct FrontendTlsConfig {
-    /// How clients are validated; absent, they need no certificate.
+    /// How client certificates are validated. If this is absent, clients need no certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validation: Option<FrontendTlsValidation>,
     /// Fields of a newer API.
@@ -75,9 +75,9 @@ pub struct FrontendTlsConfig {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FrontendTlsValidation {
-    /// The authorities, any of which may have issued the certificate.
+    /// The CAs, any of which may have issued the certificate.
     pub ca_certificate_refs: Vec<AuthorityReference>,
-    /// What becomes of clients without a valid certificate; `AllowValidOnly` by default.
+    /// What happens to clients without a valid certificate; `AllowValidOnly` by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<ClientValidationMode>,
     /// Fields of a newer API.
@@ -86,17 +86,17 @@ pub struct FrontendTlsValidation {
 }
 
 open_enum! {
-    /// What becomes of clients without a valid certificate.
+    /// What happens to clients without a valid certificate.
     ClientValidationMode {
-        /// They are refused
+        /// Such clients are refused
         AllowValidOnly = "AllowValidOnly",
-        /// They are accepted all the same
+        /// Such clients are accepted
         AllowInsecureFallback = "AllowInsecureFallback",
     }
 }
 
 impl GatewayTls {
-    /// Returns all settings of ports with the fields that they are in.
+    /// Returns the default settings and those of each port, each with the path of its field.
     pub fn port_settings(&self) -> impl Iterator<Item = (&'static str, &FrontendTlsConfig)> {
         self.frontend.iter().flat_map(|frontend| {
             let per_port = frontend.per_port.iter().map(|port| ("frontend.perPort[].tls", &port.tls));

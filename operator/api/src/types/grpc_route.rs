@@ -16,7 +16,7 @@ pub type GrpcRouteSpec = HostRouteSpec<GrpcRouteRule>;
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GrpcRouteRule {
-    /// Unique in the route.
+    /// The name, which is unique in the route.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<SectionName>,
     /// The matches, any of which is enough; empty matches every request.

@@ -17,7 +17,7 @@ pub type HttpRouteSpec = HostRouteSpec<HttpRouteRule>;
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HttpRouteRule {
-    /// Unique in the route.
+    /// The name, which is unique in the route.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<SectionName>,
     /// The matches, any of which is enough; empty matches the prefix `/`.
@@ -121,7 +121,7 @@ open_enum! {
     }
 }
 
-/// A filter of a rule, of a backendRef or of a listener. It has the settings of one type, so those of others take no memory.
+/// A filter of a rule, of a backendRef or of a listener. The settings are boxed, so that unused types take little memory.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HttpFilter {
@@ -213,10 +213,10 @@ pub struct RequestRedirectFilter {
     /// `http` or `https`; that of the request by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scheme: Option<String>,
-    /// The request's unless written.
+    /// The hostname; that of the request by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hostname: Option<String>,
-    /// The request's unless written.
+    /// The path; that of the request by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub path: Option<HttpPathModifier>,
     /// The port; the API defines the default.
@@ -265,9 +265,9 @@ pub struct RequestMirrorFilter {
 /// A share of requests.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize, Deserialize)]
 pub struct Fraction {
-    /// This many requests
+    /// The number of requests out of every `denominator`.
     pub numerator: u32,
-    /// of this many; 100 by default.
+    /// The total that `numerator` is a part of; 100 by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub denominator: Option<u32>,
 }
@@ -367,10 +367,10 @@ pub struct HttpRouteRetry {
     /// The statuses of responses to retry.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub codes: Vec<u16>,
-    /// How often, in addition to the first attempt; 1 by default, and 0 disables retries.
+    /// The number of retries, in addition to the first attempt; 1 by default, and 0 disables retries.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub attempts: Option<u64>,
-    /// The base of the pauses between attempts, in the GEP-2257 format.
+    /// The base interval of the backoff between attempts, in the GEP-2257 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backoff: Option<String>,
     /// Fields of a newer API.

@@ -16,7 +16,7 @@ macro_rules! routes_without_hostnames {
             /// The parents to attach to.
             #[serde(skip_serializing_if = "Vec::is_empty")]
             pub parent_refs: Vec<ParentReference>,
-            /// Whether it attaches to default Gateways (experimental).
+            /// Whether the route attaches to default Gateways (experimental).
             #[serde(skip_serializing_if = "Option::is_none")]
             pub use_default_gateways: Option<String>,
             /// The only rule. `v1alpha2` admits several.
@@ -48,14 +48,14 @@ routes_without_hostnames! {
 
 /// `TLSRoute.spec`
 ///
-/// It has server names and one rule. In `v1alpha2`, it may have no names and several rules.
+/// A TLSRoute has server names and one rule. In `v1alpha2`, it may have no names and several rules.
 pub type TlsRouteSpec = HostRouteSpec<Layer4RouteRule>;
 
-/// The rule of these routes.
+/// A rule of a TCPRoute, TLSRoute or UDPRoute.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Layer4RouteRule {
-    /// Unique in the route.
+    /// The name, which is unique in the route.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<SectionName>,
     /// The backends.

@@ -1,7 +1,7 @@
 //! The types of the objects that Postern reads: its own types for the Gateway API, and those of Kubernetes.
 //!
-//! The types parse leniently. Values of a newer API parse into `Unknown`, and its fields are kept in `unknown`: one
-//! surprising object never fails a whole list, and a condition that we do not know is never taken for absent.
+//! The types parse leniently. Enum values of a newer API parse into `Unknown`, and newer fields are kept in `unknown`. So one
+//! unexpected object never fails a whole list, and an unknown match condition is never treated as absent.
 
 mod cluster_trust_bundle;
 mod external_auth;
@@ -109,7 +109,7 @@ pub type ServiceImport = Object<ServiceImportSpec>;
 /// A `ClusterTrustBundle`
 pub type ClusterTrustBundle = Object<ClusterTrustBundleSpec>;
 
-/// The spec of a kind that has a type of ours.
+/// The spec of a kind for which this crate defines its own type.
 pub trait ObjectSpec: DeserializeOwned + Serialize + 'static {
     /// The kind.
     const KIND: Kind;
@@ -121,19 +121,19 @@ pub trait ObjectSpec: DeserializeOwned + Serialize + 'static {
 pub trait RouteSpec: ObjectSpec<Status = RouteStatus> {
     /// The kind.
     const ROUTE_KIND: RouteKind;
-    /// The protocols of the listeners that carry it.
+    /// The protocols of the listeners that the route can attach to.
     const PROTOCOLS: &[ProtocolType];
 
     /// The parents that the route wants to attach to.
     fn parent_refs(&self) -> &[ParentReference];
 
-    /// The hosts that the route is for; empty is all of its listeners.
+    /// The route's `hostnames`. An empty list means all hosts of its listeners.
     fn hostnames(&self) -> &[String];
 }
 
-/// What the specs of all kinds have whose status has an entry for each ancestor: policies, and what Gateways forward to.
+/// The common part of the specs of policies and XBackends, whose status has an entry for each ancestor.
 pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
-    /// The objects that a policy is for, all of its own namespace.
+    /// The `targetRefs` of a policy. All targets are in the policy's namespace.
     fn target_refs(&self) -> &[PolicyTargetReference] {
         &[]
     }
@@ -144,7 +144,7 @@ pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
     }
 }
 
-/// An object with a spec of ours: metadata, spec and status.
+/// An object whose spec type this crate defines: metadata, spec and status.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(bound = "S: ObjectSpec")]
 pub struct Object<S: ObjectSpec> {
@@ -161,7 +161,7 @@ pub struct Object<S: ObjectSpec> {
 impl<S: RouteSpec> Object<S> {
     /// The kind of the route.
     pub const ROUTE_KIND: RouteKind = S::ROUTE_KIND;
-    /// The protocols of the listeners that carry it.
+    /// The protocols of the listeners that the route can attach to.
     pub const PROTOCOLS: &[ProtocolType] = S::PROTOCOLS;
 }
 

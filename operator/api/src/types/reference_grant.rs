@@ -1,4 +1,4 @@
-//! `ReferenceGrant`: permission to refer to objects of its namespace from others.
+//! `ReferenceGrant`: permission for objects in other namespaces to refer to objects in the grant's namespace.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,7 +8,7 @@ use super::UnknownFields;
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ReferenceGrantSpec {
-    /// The objects that may refer.
+    /// The objects that may refer to the targets in `to`.
     pub from: Vec<ReferenceGrantFrom>,
     /// The objects that may be referred to.
     pub to: Vec<ReferenceGrantTo>,
@@ -17,7 +17,7 @@ pub struct ReferenceGrantSpec {
     pub unknown: UnknownFields,
 }
 
-/// Objects that may refer.
+/// Objects that may refer to the grant's targets.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ReferenceGrantFrom {

@@ -3,14 +3,14 @@
 use k8s_openapi::api::core::v1::ServicePort;
 use serde::{Deserialize, Serialize};
 
-/// `ServiceImport.spec`, as far as it is read. All versions of the kind have it in common.
+/// The fields of `ServiceImport.spec` that Postern reads. They are the same in all versions of the kind.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ServiceImportSpec {
     /// `ClusterSetIP` or `Headless`.
     #[serde(rename = "type")]
     pub kind: String,
-    /// The ports. They have the fields `name`, `protocol`, `appProtocol` and `port` of those of a Service.
+    /// The ports, with the fields `name`, `protocol`, `appProtocol` and `port` as in a Service.
     pub ports: Vec<ServicePort>,
     /// The virtual IPs of the type `ClusterSetIP`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

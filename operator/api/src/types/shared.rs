@@ -96,7 +96,7 @@ pub struct ObjectReference {
     pub port: Option<u16>,
 }
 
-/// A reference to certificates of authorities, which are in a ConfigMap.
+/// A reference to CA certificates, which are in a ConfigMap.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct AuthorityReference {
@@ -135,7 +135,7 @@ pub struct HostRouteSpec<Rule> {
     /// The parents to attach to.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub parent_refs: Vec<ParentReference>,
-    /// Whether it attaches to default Gateways (experimental).
+    /// Whether the route attaches to default Gateways (experimental).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub use_default_gateways: Option<String>,
     /// The hostnames to match; empty means all hosts of the listener.

@@ -89,7 +89,7 @@ pub struct GatewayStatus {
 pub struct ListenerSetStatus {
     /// Accepted, Programmed
     pub conditions: Vec<Condition>,
-    /// One entry for each listener of the spec; none while the Gateway does not take the ListenerSet.
+    /// One entry for each listener of the spec; none while the Gateway does not accept the ListenerSet.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub listeners: Vec<ListenerStatus>,
 }
@@ -103,7 +103,7 @@ pub struct GatewayStatusAddress {
     pub kind: Option<String>,
     /// The address.
     pub value: String,
-    /// Where it is reachable from: `Cluster`, or empty where nothing is guaranteed (experimental).
+    /// Where the address is reachable from: `Cluster`, or empty where nothing is guaranteed (experimental).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub routability: Option<String>,
 }
@@ -149,18 +149,18 @@ pub struct ParentStatus {
     pub conditions: Vec<Condition>,
 }
 
-/// What one controller reports about the relation of an object to another one: an entry of a list that controllers share.
+/// An entry of a status list that controllers share: what one controller reports about one parent or ancestor of an object.
 pub trait StatusEntry: Clone {
-    /// The other object.
+    /// The parent or ancestor.
     fn reference(&self) -> &ParentReference;
 
     /// The name of the controller.
     fn controller_name(&self) -> &str;
 
-    /// What it reports.
+    /// The conditions that the controller reports.
     fn conditions(&self) -> &[Condition];
 
-    /// The same, to be changed.
+    /// The conditions, for editing.
     fn conditions_mut(&mut self) -> &mut Vec<Condition>;
 }
 

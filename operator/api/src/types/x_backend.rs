@@ -1,4 +1,4 @@
-//! `XBackend`: a destination that says itself how to connect to it (GEP-4894, experimental channel).
+//! `XBackend`: a backend with its own connection settings (GEP-4894, experimental channel).
 
 use std::collections::BTreeMap;
 
@@ -22,13 +22,13 @@ pub struct XBackendSpec {
     /// The pods, for type `EndpointSelector`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub endpoint_selector: Option<EndpointSelectorBackend>,
-    /// How clients stay on one of the pods, for that type.
+    /// Session persistence, for type `EndpointSelector`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session_persistence: Option<SessionPersistence>,
-    /// What it speaks; by default, what the route asks for.
+    /// The destination's protocol; by default, the one that the route asks for.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub protocol: Option<XBackendProtocol>,
-    /// How to speak TLS with it; cleartext by default.
+    /// TLS towards the destination; cleartext by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<XBackendTls>,
     /// Fields of a newer API.
@@ -50,7 +50,7 @@ open_enum! {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct XBackendPort {
-    /// Its number.
+    /// The port number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub number: Option<u16>,
     /// Fields of a newer API.
@@ -62,7 +62,7 @@ pub struct XBackendPort {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ExternalHostnameBackend {
-    /// Its name.
+    /// The DNS name.
     pub hostname: String,
     /// Fields of a newer API.
     #[serde(flatten)]
@@ -82,7 +82,7 @@ pub struct EndpointSelectorBackend {
 }
 
 open_enum! {
-    /// What a destination speaks.
+    /// The protocol of a destination.
     XBackendProtocol {
         /// HTTP of any version
         Http = "HTTP",
@@ -107,7 +107,7 @@ open_enum! {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct XBackendTls {
-    /// Who shows a certificate.
+    /// Which sides present a certificate.
     pub mode: XBackendTlsMode,
     /// The certificate that the Gateway presents, for mode `ClientAndServer`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -121,9 +121,9 @@ pub struct XBackendTls {
 }
 
 open_enum! {
-    /// Who shows a certificate.
+    /// Which sides present a certificate.
     XBackendTlsMode {
-        /// Nobody: cleartext
+        /// Neither side: cleartext
         None = "None",
         /// The destination
         ServerOnly = "ServerOnly",

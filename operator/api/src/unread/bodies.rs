@@ -1,4 +1,4 @@
-//! What stands in for the settings of a TrafficPolicy that limit request bodies, or give them the length that a backend needs.
+//! The stand-in for the settings of an invalid TrafficPolicy that limit request bodies, or buffer them to learn their length.
 
 use super::Unread;
 use super::policies::Targets;
@@ -6,11 +6,11 @@ use crate::kinds::parse;
 use crate::relations::restricts_bodies;
 use crate::types::{Quantity, RequestBodyLimit, TrafficPolicySpec, TrafficSetting};
 
-/// The body limit in bytes that stands for one which cannot be read. A limit of 0 would permit every size.
+/// The body limit in bytes that replaces an unreadable limit. A limit of 0 would permit every size.
 pub const SMALLEST_BODY_LIMIT: u8 = 1;
 
-/// Returns the same body settings, or ones that refuse bodies if those settings or the targets cannot be told. `None` if the policy
-/// certainly restricts nothing.
+/// Returns the policy's body settings, or settings that refuse bodies if its own or its targets cannot be determined. Returns
+/// `None` if the policy certainly restricts nothing.
 pub(super) fn stand_in(policy: &Unread) -> Option<TrafficPolicySpec> {
     if !policy.keys.has_any(&["requestBody", "requestBuffer"])
         && !has_stray_size(policy)
@@ -30,7 +30,7 @@ pub(super) fn may_restrict(policy: &Unread) -> bool {
     stand_in(policy).is_some_and(|settings| restricts_bodies(&settings))
 }
 
-/// Returns whether an unknown setting has the field of one of these two.
+/// Returns whether an unknown setting has `max` or `size`, and so may be a misspelled `requestBody` or `requestBuffer`.
 fn has_stray_size(policy: &Unread) -> bool {
     policy.strays_in("spec").any(|stray| stray.has_any(&["max", "size"]))
 }
@@ -57,7 +57,7 @@ fn body_settings(policy: &Unread) -> Option<TrafficPolicySpec> {
     }
     let mut enforce: Vec<_> = parse::<Option<_>>(&spec["enforce"]).ok()?.unwrap_or_default();
     enforce.retain(|setting| matches!(setting, TrafficSetting::RequestBody | TrafficSetting::RequestBuffer));
-    // No other setting is a list of names.
+    // Only `enforce` is a list of names, so another field with such a list may be a misspelled `enforce`.
     if spec["enforce"].is_null() && spec.as_object()?.values().any(|setting| setting[0].is_string()) {
         return None;
     }

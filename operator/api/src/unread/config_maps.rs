@@ -1,4 +1,4 @@
-//! Finds the entries of a ConfigMap that stand beside `data`. That of ingress-nginx has guards, which would be lost in silence.
+//! Finds entries of a ConfigMap that are outside of `data`. In ingress-nginx's ConfigMap, such a guard would be lost silently.
 
 use serde_json::Value;
 

@@ -1,13 +1,13 @@
-//! Finds checks that have a key and no value.
+//! Finds protecting fields that have a key but no value.
 
 use serde_json::Value;
 
 use crate::kinds::Kind;
 use crate::types::own::never_empty;
 
-/// What is wrong with such a field.
+/// The error message for an empty field.
 pub(crate) const MESSAGE: &str = "is empty, so it would protect nothing";
-/// How to fix it.
+/// The hint on how to fix an empty field.
 pub(crate) const HINT: &str = "give it a value, indent the lines that belong to it, or remove it";
 
 /// Returns the paths of the empty checks of an object, such as `spec.exempt[0].path`.
@@ -25,7 +25,7 @@ pub(crate) fn checks(kind: Kind, object: &Value) -> Vec<String> {
 pub(crate) fn address_sources(parameters: &Value) -> Vec<String> {
     let (data_plane, mut found) = (&parameters["spec"]["dataPlane"], Vec::new());
     find(data_plane, "spec.dataPlane", "clientAddress", &mut found);
-    // Without proxies, `Hops` believes every peer, and the other sources believe none.
+    // Without `trustedProxies`, `Hops` trusts every peer, while the other sources trust none.
     if data_plane["clientAddress"]["from"] == "Hops" {
         find(data_plane, "spec.dataPlane", "trustedProxies", &mut found);
     }

@@ -1,7 +1,7 @@
 //! Decides whether an Ingress is protected, and makes the stand-in for an invalid one.
 //!
-//! Protection comes from the Ingress's annotations, from the TLS of any Ingress of its host, and from the ConfigMap of ingress-nginx.
-//! The options that name that ConfigMap and turn annotations on are not known here, so all ConfigMaps and annotations count.
+//! Protection comes from the Ingress's annotations, from the TLS of any Ingress of its host, and from the ConfigMap of
+//! ingress-nginx. This module does not know which ConfigMap is used or whether annotations are on, so it considers all of them.
 
 use k8s_openapi::api::networking::v1::{
     HTTPIngressPath, HTTPIngressRuleValue, IngressBackend, IngressRule, IngressSpec,
@@ -19,7 +19,7 @@ use crate::types::Ingress;
 /// The annotations that keep requests from a backend, or encrypt them on their way to it.
 const OTHER_PROTECTIONS: [&str; 3] = ["backend-protocol", "permanent-redirect", "temporal-redirect"];
 
-/// Returns whether a request could be admitted wrongly without one of the valid Ingresses.
+/// Returns whether a request could be admitted wrongly if this valid Ingress were left out.
 pub fn is_protected_ingress(objects: &ObjectSet, key: &ObjectKey) -> bool {
     let Some(ingress) = objects.ingresses.get(key) else { return false };
     let rules = ingress.spec.as_ref().and_then(|spec| spec.rules.as_ref());
@@ -47,7 +47,7 @@ fn has_tls(ingress: &Ingress) -> bool {
     ingress.spec.as_ref().is_some_and(|spec| spec.tls.is_some())
 }
 
-/// Returns whether a ConfigMap or the TLS of any Ingress protects one of these hosts. `None` stands for all hosts.
+/// Returns whether a ConfigMap or the TLS of any Ingress protects one of the hosts in `own`. `None` stands for all hosts.
 fn is_protected_by_others(own: Option<Vec<&str>>, objects: &ObjectSet) -> bool {
     let secured = objects.ingresses.values().filter(|other| has_tls(other));
     let is_own =
@@ -56,7 +56,7 @@ fn is_protected_by_others(own: Option<Vec<&str>>, objects: &ObjectSet) -> bool {
         || secured.flat_map(|other| fields::hosts(other)).any(is_own)
 }
 
-/// Returns the host of each rule, if all have one that can be told.
+/// Returns the host of each rule, or `None` if a rule has no host or an error makes one uncertain.
 fn hosts(ingress: &Unread) -> Option<Vec<&str>> {
     let rules = ingress.value["spec"]["rules"]
         .as_array()
@@ -68,13 +68,13 @@ fn hosts(ingress: &Unread) -> Option<Vec<&str>> {
 #[derive(Clone, Copy)]
 enum Closed {
     Paths,
-    /// Also the paths that other Ingresses have on its hosts.
+    /// The Ingress's own paths, and also those that other Ingresses have on its hosts.
     Hosts,
 }
 
 impl Closed {
-    /// Returns the annotation that refuses them. It is a snippet with an unknown directive: that could be a guard, so it fails
-    /// closed in each mode of serving Ingresses, without a special case in any.
+    /// Returns the annotation that refuses the requests: a snippet with an unknown directive. Such a directive could be a guard,
+    /// so it fails closed in each mode of serving Ingresses, without a special case in any.
     fn annotation(self) -> (String, String) {
         let snippet = match self {
             Self::Paths => "configuration-snippet",
@@ -84,8 +84,8 @@ impl Closed {
     }
 }
 
-/// Returns the stand-in for an Ingress. It closes its paths, or its hosts if those or its annotations cannot be told. `None` if its
-/// class or hosts cannot be told.
+/// Returns the stand-in for an Ingress, which refuses the Ingress's paths, or its whole hosts if the paths or annotations are
+/// uncertain. Returns `None` if the class or the hosts are uncertain.
 pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     let (spec, mut metadata) = (&ingress.value["spec"], ingress.metadata());
     let class = spec["ingressClassName"].as_str().map(str::to_owned);
@@ -119,7 +119,7 @@ pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     });
     annotations.retain(|key, _| has_paths || key == CLASS_ANNOTATION || adds_hosts(key));
     annotations.extend([if has_paths { Closed::Paths } else { Closed::Hosts }.annotation()]);
-    // Any entry also redirects the other Ingresses of its hosts to HTTPS.
+    // Keep an entry in `tls`, because any entry also redirects the other Ingresses of the same hosts to HTTPS.
     let tls = || parse(&spec["tls"]).unwrap_or_else(|_| vec![Default::default()]);
     let spec = IngressSpec {
         ingress_class_name: class,
@@ -130,8 +130,8 @@ pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     Some(AnyObject::Ingress(Ingress { metadata, spec: Some(spec), status: None }.into()))
 }
 
-/// Returns the paths of the invalid hosts of an Ingress with a guard. An API server would reject it, and translation would only
-/// leave those hosts to other Ingresses.
+/// Returns the field paths of the invalid hosts of an Ingress with a guard. An API server would reject such an Ingress, but
+/// translation would merely leave those hosts to other Ingresses.
 pub(crate) fn invalid_guarded_hosts(ingress: &Value) -> Vec<String> {
     let is_invalid =
         |host: &str| !host.is_empty() && host.to_lowercase().parse::<postern_config::Hostname>().is_err();

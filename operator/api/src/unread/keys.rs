@@ -13,7 +13,8 @@ const RULE_KEYS: [&str; 6] = ["backendRefs", "filters", "matches", "retry", "ses
 pub struct Keys {
     /// The keys, and the values of `kind` and `type`.
     names: BTreeSet<String>,
-    /// The values of `kind` that follow an `apiVersion` or precede `metadata`, unlike those of references.
+    /// The kinds of the objects in the text: each `kind` next to `apiVersion` or before `metadata`, unlike the `kind` of a
+    /// reference.
     declared: BTreeSet<String>,
     /// The [`RULE_KEYS`] and redirects of the rule that is being read.
     rule: BTreeSet<String>,
@@ -61,7 +62,7 @@ impl Keys {
         keys
     }
 
-    /// Adds the next key in the order of the text. It `begins_item` if it is the first one of an item in a list.
+    /// Adds the next key in the order of the text. `begins_item` is true for the first key of a list item.
     pub(crate) fn add(&mut self, name: &str, value: &str, begins_item: bool) {
         self.add_name(name, value);
         let value = if name == "kind" { value } else { "" };

@@ -30,15 +30,16 @@ pub use self::scope::Effect;
 use crate::kinds::{AnyObject, Kind, ObjectSet, Role, WrongShape, parse};
 use crate::types::{Object, ObjectSpec, UnknownFields};
 
-/// The name of the unknown field that marks a stand-in, and part of the name of one that lacks its own. No real field or object can have it.
+/// The unknown field that marks a stand-in. It is also part of the generated name of a stand-in that cannot use the original
+/// name. No real field or object can have this name.
 const UNREADABLE: &str = "(unreadable)";
 
-/// Returns where the error is, if these are the unknown fields in the spec of a stand-in.
+/// Returns the message about the original error, if `unknown` belongs to the spec of a stand-in.
 pub fn cause(unknown: &UnknownFields) -> Option<&str> {
     unknown.get(UNREADABLE)?.as_str()
 }
 
-/// Returns whether a name is that of a stand-in which no object of the input has.
+/// Returns whether a name was generated for a stand-in, so that no object of the input has it.
 pub fn is_made_up(name: &str) -> bool {
     name.contains(UNREADABLE)
 }
@@ -71,7 +72,7 @@ pub fn read_stored(kind: Kind, mut value: Value) -> Result<AnyObject, NotUnderst
 }
 
 /// Returns the stand-in for one of the `objects` that is valid but cannot be translated; `None` if it can be left out safely.
-/// If it `is_minimal`, it has none of the object's matches or targets, and so closes a route's hosts or a policy's namespace.
+/// With `is_minimal`, the stand-in has no matches or targets, and so closes all hosts of a route or a policy's whole namespace.
 pub fn untranslatable(
     objects: &ObjectSet,
     kind: Kind,
@@ -79,7 +80,7 @@ pub fn untranslatable(
     is_minimal: bool,
 ) -> Option<AnyObject> {
     let mut value = serde_json::to_value(objects.get(kind, key)?).ok()?;
-    // The less a stand-in keeps, the less likely it has the same effect on translation.
+    // The less a stand-in keeps of the object, the less likely it is to trigger the same bug in translation.
     let needed = ["annotations", "creationTimestamp", "generation", "labels", "name", "namespace", "uid"];
     value["metadata"].as_object_mut()?.retain(|name, _| needed.contains(&name.as_str()));
     let keys = Keys::of_value(if kind.role() == Role::Ingress { &value["metadata"] } else { &value["spec"] });
@@ -98,7 +99,7 @@ pub fn untranslatable(
         .filter(|_| kind.role() == Role::Descendant || Protected::new(objects).depends_on(&unread))
 }
 
-/// Returns the stand-in for one of several definitions of a policy. With a `number`, it gets a name that no other object has.
+/// Returns the stand-in for a policy that is defined several times. With a `number`, the stand-in gets a unique name.
 pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
     let value = serde_json::to_value(policy).ok()?;
     let mut stand_in =
@@ -112,21 +113,21 @@ pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option
 /// What is known of a document or an object that is not understood.
 #[derive(Default)]
 pub(crate) struct Unread {
-    /// The kind that it was meant to have; `None` if that cannot be told, as after a syntax error.
+    /// The kind that the document was meant to have; `None` if that is unknown, as after a syntax error.
     pub(crate) kind: Option<Kind>,
-    /// What could be parsed of it.
+    /// The part of the document that could be parsed.
     pub(crate) value: Value,
-    /// The keys in all of its text.
+    /// All keys in the document's text.
     pub(crate) keys: Keys,
-    /// Its errors.
+    /// The document's errors.
     pub(crate) mistakes: Vec<Mistake>,
-    /// Tells its author where the error is.
+    /// The message that tells the user where the error is.
     pub(crate) why: String,
-    /// Whether it has its namespace only by default.
+    /// Whether the document's namespace is the default one, which it would also get if an error hid its own.
     pub(crate) has_default_namespace: bool,
-    /// The name of the object before it, if it may be the rest of that. `keys` then has those of both.
+    /// The name of the preceding object, if this document may be the rest of that object. `keys` then has the keys of both.
     pub(crate) fragment_of: Option<String>,
-    /// Whether Ingresses are turned off, so that a valid one in its place would protect nothing.
+    /// Whether Ingresses are turned off, so that even a valid Ingress would protect nothing.
     pub(crate) ignores_ingresses: bool,
 }
 
@@ -134,7 +135,7 @@ pub(crate) struct Unread {
 pub(crate) struct Mistake {
     /// The field, without indexes: `spec.rules.matches`.
     field: String,
-    /// The keys in a field that is unknown or has the wrong type, including its name. They may belong somewhere else.
+    /// If the field is unknown or has the wrong type: its name and the keys in it, which may belong somewhere else.
     pub(crate) stray: Option<Keys>,
     /// Whether the field is there twice, so that one of its values is lost.
     pub(crate) is_repeated: bool,
@@ -157,12 +158,12 @@ impl Mistake {
 }
 
 impl Unread {
-    /// Returns its name, unless an error concerns that.
+    /// Returns the object's name, unless an error makes it uncertain.
     pub(crate) fn name(&self) -> Option<&str> {
         self.value["metadata"]["name"].as_str().filter(|_| !self.doubts("metadata.name", &[]))
     }
 
-    /// Returns its namespace, unless an error may have hidden the real one. It is empty for a kind without namespaces.
+    /// Returns the object's namespace, unless an error may have hidden the real one. It is empty for a kind without namespaces.
     pub(crate) fn namespace(&self) -> Option<&str> {
         let metadata = self.value["metadata"].as_object()?;
         let is_hidden = !metadata.contains_key("name")
@@ -172,8 +173,8 @@ impl Unread {
         metadata.get("namespace").map_or(Some(""), Value::as_str).filter(|_| !is_doubtful)
     }
 
-    /// Returns an object of the same kind that refuses all requests, as far as their scope can be told; `None` for an object
-    /// that protects nothing, or whose referrers fail without it.
+    /// Returns an object of the same kind that refuses all requests in the original's scope, as far as that is known. Returns
+    /// `None` for an object that protects nothing, or whose absence already makes its referrers fail.
     fn stand_in(&self) -> Option<AnyObject> {
         let kind = self.kind?;
         match kind.role() {
@@ -195,7 +196,7 @@ impl Unread {
         self.mistakes.iter().any(|mistake| mistake.field == field && mistake.stray.is_some())
     }
 
-    /// Returns whether a mapping has a stray field, which could be any of those that it lacks.
+    /// Returns whether a mapping has an unknown or mistyped field, which could have been meant as any field that it lacks.
     fn has_stray_in(&self, mapping: &str) -> bool {
         self.strays_in(mapping).next().is_some()
     }
@@ -218,19 +219,20 @@ impl Unread {
         self.kind.is_some_and(|it| it == kind)
     }
 
-    /// Returns the fields of its metadata that can be read. An error in its labels must not hide its class or its age.
+    /// Returns the metadata fields that can be parsed. An error in the labels must not hide the object's class or creation time.
     fn metadata(&self) -> ObjectMeta {
         let fields = self.value["metadata"].as_object().cloned().unwrap_or_default().into_iter();
         let readable = fields.filter(|field| parse::<ObjectMeta>(&Value::from_iter([field.clone()])).is_ok());
         parse(&Value::from_iter(readable)).unwrap_or_default()
     }
 
-    /// Returns the unknown fields of its stand-in. Translation refuses any unknown field, and finds the message with [`cause`].
+    /// Returns the unknown fields that mark a stand-in. Translation refuses any unknown field, and finds the message with
+    /// [`cause`].
     fn marker(&self) -> UnknownFields {
         [(UNREADABLE.to_owned(), self.why.as_str().into())].into()
     }
 
-    /// Returns it with another spec.
+    /// Returns an object with this document's metadata and status, and the given spec.
     fn with_spec<S: ObjectSpec>(&self, spec: S) -> std::sync::Arc<Object<S>> {
         let status = parse(&self.value["status"]).ok();
         Object { metadata: self.metadata(), spec, status }.into()

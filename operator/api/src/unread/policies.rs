@@ -1,4 +1,4 @@
-//! Stand-ins for policies that protect. Each has the same targets, as far as they can be told, and refuses their requests.
+//! Stand-ins for protecting policies. Each has the original's targets, as far as they are known, and refuses their requests.
 
 use std::sync::Arc;
 
@@ -30,7 +30,7 @@ impl Targets {
         Self { references: Vec::new(), selectors: kinds.iter().copied().map(all_of).collect() }
     }
 
-    /// Reads the targets of a policy; `None` if it has none, or if any cannot be told.
+    /// Reads the targets of a policy; `None` if it has none, or if any is uncertain.
     pub(super) fn of(policy: &Unread) -> Option<Self> {
         let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?));
         // Groups and kinds are read leniently below.
@@ -61,7 +61,7 @@ impl Targets {
 }
 
 impl Unread {
-    /// Returns whether it is a guard that certainly refuses nothing.
+    /// Returns whether the document is a guard in mode `Audit`, which certainly refuses nothing.
     pub(super) fn only_audits(&self) -> bool {
         let is_guard = self.kind.is_some_and(|kind| GUARD_KINDS.contains(&kind));
         is_guard && self.value["spec"]["mode"] == "Audit" && !self.doubts("spec.mode", &[])
@@ -73,7 +73,7 @@ pub(super) fn may_have_tls(policy: &Unread) -> bool {
     policy.keys.has_any(TLS_KEYS) || policy.has_lost_spec()
 }
 
-/// Returns the stand-in for a policy. If a target cannot be told, it covers everything in its namespace that its kind can select.
+/// Returns the stand-in for a policy. If a target is uncertain, the stand-in selects all possible targets in the namespace.
 pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     let known_targets = Targets::of(policy);
     let hides_its_targets = known_targets.is_none();
@@ -100,7 +100,7 @@ pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
             options: Default::default(),
             unknown: policy.marker(),
         })),
-        // Its other settings protect nothing, and are left out.
+        // Only the body and cache settings of a TrafficPolicy protect, so the others are left out.
         Kind::TrafficPolicy => {
             let mut settings = bodies::stand_in(policy);
             if caches::may_be_set(policy) {
@@ -121,18 +121,18 @@ pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     })
 }
 
-/// Gives precedence to the stand-in of a TrafficPolicy with unknown targets. It covers whole routes and Gateways, where it would lose
-/// to an older policy, although its original may have won at a rule or a listener.
+/// Gives precedence to the stand-in of a TrafficPolicy with unknown targets. The stand-in covers whole routes and Gateways, where
+/// it would lose to an older policy, although the original may have won at a rule or a listener.
 fn put_first(TrafficPolicy { metadata, spec, .. }: &mut TrafficPolicy) {
     // An object without a creation time counts as the oldest.
     metadata.creation_timestamp = None;
-    // Its body limit may now displace one that is enforced.
+    // The stand-in's body limit may now displace an enforced limit, so it must be enforced too.
     if spec.request_body.is_some() && !spec.enforce.contains(&TrafficSetting::RequestBody) {
         spec.enforce.push(TrafficSetting::RequestBody);
     }
 }
 
-/// Returns a BackendPolicy that trusts no certificate of these targets because of `cause`.
+/// Returns a stand-in for the invalid policy `cause`: a BackendPolicy that trusts no certificate of the targets.
 fn refusing_backends(cause: &Unread, targets: Targets) -> AnyObject {
     let (fingerprints, hostname, groups) = Default::default();
     AnyObject::BackendPolicy(cause.with_spec(BackendPolicySpec {

@@ -11,12 +11,12 @@ use crate::ingress::is_below;
 use crate::kinds::{AnyDescendant, AnyRoute, Kind, ObjectSet};
 use crate::relations::{GUARD_KEYS, GUARD_KINDS, Protection, Relations};
 
-/// The keys and types of the filters that can refuse a request or its cleartext.
+/// The keys and types of the filters that can refuse a request or require TLS.
 const GUARD_FILTERS: &[&str] = &["ExtensionRef", "ExternalAuth", "extensionRef", "externalAuth", "scheme"];
 /// The keys of the checks in guards.
 const CHECKS: &[&str] =
     &["addresses", "authentication", "authorization", "concurrent", "csrf", "external", "per"];
-/// The keys of other objects that protect, and without which those are still valid.
+/// The keys of optional protecting fields in other kinds. An object that has lost such a field is still valid.
 const OPTIONAL: &[&str] = &[
     "claims",
     "clientAddress",
@@ -29,10 +29,10 @@ const OPTIONAL: &[&str] = &[
     "verify",
 ];
 
-/// The valid objects, and the stand-ins for policies.
+/// Determines what is protected, from the valid objects and the stand-ins for policies.
 pub(super) struct Protected<'a> {
     objects: &'a ObjectSet,
-    /// The policies that refuse requests or bodies, or exempt from a cache.
+    /// The policies that refuse requests or bodies, or keep responses out of a cache.
     guards: Vec<AnyDescendant<'a>>,
     has_guarding_route: OnceCell<bool>,
 }
@@ -53,7 +53,7 @@ impl<'a> Protected<'a> {
     /// Returns whether a request could be admitted wrongly if a document were left out.
     pub(super) fn depends_on(&self, unread: &Unread) -> bool {
         let has = |names: &[&str]| unread.keys.has_any(names);
-        // Helm values and patches have the keys of objects, but not their outline.
+        // Helm values and patches have the same keys as objects, but lack top-level fields such as `kind` and `metadata`.
         let is_object =
             ["apiVersion", "kind", "metadata", "spec"].iter().filter(|key| has(&[key])).count() > 1;
         let may_be = |kind: Kind, has_its_keys: bool| match unread.kind {
@@ -75,7 +75,7 @@ impl<'a> Protected<'a> {
             || is_ingress && ingresses::may_be_protected(unread, self.objects)
             || may_be(Kind::GatewayClass, has(&["controllerName"])) && self.needs_class(unread)
             || may_be(Kind::Namespace, has(&["labels"]) && !has(&["spec"])) && self.needs_namespace(unread.name())
-            // Ingresses are served without these three, on a Gateway that lacks their settings.
+            // If an IngressClass, Gateway or ConfigMap is left out, Ingresses are still served, but without its settings.
             || has_ingresses && may_be(Kind::IngressClass, has(&["controller"]) && has(&["apiGroup"]))
             || has_ingresses && may_be(Kind::Gateway, has(&["gatewayClassName"]))
             || has_ingresses && may_be(Kind::ConfigMap, true) && has(GUARD_KEYS)
@@ -83,7 +83,7 @@ impl<'a> Protected<'a> {
     }
 
     fn needs_route(&self, route: &Unread) -> bool {
-        // A route without parents takes no requests, so only a guard that names it shows that it has lost them.
+        // A route without `parentRefs` gets no requests. Only a guard that targets the route suggests that the field was lost.
         if route.value["spec"].is_object()
             && !route.has_stray_in("spec")
             && !route.keys.has_any(&["parentRefs"])
@@ -96,7 +96,7 @@ impl<'a> Protected<'a> {
     fn may_refuse_by_itself(&self, route: &Unread) -> bool {
         let spec = &route.value["spec"];
 
-        // If nothing shows what it does with requests, it may do what other routes do.
+        // If the route shows no backend or redirect, assume that it may refuse requests when other routes do.
         let is_blank =
             !route.keys.has_any(&["backendRefs", "statusCode"]) || route.is_garbled("spec.rules.filters");
         let has_guarding_route = || {
@@ -113,7 +113,7 @@ impl<'a> Protected<'a> {
             || is_blank && *self.has_guarding_route.get_or_init(has_guarding_route)
     }
 
-    /// Returns whether a guard could target a route or ListenerSet. One without a name could be any target that is missing.
+    /// Returns whether a guard could target a route or ListenerSet. If its name is unknown, it could be any missing target.
     fn may_be_target(&self, unread: &Unread) -> bool {
         if let (Some(kind), Some(namespace), Some(name)) = (unread.kind, unread.namespace(), unread.name()) {
             return self.guards.iter().any(|guard| guard.may_target(kind, &ObjectKey::new(namespace, name)));
@@ -132,7 +132,8 @@ impl<'a> Protected<'a> {
         })
     }
 
-    /// Returns whether a policy may exempt a host of a route. Its requests would reach a wider route without the policy's checks.
+    /// Returns whether an AccessPolicy may exempt a host of a route. Without the route, that host's requests would reach a less
+    /// specific route and skip the policy's checks.
     fn may_be_exempt(&self, route: &Unread) -> bool {
         let own = route.kind.and(route.hostnames());
         let exemptions = self.objects.access_policies.values().flat_map(|policy| &policy.spec.exempt);
@@ -158,7 +159,8 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a class may tell guards who the client is. Files can leave a class out, so its Gateways run without it.
+    /// Returns whether a GatewayClass may set the source of client addresses for guards. In files, Gateways also run without a
+    /// class.
     fn needs_class(&self, class: &Unread) -> bool {
         let ObjectSet { gateways, ingresses, parameters, invalid, .. } = self.objects;
         let controller = class.value["spec"]["controllerName"]
@@ -190,7 +192,7 @@ impl<'a> Protected<'a> {
 }
 
 /// Returns whether a route has a filter that can refuse requests, a redirect to HTTPS, or a rule that blocks its matches by
-/// forwarding them nowhere. Of its unknown fields, only the keys can tell.
+/// forwarding them nowhere. Unknown fields are judged by their keys.
 pub fn has_own_guard(route: &AnyRoute<'_>) -> bool {
     let relations = Relations::of_route(route);
     let keys = || Keys::of_value(&serde_json::to_value(route.object).unwrap_or_default()["spec"]);

@@ -9,16 +9,16 @@ use super::protected::Protected;
 use super::{UNREADABLE, Unread};
 use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, Role};
 
-/// What becomes of a document with an error, if there is no earlier input.
+/// The effect of a document with an error, if there is no earlier valid input to keep serving.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// It protects nothing, and is left out.
+    /// The document protects nothing, and is left out.
     LeftOut,
-    /// This object of its kind takes its place, and refuses its requests.
+    /// This stand-in of the same kind replaces the document, and refuses its requests.
     StandIn(AnyObject),
-    /// It may protect Ingresses, which fail while it is [invalid](ObjectSet::invalid).
+    /// The document may protect Ingresses, which fail closed while it is [invalid](ObjectSet::invalid).
     FailsIngresses,
-    /// It may protect any request, so the input must not be served.
+    /// The document may protect any request, so the input must not be served.
     UnknownScope,
 }
 
@@ -38,7 +38,7 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
             let is_named = unread.namespace().and(unread.name()).is_some();
             effects[index] = match (unread.kind, stand_in) {
                 (Some(kind), Some(mut stand_in)) => {
-                    // It must displace no valid object.
+                    // A stand-in must not replace a valid object of the same name.
                     let name = unread.name().unwrap_or_default();
                     if !is_named || objects.get(kind, &stand_in.key()).is_some() {
                         stand_in.metadata_mut().name = Some(format!("{name}{UNREADABLE}{index}"));
@@ -55,7 +55,7 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
     effects
 }
 
-/// Returns whether the stand-in of a document gets all of its requests, and none of another object with the same host.
+/// Returns whether the stand-in would get all of the document's requests, and none of another object with the same host.
 fn has_known_scope(objects: &ObjectSet, unread: &Unread) -> bool {
     let Some(namespace) = unread.namespace() else { return false };
     // The name decides between routes with the same match, and between settings for the same target.

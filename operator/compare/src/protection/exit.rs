@@ -1,4 +1,4 @@
-//! Lists the ways in which a request can be served, each with the checks that lie before it.
+//! Lists the exits of a rule: the ways in which a request can be served, each with the checks that it passes first.
 
 use postern_config::{AccessPolicy, BackendKey, Filter, Guard, Listener, RouteName, RouteRule};
 
@@ -6,54 +6,54 @@ use super::filters::is_check;
 use super::place::{Check, Place, of_listener};
 use super::rank::Protection;
 
-/// One way in which the requests of a rule on a listener end.
+/// One possible outcome for the requests of a rule on a listener, such as a backend or a redirect.
 #[derive(Clone)]
 pub struct Exit<'c> {
     /// The name of the listener.
     pub listener_name: &'c str,
     /// The listener.
     pub listener: &'c Listener,
-    /// `None` for the requests that match no rule.
+    /// The route; `None` for the requests that match no rule.
     pub route: Option<&'c RouteName>,
     /// The rule, where there is one.
     pub rule: Option<&'c RouteRule>,
     /// See [`Place::is_solver`].
     pub is_solver: bool,
-    /// The enforced policies that come before it.
+    /// The enforced policies that a request passes before this exit.
     pub guards: Vec<Guard<'c>>,
-    /// The filters of the rule and the backendRef that come before it, and can refuse a request.
+    /// The filters of the rule and the backendRef that run before this exit and can refuse a request.
     pub filters: Vec<&'c Filter>,
     /// What happens to the request.
     pub kind: Kind<'c>,
-    /// `None` if the Gateway responds.
+    /// The backend that gets the request; `None` if the Gateway responds itself.
     pub backend: Option<&'c BackendKey>,
-    /// The index of the backendRef that leads to it, among those with a weight. `None` if that has no weight.
+    /// The index of the exit's backendRef among those with a weight above 0. `None` if its weight is 0.
     pub backend_ref: Option<usize>,
 }
 
 /// What happens to a request at an exit.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Kind<'c> {
-    /// A backend gets it.
+    /// A backend gets the request.
     Backend,
-    /// The fallback of this backend gets it.
+    /// The fallback of this backend gets the request.
     Standby(&'c BackendKey),
     /// A backend gets a copy.
     Mirror,
     /// An authorization service gets the requests below this prefix.
     Service(&'c str),
-    /// A direct response that is no error.
+    /// A direct response with a status below 400.
     Response,
     /// A redirect that may lead to another host.
     Redirect,
-    /// A redirect within its host, or the error of an invalid backendRef.
+    /// A redirect within the same host, or the error response for an invalid backendRef.
     Nothing,
-    /// The rule refuses it, with a direct response or by having no backend.
+    /// The rule refuses the request, with a direct response or by having no backend.
     Refusal,
 }
 
 impl<'c> Place<'c> {
-    /// Returns its exits. There are none if a policy is missing.
+    /// Returns the exits of the place. There are none if a required policy is missing.
     pub fn exits(&self) -> Vec<Exit<'c>> {
         let mut exits = Vec::new();
         if self.guards.is_err() {
@@ -140,27 +140,27 @@ impl<'c> Place<'c> {
 }
 
 impl<'c> Exit<'c> {
-    /// Returns whether its rule passes the request on, or responds with content.
+    /// Returns whether the request is forwarded or gets content at this exit.
     pub fn serves(&self) -> bool {
         matches!(self.kind, Kind::Backend | Kind::Standby(_) | Kind::Mirror | Kind::Response)
     }
 
-    /// Returns the checks before it from which no request is exempt: all but the policies.
+    /// Returns the checks before this exit that have no exemptions, which are all checks except the policies.
     pub fn fixed_checks(&self) -> impl Iterator<Item = Check<'c>> {
         of_listener(self.listener).chain(self.filters.iter().copied().map(Check::Filter))
     }
 
-    /// Returns the strongest of these.
+    /// Returns the protection of the strongest of the `fixed_checks`.
     pub fn by_filters(&self) -> Protection {
         self.fixed_checks().map(Check::protection).max().unwrap_or_default()
     }
 
-    /// Returns the strongest of all checks before it, for the requests that are not exempt.
+    /// Returns the strongest of all checks before this exit, for the requests that are not exempt.
     pub fn protection(&self) -> Protection {
         self.guards.iter().map(|guard| self.by_policy(guard.policy)).fold(self.by_filters(), Protection::max)
     }
 
-    /// Returns what a policy amounts to on its listener.
+    /// Returns the protection that a policy gives on the exit's listener.
     pub fn by_policy(&self, policy: &AccessPolicy) -> Protection {
         if self.listener.protocol.is_layer4() {
             Protection::of_connections(policy)
@@ -173,10 +173,10 @@ impl<'c> Exit<'c> {
         Self { kind, backend, ..self.clone() }
     }
 
-    /// Adds the exits among some filters. Returns whether a request can get past them.
+    /// Adds the exits that these filters create. Returns whether a request can get past all of the filters.
     fn pass(&mut self, filters: &'c [Filter], exits: &mut Vec<Self>) -> bool {
         for filter in filters {
-            // Without a wildcard, so that a new filter cannot be overlooked.
+            // This `match` has no wildcard arm, so that a new filter cannot be overlooked.
             match filter {
                 Filter::DirectResponse(response) => {
                     exits.push(
@@ -218,7 +218,7 @@ impl<'c> Exit<'c> {
         true
     }
 
-    /// Returns its route and the index of its rule.
+    /// Returns the exit's route and the index of its rule.
     pub fn rule_name(&self) -> Option<(&'c RouteName, usize)> {
         self.route.zip(self.rule.map(|rule| rule.index))
     }

@@ -4,7 +4,7 @@ use postern_config::{BackendKey, Filter};
 
 use super::exit::Exit;
 
-/// The filters of a rule that can refuse requests, for each exit that serves any.
+/// The filters of a rule that can refuse requests, listed for each exit that serves requests.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FilterChecks(Vec<Checked>);
 
@@ -15,7 +15,7 @@ struct Checked {
 }
 
 impl FilterChecks {
-    /// Collects them from the exits of one place.
+    /// Collects the filters from the exits of one place.
     pub fn new(exits: &[Exit<'_>]) -> Self {
         // Rules without such filters are equal, whatever their backends are.
         let has_any = exits.iter().any(|exit| !exit.filters.is_empty());
@@ -28,7 +28,8 @@ impl FilterChecks {
         Self(all)
     }
 
-    /// Returns the filters that some requests no longer pass in a `newer` version. A new backend needs those of all old ones.
+    /// Returns the filters that some requests no longer pass in a `newer` version. A new backend must keep the filters of all old
+    /// backends.
     pub fn lost_in(&self, newer: &Self, is_same: fn(&Filter, &Filter) -> bool) -> Vec<&Filter> {
         let mut lost = Vec::new();
         for new in &newer.0 {

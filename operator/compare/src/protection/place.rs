@@ -1,4 +1,4 @@
-//! The places that AccessPolicies can cover, and how well each is protected.
+//! The places that AccessPolicies can cover, such as a rule on a listener, and how well each is protected.
 
 use postern_config::{
     ClientValidation, Config, Filter, Guard, Guards, Listener, Protocol, RouteName, RouteRule, Unmet, acme,
@@ -8,26 +8,26 @@ use super::exit::{Exit, Kind};
 use super::filters::is_check;
 use super::rank::Protection;
 
-/// What a request without a rule has instead of the rule's guards.
+/// The empty guards of a request that matches no rule.
 static NO_GUARDS: Guards =
     Guards { levels: Vec::new(), required: Vec::new(), widened: Vec::new(), needing_http: Vec::new() };
 
-/// A rule or a route of layer 4 on one listener, or the requests of a listener that match no rule.
+/// A rule or a layer 4 route on one listener, or the requests of a listener that match no rule.
 #[derive(Clone)]
 pub struct Place<'c> {
-    /// The configuration that has it.
+    /// The configuration that contains the place.
     pub config: &'c Config,
     /// The name of the listener.
     pub listener_name: &'c str,
     /// The listener.
     pub listener: &'c Listener,
-    /// `None` for the requests that match no rule.
+    /// The route; `None` for the requests that match no rule.
     pub route: Option<&'c RouteName>,
     /// The rule, where there is one.
     pub rule: Option<&'c RouteRule>,
-    /// The policies that cover it, in the order in which they are checked.
+    /// The policies that cover the place, in the order in which they are checked.
     pub guards: Result<Vec<Guard<'c>>, Unmet<'c>>,
-    /// Whether its route is known to answer only ACME challenges.
+    /// Whether the route is known to serve only ACME challenges.
     pub is_solver: bool,
     /// Whether backendRefs with the weight 0 can get requests.
     pub overrules_weights: bool,
@@ -112,7 +112,7 @@ impl<'c> Place<'c> {
         self.listener.filters.iter().chain(self.rule.into_iter().flat_map(RouteRule::filters))
     }
 
-    /// Returns whether it only sends cleartext requests to HTTPS, for which no credentials are asked.
+    /// Returns whether the place only redirects cleartext requests to HTTPS. Such a redirect requires no credentials.
     pub fn is_redirect_to_https(&self) -> bool {
         self.listener.protocol == Protocol::Http && self.rule.is_some_and(RouteRule::only_redirects_to_https)
     }
@@ -122,7 +122,7 @@ impl<'c> Place<'c> {
         self.listener.protocol.is_layer4() || self.is_redirect_to_https()
     }
 
-    /// Returns the protection of the requests that skip the policies for which `is_exempt` holds, at the weakest exit.
+    /// Returns the protection at the weakest exit, for requests that skip the policies for which `is_exempt` is true.
     pub fn protection(&self, is_exempt: impl Fn(&Guard<'c>) -> bool) -> Protection {
         if self.guards.is_err() {
             return Protection::Closed;
@@ -149,7 +149,7 @@ impl<'c> Place<'c> {
         }
     }
 
-    /// Returns the checks that come before any of its exits.
+    /// Returns the checks that come before at least one exit of the place.
     pub fn checks(&self) -> Vec<Check<'c>> {
         let mut filters = Vec::new();
         for filter in self.exits_with_filters().into_iter().flat_map(|exit| exit.filters) {
@@ -161,7 +161,7 @@ impl<'c> Place<'c> {
         policies.chain(of_listener(self.listener)).chain(filters.into_iter().map(Check::Filter)).collect()
     }
 
-    /// Returns the exits of its rule, or none if no filter of that rule can refuse a request.
+    /// Returns the exits of the place's rule, or none if no filter of that rule can refuse a request.
     fn exits_with_filters(&self) -> Vec<Exit<'c>> {
         if !self.rule.is_some_and(|rule| rule.all_filters().any(is_check)) {
             return Vec::new();
@@ -171,7 +171,7 @@ impl<'c> Place<'c> {
 }
 
 impl Check<'_> {
-    /// Returns how strong it is for an HTTP request.
+    /// Returns how strong the check is for an HTTP request.
     pub fn protection(self) -> Protection {
         match self {
             Self::Policy(Guard { obstacle: Some(_), .. }) => Protection::Closed,
@@ -198,7 +198,8 @@ fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &
         && chooses_by_order(config, listener, route, rule)
 }
 
-/// Returns whether a failover or a session can choose among the backendRefs of a rule. Then their order counts, and the weight 0.
+/// Returns whether failover or a session can choose among a rule's backendRefs. Their order then matters, as do those of weight
+/// 0.
 pub fn chooses_by_order(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
     let policies = config.traffic_levels(listener, Some((route, rule.index))).flatten();
     let mut balancing = policies.filter_map(|name| config.traffic_policies.get(name)?.balancing.as_ref());

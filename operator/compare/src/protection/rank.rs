@@ -8,18 +8,18 @@ use serde::{Deserialize, Serialize};
 
 use super::filters::requires_token;
 
-/// The strongest check that requests have to pass, from the weakest to the strongest.
+/// The strongest check that requests have to pass. The variants are ordered from the weakest to the strongest.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Protection {
-    /// None, or only the CSRF check, lists that deny, or a service whose failure lets requests pass.
+    /// No check, or only the CSRF check, deny lists, or an authorization service that fails open.
     #[default]
     Open,
-    /// A list of allowed networks or requests, but no credentials, or none from some networks.
+    /// An allow list of networks or requests without credentials, or credentials that some networks need not send.
     Restricted,
     /// An authorization service, of a policy or of an ExternalAuth filter.
     External,
-    /// Credentials, for a policy, a Claims filter, or a listener that requires a client certificate.
+    /// Credentials are required by a policy or a Claims filter, or the listener requires a client certificate.
     Login,
     /// A policy is invalid or missing, so that everything is refused.
     Closed,
@@ -38,7 +38,7 @@ impl fmt::Display for Protection {
 }
 
 impl Protection {
-    /// Returns the protection of the requests that are not exempt from an enforced policy.
+    /// Returns the protection that an enforced policy gives to the requests that are not exempt from it.
     pub fn of_policy(policy: &AccessPolicy) -> Self {
         let is_unconditional = |rule: &AuthorizationRule| {
             is_for_everybody(rule) && rule.paths.is_empty() && rule.methods.is_empty()
@@ -49,7 +49,7 @@ impl Protection {
         Self::of_addresses(policy).max(Self::of_credentials(policy)).max(by_rules)
     }
 
-    /// Returns the protection by its `addresses` alone, which is all that redirects to HTTPS get.
+    /// Returns the protection by a policy's `addresses` alone, which is all that applies to a redirect to HTTPS.
     pub fn of_addresses(policy: &AccessPolicy) -> Self {
         match policy.addresses.as_ref().and_then(|lists| lists.allow.as_ref()) {
             _ if policy.fault.is_some() => Self::Closed,
@@ -58,14 +58,14 @@ impl Protection {
         }
     }
 
-    /// Returns the protection of connections and datagrams.
+    /// Returns the protection that a policy gives to connections and datagrams.
     pub fn of_connections(policy: &AccessPolicy) -> Self {
         let allowed = policy.connection_rules().and_then(|rules| rules.allow);
         let has_rules = allowed.is_some_and(|rules| !rules.iter().any(is_for_everybody));
         Self::of_addresses(policy).max(if has_rules { Self::Restricted } else { Self::Open })
     }
 
-    /// Returns the protection by its credentials and its authorization service alone.
+    /// Returns the protection by a policy's authentication and authorization service alone.
     pub fn of_credentials(policy: &AccessPolicy) -> Self {
         let asked = if !policy.authentication.is_empty() && !policy.external_is_alternative {
             Self::Login

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::fields::Fields;
 
-/// The operators that are numbers in JSON, with their templates.
+/// Envoy's command operators that are numbers in a JSON log, with their templates.
 const NUMBERS: [(&str, &str); 4] = [
     ("BYTES_RECEIVED", "${postern_request_bytes}"),
     ("BYTES_SENT", "${body_bytes_sent}"),
@@ -33,7 +33,7 @@ const TEXTS: [(&str, &str); 15] = [
     ("TRACE_ID", "${trace_id}"),
     ("UPSTREAM_HOST", "${upstream_addr}"),
 ];
-/// The operators for which Postern has values of its own.
+/// Envoy's command operators for which Postern logs a similar but different value.
 const SIMILAR: [(&str, &str); 4] = [
     ("RESPONSE_CODE_DETAILS", "${postern_reason}"),
     ("RESPONSE_FLAGS", "${postern_reason}"),
@@ -111,7 +111,7 @@ fn member(name: &str, format: &str, different: &mut BTreeSet<String>) -> String 
     }
 }
 
-/// Replaces the operators of a format, and adds those to `different` whose values are not Envoy's.
+/// Replaces the command operators of a format. Adds an operator to `different` if Postern logs another value for it than Envoy.
 fn template(mut format: &str, different: &mut BTreeSet<String>) -> String {
     let mut converted = String::new();
     while let Some((before, rest)) = format.split_once('%') {
@@ -135,7 +135,7 @@ fn template(mut format: &str, different: &mut BTreeSet<String>) -> String {
     converted + literal(format, different).as_str()
 }
 
-/// A template cannot escape a `$`.
+/// Converts literal text. A template cannot escape `$`, so that becomes `-`.
 fn literal(text: &str, different: &mut BTreeSet<String>) -> String {
     different.extend(text.contains('$').then(|| "$".to_owned()));
     text.replace('$', "-")

@@ -163,7 +163,7 @@ fn tokens(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     methods.into_iter().map(|method| json!({ "jwt": method })).chain([json!({ "oidc": login })]).collect()
 }
 
-/// Without `audiences`, Envoy Gateway accepts the tokens for all audiences, and Postern only those for none.
+/// Sets `audiences` to `*` if it is empty. Envoy Gateway then accepts any audience, but Postern only tokens without one.
 fn keep_audiences(fields: &mut Fields<'_>, path: &str, method: &mut Value) {
     let audiences = items(&method["audiences"]);
     if audiences.is_empty() {
@@ -212,7 +212,7 @@ fn jwt(context: &Context<'_>, fields: &mut Fields<'_>, path: &str) -> Value {
 }
 
 fn oidc(context: &Context<'_>, fields: &mut Fields<'_>) -> Value {
-    // The defaults of Envoy Gateway, where Postern has others.
+    // Start with Envoy Gateway's defaults where Postern's differ.
     let mut method = json!({ "scopes": ["openid"], "paths": { "logout": "/logout" } });
     let names = [
         ("provider.issuer", "issuer"),
@@ -241,7 +241,7 @@ fn oidc(context: &Context<'_>, fields: &mut Fields<'_>) -> Value {
     method
 }
 
-/// Keeps the endpoints that a policy can name. The others are discovered.
+/// Keeps the OIDC endpoints that an AccessPolicy can name. The others come from the provider's discovery document.
 fn endpoints(fields: &mut Fields<'_>, method: &mut Value) {
     for name in ["authorization", "token", "endSession"] {
         let path = format!("oidc.provider.{name}Endpoint");

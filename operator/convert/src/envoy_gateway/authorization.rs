@@ -13,24 +13,24 @@ use super::fields::{Fields, nonempty, set};
 use crate::Verdict;
 use crate::json::{items, text};
 
-/// One rule. It matches if both its addresses and its condition on the request do.
+/// One authorization rule. It matches if both the client's address and the condition on the request match.
 struct Rule<'a> {
     allows: bool,
-    /// Empty for any address.
+    /// The client networks; empty for any address.
     networks: Vec<&'a str>,
-    /// Null for any request.
+    /// The condition on the request; null for any request.
     request: Value,
 }
 
 impl Rule<'_> {
-    /// Returns it as a rule of `authorization`; null if it has no condition.
+    /// Returns the rule as an entry of `authorization`; null if it has no condition.
     fn conditions(&self) -> Value {
         let mut conditions = self.request.clone();
         set(&mut conditions, "addresses", nonempty(self.networks.clone()));
         conditions
     }
 
-    /// Returns whether a network is a part of one of its own.
+    /// Returns whether a network is strictly inside one of the rule's networks.
     fn surrounds(&self, network: &str) -> bool {
         let Ok(inner) = network.parse::<IpNet>() else { return false };
         let mut own = self.networks.iter().filter_map(|outer| outer.parse::<IpNet>().ok());
@@ -66,7 +66,7 @@ pub fn convert(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value)
     }
 }
 
-/// Returns whether a policy may cover a listener that carries no requests.
+/// Returns whether a policy may cover a listener whose protocol is not HTTP or HTTPS.
 fn may_cover_connections(context: &Context<'_>, fields: &Fields<'_>) -> bool {
     let objects = context.index.objects;
     context.index.targets(fields.source).iter().any(|target| {
@@ -98,7 +98,7 @@ fn rule<'a>(fields: &mut Fields<'a>, path: &str, methods: &[Value]) -> Rule<'a> 
         fields.text(&format!("{claim}.valueType"));
         claims.push(json!({ "name": fields.take(&format!("{claim}.name")), "anyOf": fields.take(&format!("{claim}.values")) }));
     }
-    // A denial would miss tokens that have their scopes in `scp`.
+    // Scopes are converted only in rules that allow: a denial would miss tokens that have their scopes in `scp`.
     if allows {
         let scopes = fields.texts(&at("principal.jwt.scopes"));
         claims.extend(scopes.iter().map(|scope| json!({ "name": "scope", "anyOf": [scope] })));
@@ -107,7 +107,7 @@ fn rule<'a>(fields: &mut Fields<'a>, path: &str, methods: &[Value]) -> Rule<'a> 
     let provider = items(fields.peek("jwt.providers")).iter().find(|provider| provider["name"] == *name);
     if let Some(provider) = provider.filter(|_| !claims.is_empty()) {
         fields.text(&at("principal.jwt.provider"));
-        // The claim of another provider's token must not count.
+        // Require the issuer too, so that the same claim in another provider's token does not count.
         claims.extend((methods.len() > 1).then(|| json!({ "name": "iss", "anyOf": [provider["issuer"]] })));
     }
     let mut request = Value::Null;
@@ -129,7 +129,8 @@ fn rule<'a>(fields: &mut Fields<'a>, path: &str, methods: &[Value]) -> Rule<'a> 
     Rule { allows, networks, request }
 }
 
-/// Converts conditions on the client's own headers. Envoy checks them after it has written its own, and an AccessPolicy before.
+/// Converts conditions on request headers. Envoy checks them after adding its own headers, but an AccessPolicy checks them
+/// before.
 fn headers(fields: &mut Fields<'_>, path: &str, methods: &[Value]) -> Vec<Value> {
     let methods = methods.iter().filter_map(Value::as_object).flat_map(|method| method.values());
     let writers = methods.flat_map(|method| items(&method["claimsToHeaders"]).iter().chain([method]));

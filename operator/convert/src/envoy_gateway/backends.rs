@@ -15,7 +15,7 @@ use crate::json::{items, manifest, object, text};
 
 const H2C: &str = "gateway.envoyproxy.io/h2c";
 
-/// Converts a Backend. One that cannot be converted gets no object, so that its rules respond with 500.
+/// Converts a Backend. If that fails, no object is written, so that the rules which use the Backend respond with 500.
 pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     let key = fields.source.key.clone();
     fields.accept("type", "Endpoints");
@@ -136,7 +136,7 @@ fn addresses(fields: &mut Fields<'_>, endpoints: &[String], is_h2c: bool) -> Vec
     objects
 }
 
-/// Points a reference in `namespace` at the object that replaces its Backend. Returns false if it names a Backend that has none.
+/// Points a reference in `namespace` at the object that replaces its Backend. Returns false if the Backend has no replacement.
 pub fn redirect(context: &Context<'_>, reference: &mut Value, namespace: &str) -> bool {
     if reference["group"] != ENVOY_GATEWAY {
         return true;

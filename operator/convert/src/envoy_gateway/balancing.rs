@@ -52,7 +52,7 @@ const SETS_NO_COOKIE: Fixed =
 /// Returns the BackendPolicies for the backends of the policy's routes.
 pub fn convert(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     let mut spec = Value::Null;
-    // The defaults of Envoy Gateway, where Postern has others.
+    // Start with Envoy Gateway's defaults where Postern's differ.
     if ["HTTP", "TCP", "GRPC"].into_iter().any(|kind| fields.accept("healthCheck.active.type", kind)) {
         set(&mut spec, "health.active", json!({ "interval": "3s", "successes": 1 }));
         set(

@@ -48,9 +48,9 @@ const OTHERS: [(&str, Fixed); 13] = [
     ("tls.clientValidation", Unsupported("verify clients with `tls.frontend` in the Gateway")),
     ("tls.session", Unneeded("Postern always lets clients resume sessions")),
 ];
-/// The fields without which requests may get in that Envoy Gateway refuses, or with forged headers.
+/// The fields whose loss could admit requests that Envoy Gateway refuses, or requests with forged headers.
 const GUARDS: [&str; 4] = ["tls.clientValidation", "headers.earlyRequestHeaders", "the text", "spec"];
-/// The fields that decide which address the lists of a SecurityPolicy see.
+/// The fields that decide which client address the address lists of a SecurityPolicy are compared with.
 const ADDRESSES: [&str; 3] = ["clientIPDetection", "proxyProtocol", "enableProxyProtocol"];
 
 /// Converts a ClientTrafficPolicy.
@@ -149,7 +149,7 @@ fn http3(context: &Context<'_>, fields: &mut Fields<'_>, targets: &[Target]) -> 
     fields.accept("http3", settings.clone());
     fields.copy("http3.", &mut settings, &[("advertisedPort", "advertisedPort")]);
     let source = fields.source;
-    // Envoy Gateway gives a listener its own policy in place of the Gateway's.
+    // In Envoy Gateway, a listener's own policy replaces the Gateway's policy.
     let has_it = |gateway: &ObjectKey, listener: &str| {
         let names_it =
             |target: &Target| target.key == *gateway && target.section.as_deref() == Some(listener);
@@ -188,7 +188,7 @@ fn http3(context: &Context<'_>, fields: &mut Fields<'_>, targets: &[Target]) -> 
     settings
 }
 
-/// `named` are the proxies that the user has listed.
+/// Converts the settings that determine the client's address. `named` has the proxies from `--trusted-proxies`.
 fn client_address(fields: &mut Fields<'_>, named: &[String]) -> DataPlaneParameters {
     const HOPS: &str = "clientIPDetection.xForwardedFor.numTrustedHops";
     const HEADER: &str = "clientIPDetection.customHeader";

@@ -14,15 +14,15 @@ use crate::foreign::policies;
 use crate::json::{key_of, manifest, object, text};
 use crate::targets::{Index, REPLACES, Target};
 
-/// What becomes of a field.
+/// The verdict on one field of an input object.
 pub struct Finding {
     /// The object of the input, as `KIND NAMESPACE/NAME`.
     pub object: String,
-    /// Its namespace.
+    /// The object's namespace.
     pub namespace: String,
     /// The path of the field below `spec`, or a topic.
     pub subject: String,
-    /// What becomes of it.
+    /// What the conversion does with the field.
     pub verdict: Verdict,
 }
 
@@ -30,7 +30,7 @@ pub struct Finding {
 pub struct Written {
     /// The object.
     pub value: Value,
-    /// The objects of the input that it stands for, named as in [`Finding::object`].
+    /// The input objects that this object was made from, named as in [`Finding::object`].
     pub sources: Vec<String>,
 }
 
@@ -49,7 +49,7 @@ pub struct Context<'a> {
     pub edited: BTreeMap<Target, Written>,
     /// The `spec` of the PosternParameters of each Gateway that is converted.
     pub parameters: BTreeMap<ObjectKey, Value>,
-    /// The references that take the place of those to Backends and HTTPRouteFilters, by kind and name.
+    /// The new reference for each converted Backend and HTTPRouteFilter, by the original's kind and name.
     pub references: BTreeMap<(&'static str, ObjectKey), Value>,
     /// The verdicts.
     pub findings: Vec<Finding>,
@@ -98,7 +98,7 @@ impl<'a> Context<'a> {
         })
     }
 
-    /// Returns the routes and rules of the input that a policy decides about, which excludes routes with a policy of their own.
+    /// Returns the routes and rules of the input that a policy applies to. Routes with their own policy do not inherit it.
     pub fn routes(&self, policy: &Foreign) -> Vec<Target> {
         let targets = self.index.targets(policy);
         let mut found = Vec::new();
@@ -221,7 +221,7 @@ impl<'a> Context<'a> {
         name
     }
 
-    /// Gives an object a name that neither the output nor an object that the user wrote has, and returns it.
+    /// Gives an object a name that is neither in the output nor used by one of the user's objects, and returns the name.
     pub fn reserve(&mut self, value: &mut Value) -> String {
         let kind = text(&value["kind"]).to_owned();
         let wanted = key_of(value);
@@ -255,7 +255,8 @@ impl<'a> Context<'a> {
         }))
     }
 
-    /// Notes in the targets of a guard that they replace it, if its conversion needs no new object. It would close them otherwise.
+    /// Marks a guard as replaced on its targets, if its conversion wrote no new object. The guard would otherwise close the
+    /// targets.
     pub fn replace_remaining_guards(&mut self) {
         for (source, targets) in
             self.sources.clone().into_iter().filter(|(source, _)| policies::is_guard(source))
@@ -298,7 +299,7 @@ pub fn label(source: &Foreign) -> String {
     format!("{} {}", source.kind, source.key)
 }
 
-/// Notes in an object that it replaces a policy, so that the policy closes nothing and `postern lint` does not report it.
+/// Annotates an object as the replacement of a policy, so that the policy closes nothing and `postern lint` does not report it.
 pub fn replaces(object: &mut Value, source: &Foreign) {
     let names = &mut object["metadata"]["annotations"][REPLACES];
     let name = format!("{}/{}", source.kind, source.key.name);

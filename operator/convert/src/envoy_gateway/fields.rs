@@ -12,14 +12,14 @@ use serde_json::{Map, Value};
 use crate::Verdict;
 use crate::json::items;
 
-/// What becomes of a field whatever its value is.
+/// A verdict that does not depend on the field's value.
 #[derive(Clone, Copy)]
 pub enum Fixed {
-    /// It is left out without an effect on requests, for this reason.
+    /// The field is left out without an effect on requests. The text gives the reason.
     Unneeded(&'static str),
-    /// It is left out, with this effect.
+    /// The field is left out, and the text describes the effect.
     Changed(&'static str),
-    /// It cannot be converted, and this can be done about it.
+    /// The field cannot be converted, and the text says what the user can do.
     Unsupported(&'static str),
 }
 
@@ -39,7 +39,7 @@ impl<'a> Fields<'a> {
         Self { source, verdicts: BTreeMap::new(), remarks: flaws.collect() }
     }
 
-    /// Returns a value without a verdict on it. It is null if the field is not set.
+    /// Returns a field's value without recording a verdict. The value is null if the field is not set.
     pub fn peek(&self, path: &str) -> &'a Value {
         let pointer = format!("/spec/{}", path.replace(['.', '['], "/").replace(']', ""));
         self.source.value.pointer(&pointer).unwrap_or(&Value::Null)
@@ -90,7 +90,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Records the verdicts on those of some fields below `prefix` that have none yet.
+    /// Records the verdicts of a table for the fields below `prefix` that have no verdict yet.
     pub fn fixed(&mut self, prefix: &str, table: &[(&str, Fixed)]) {
         for (name, fixed) in table {
             let path = format!("{prefix}{name}");
@@ -105,23 +105,23 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Keeps a value of any type, for a field of Postern that is validated later.
+    /// Marks a field as kept, and returns its value of any type. The field of Postern that gets the value is validated later.
     pub fn take(&mut self, path: &str) -> Value {
         self.judge(path, Verdict::Kept);
         self.peek(path).clone()
     }
 
-    /// Keeps a string.
+    /// Returns a string, and marks its field as kept.
     pub fn text(&mut self, path: &str) -> Option<&'a str> {
         self.peek(path).as_str().inspect(|_| self.judge(path, Verdict::Kept))
     }
 
-    /// Keeps a boolean, which is false if it is not set.
+    /// Returns a boolean, or false if it is not set, and marks its field as kept.
     pub fn flag(&mut self, path: &str) -> bool {
         self.peek(path).as_bool().inspect(|_| self.judge(path, Verdict::Kept)).unwrap_or_default()
     }
 
-    /// Keeps a field if it has this value, and returns whether it has.
+    /// Returns whether a field has this value, and marks it as kept if so.
     pub fn accept(&mut self, path: &str, value: impl Into<Value>) -> bool {
         let is_equal = *self.peek(path) == value.into();
         if is_equal {
@@ -136,19 +136,19 @@ impl<'a> Fields<'a> {
         (0..items(self.peek(path)).len()).map(|index| format!("{path}[{index}]")).collect()
     }
 
-    /// Keeps a list of strings.
+    /// Returns a list of strings, and marks its items as kept.
     pub fn texts(&mut self, path: &str) -> Vec<&'a str> {
         self.list(path).iter().filter_map(|item| self.text(item)).collect()
     }
 
-    /// Keeps fields below `prefix`, each under another path in `into`.
+    /// Copies fields below `prefix` to other paths in `into`, and marks them as kept.
     pub fn copy(&mut self, prefix: &str, into: &mut Value, pairs: &[(&str, &str)]) {
         for (from, to) in pairs {
             set(into, to, self.take(&format!("{prefix}{from}")));
         }
     }
 
-    /// Judges the patterns in a list of header names that was kept. Envoy Gateway takes each entry for a full name.
+    /// Reports patterns in a list of header names that was kept. Envoy Gateway treats each entry as a full name.
     pub fn header_patterns(&mut self, path: &str) {
         let mut entries = self.peek(path).as_array().into_iter().flatten().filter_map(Value::as_str);
         if let Err(error) = entries.clone().try_for_each(|entry| Patterns::Prefixes.check(entry)) {
@@ -163,7 +163,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Keeps a reference to an object of a core kind in the same namespace, and returns its name.
+    /// Returns the name in a reference to a core object of the same namespace, and marks the reference as kept.
     pub fn local(&mut self, path: &str, kind: Kind) -> Value {
         self.accept(&format!("{path}.group"), "");
         self.accept(&format!("{path}.kind"), kind);
@@ -177,7 +177,7 @@ impl<'a> Fields<'a> {
         self.take(&format!("{path}.name"))
     }
 
-    /// Returns whether a field that is not supported is below `path`, or anywhere if that is empty.
+    /// Returns whether there is an unsupported field below `path`, or anywhere if `path` is empty.
     pub fn has_hole(&self, path: &str) -> bool {
         let is_hole = |(subject, verdict): &(String, Verdict)| {
             subject.starts_with(path) && matches!(verdict, Verdict::Unsupported(_))
@@ -204,7 +204,7 @@ impl<'a> Fields<'a> {
         let parts: Vec<_> = match value {
             Value::Null => Vec::new(),
             Value::Object(fields) if path.is_empty() || is_entered('.') => {
-                // A key with a dot must not pass for the nested field of that path.
+                // Quote a key with a dot, so that it is not mistaken for the path of a nested field.
                 let name = |name: &String| {
                     if name.contains(['.', '[']) || name.is_empty() {
                         format!("{name:?}")
@@ -236,7 +236,7 @@ impl<'a> Fields<'a> {
     }
 }
 
-/// Sets the field of a path with dots, and creates the objects above it. Null sets nothing.
+/// Sets the field at a dotted path, and creates the objects above it. A null value sets nothing.
 pub fn set(object: &mut Value, path: &str, value: impl Into<Value>) {
     let value = value.into();
     if value.is_null() {

@@ -15,7 +15,7 @@ use crate::Verdict;
 use crate::json::{object, text};
 use crate::targets::Target;
 
-/// Returns whether a class is one of `named`, or without any, whether it seems to be Envoy Gateway's.
+/// Returns whether a class is in `named` or, if that list is empty, whether the class seems to be Envoy Gateway's.
 pub fn is_converted(objects: &ObjectSet, class: &str, named: &[String]) -> bool {
     match objects.gateway_classes.get(&ObjectKey::new("", class)) {
         _ if !named.is_empty() => named.iter().any(|name| name == class),
@@ -24,7 +24,8 @@ pub fn is_converted(objects: &ObjectSet, class: &str, named: &[String]) -> bool 
     }
 }
 
-/// Changes the class of the Gateways, and starts their parameters from their EnvoyProxies. Returns those whose EnvoyProxy is missing.
+/// Moves the Gateways to the new class, and derives their parameters from their EnvoyProxies. Returns the Gateways whose
+/// EnvoyProxy is missing.
 pub fn start(context: &mut Context<'_>, classes: &[String], new_class: &str) -> BTreeSet<ObjectKey> {
     let objects = context.index.objects;
     let mut proxies = BTreeMap::new();

@@ -43,7 +43,8 @@ pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) 
     }
 }
 
-/// Returns the policies that this one may replace. A route that is not in the input, as that of a Helm chart, can have any Gateway.
+/// Returns the policies that this one may replace. A route that is not in the input, such as a Helm chart's, can have any
+/// Gateway.
 fn above<'a>(context: &Context<'a>, policy: &Foreign) -> Vec<&'a Foreign> {
     let mut above = context.above(policy);
     let mut routes =

@@ -46,17 +46,17 @@ const POLICIES: [(&str, Convert); 5] = [
 pub struct Conversion {
     /// The new and the changed objects. Applied in this order, a Gateway never serves a route without its policies.
     pub objects: Vec<Written>,
-    /// What becomes of each field, in the order of the objects' kinds and names.
+    /// The verdict on each field, in the order of the objects' kinds and names.
     pub findings: Vec<Finding>,
 }
 
-/// What the objects do not say.
+/// The options of a conversion, which cannot be derived from the objects.
 pub struct Options<'a> {
-    /// The classes whose Gateways are converted. Without any, those of Envoy Gateway's controller count.
+    /// The classes whose Gateways are converted. If the list is empty, these are Envoy Gateway's classes.
     pub classes: &'a [String],
     /// The class that these Gateways get.
     pub new_class: &'a str,
-    /// The proxies that may report the addresses of clients, where Envoy Gateway believes every peer.
+    /// The proxies that may report the addresses of clients, where Envoy Gateway trusts every peer.
     pub trusted_proxies: &'a [Network],
 }
 

@@ -162,7 +162,7 @@ fn tracing(context: &Context<'_>, fields: &mut Fields<'_>) -> Value {
         fields.unsupported("telemetry.tracing", "Postern needs an OpenTelemetry collector in `backendRefs`");
         return Value::Null;
     }
-    // The parameters are in the namespace of the Gateway.
+    // The new parameters are in the Gateway's namespace, so the reference must name the EnvoyProxy's namespace.
     if collector["namespace"].is_null() {
         set(&mut collector, "namespace", fields.source.key.namespace.as_str());
     }

@@ -1,4 +1,4 @@
-//! Converts the `rateLimit` of a BackendTrafficPolicy. A condition that cannot be converted is left out, so that more is counted.
+//! Converts the `rateLimit` of a BackendTrafficPolicy. An unsupported condition is left out, so the limit counts more requests.
 
 use serde_json::{Value, json};
 

@@ -13,7 +13,7 @@ use crate::Verdict;
 use crate::json::{object, text};
 use crate::targets::Target;
 
-/// Converts an HTTPRouteFilter. One that cannot be converted gets no object, so that its rules respond with 500.
+/// Converts an HTTPRouteFilter. If that fails, no object is written, so that the rules which use the filter respond with 500.
 pub fn filter(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     let mut spec = Value::Null;
     if fields.has("directResponse") {

@@ -45,11 +45,11 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
         }
     }
     let policies = Context::policies(source, Kind::AccessPolicy, &attachments, &spec);
-    // The API server would reject it, and nothing would protect the targets.
+    // The API server would reject an invalid policy, and nothing would protect the targets.
     if let Some(fix) = policies.iter().find_map(invalid).filter(|_| !fields.has_hole("")) {
         fields.note_hole("the result", fix);
     }
-    // Browsers refuse more without CORS, so a hole in it closes nothing.
+    // Without CORS, browsers only refuse more, so an unsupported field in `cors` need not close the targets.
     fields.judge("cors", Verdict::Kept);
     if fields.has_hole("") {
         context.close(fields, &attachments, is_replaceable);
@@ -61,7 +61,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     cors(context, fields);
 }
 
-/// Reports where policies combine differently, and returns whether policies at lower levels replace this one.
+/// Reports where Postern combines policies differently than Envoy Gateway. Returns whether lower policies replace this one.
 fn levels(context: &Context<'_>, fields: &mut Fields<'_>, is_empty: bool) -> bool {
     let source = fields.source;
     let targets = context.index.targets(source);
@@ -143,7 +143,8 @@ fn cors(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
     for list in ["allowHeaders", "exposeHeaders"] {
         let Some(Value::Array(names)) = cors.get_mut(list) else { continue };
-        // Browsers match nothing with such an entry, and in a filter it would close the rule.
+        // Drop entries with a partial wildcard. They match nothing in browsers, and in a filter they would make the rule fail
+        // closed.
         names.retain(|name| {
             let pattern = name
                 .as_str()
@@ -198,7 +199,7 @@ pub fn refuse(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
 }
 
-/// Permits AccessPolicies the references to backends that ReferenceGrants permit SecurityPolicies.
+/// Writes ReferenceGrants that let AccessPolicies refer to the same Services as existing grants let SecurityPolicies.
 pub fn grants(context: &mut Context<'_>) {
     let objects = context.index.objects;
     for (key, grant) in objects.reference_grants.iter() {

@@ -1,4 +1,5 @@
-//! Converts references to Backends with `fallback`. Envoy Gateway gives a standby to a rule, and Postern to a backend.
+//! Converts references to Backends with `fallback`. Such a standby belongs to a rule in Envoy Gateway, but to a backend in
+//! Postern.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ use crate::Verdict;
 use crate::json::{items, key_of, object, text};
 use crate::targets::Target;
 
-/// The kind under which [`Context::references`] has such Backends, so that none becomes an ordinary backendRef.
+/// The kind under which [`Context::references`] keeps Backends with `fallback`, so that none becomes an ordinary backendRef.
 pub const STANDBY: &str = "standby";
 /// The verdict on a reference that is not converted.
 pub const MISMATCH: &str = "a fallback is converted only beside one other backend of its namespace, with the same filters and \
@@ -23,7 +24,7 @@ pub const MISMATCH: &str = "a fallback is converted only beside one other backen
 const EFFECT: &str = "a BackendPolicy makes it the standby of the rule's other backend, in every route. It gets requests only \
     while no endpoint of that backend is healthy, and needs TLS and its verification if that backend has them";
 
-/// The standbys that backends have got, by the namespace and the `targetRef` of the backend.
+/// The standby of each backend so far, by the namespace and the `targetRef` of the backend.
 #[derive(Default)]
 pub struct Standbys(BTreeMap<String, Value>);
 
@@ -64,7 +65,7 @@ impl Standbys {
     }
 }
 
-/// Returns the reference that replaces one in `namespace`, if that names a Backend with `fallback` there.
+/// Returns the replacement for a reference in `namespace`, if the reference names a Backend with `fallback` in that namespace.
 pub fn replacement<'c>(context: &'c Context<'_>, reference: &Value, namespace: &str) -> Option<&'c Value> {
     let is_backend = reference["group"] == ENVOY_GATEWAY && reference["kind"] == "Backend";
     let found = context.references.get(&(STANDBY, ObjectKey::new(namespace, text(&reference["name"]))));
@@ -90,7 +91,7 @@ fn pair(context: &Context<'_>, references: &[Value], namespace: &str) -> Option<
     is_equivalent.then(|| (index, target, standby.clone()))
 }
 
-/// Returns whether an `extensionRef` is or becomes a `Credential`, whose backendRef uses no standby.
+/// Returns whether an `extensionRef` is or becomes a `Credential` filter. A backendRef with that filter uses no standby.
 fn is_credential(context: &Context<'_>, reference: &Value, namespace: &str) -> bool {
     let key = ObjectKey::new(namespace, text(&reference["name"]));
     let filter = match text(&reference["kind"]) {

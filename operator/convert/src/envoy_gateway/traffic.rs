@@ -154,7 +154,8 @@ fn compression(fields: &mut Fields<'_>) -> Value {
     compression
 }
 
-/// Converts an entry of `responseOverride`. One with a hole is left out, because it would replace other responses than before.
+/// Converts an entry of `responseOverride`. An entry with an unsupported field is left out, because it would replace other
+/// responses than in Envoy Gateway.
 fn error_response(fields: &mut Fields<'_>, path: &str) -> Option<Value> {
     let at = |name: &str| format!("{path}.{name}");
     let mut statuses = Vec::new();

@@ -6,7 +6,7 @@ use postern_api::kinds::Kind;
 use crate::ignored::are_ignored;
 use crate::ingress_nginx::is_foreign_guard;
 
-/// The prefixes of annotations that configure another proxy, with its name. Only Kong reads them on the Services of a Gateway.
+/// The prefixes of annotations that configure another proxy, with that proxy's name. Only Kong also reads them on Services.
 const VENDORS: [(&str, &str); 11] = [
     ("alb.ingress.kubernetes.io/", "the AWS Load Balancer Controller"),
     ("haproxy.org/", "HAProxy"),
@@ -24,11 +24,11 @@ const KONG: &str = "Kong";
 
 /// An annotation that Postern does not apply.
 pub struct Annotation<'a> {
-    /// With its prefix.
+    /// The annotation's name, with its prefix.
     pub name: &'a str,
-    /// The implementation that reads it.
+    /// The implementation that reads the annotation.
     pub vendor: &'static str,
-    /// Whether it may keep requests out.
+    /// Whether the annotation may refuse requests.
     pub is_guard: bool,
 }
 
@@ -43,7 +43,7 @@ impl<'a> Annotation<'a> {
     }
 }
 
-/// Returns those of an object, unless it says that Postern does not need them.
+/// Returns an object's annotations for other implementations, unless the object tells Postern to ignore them.
 pub fn of<'a>(kind: Kind, object: &'a ObjectMeta) -> impl Iterator<Item = Annotation<'a>> {
     let all = object.annotations.iter().filter(|all| !are_ignored(all)).flatten();
     all.filter_map(move |(name, value)| Annotation::new(kind, name, value))

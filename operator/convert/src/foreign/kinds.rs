@@ -9,7 +9,7 @@ pub struct WatchedKind {
     pub crd: &'static str,
 }
 
-/// All of them.
+/// All kinds of other implementations that the operator watches.
 pub const WATCHED: &[WatchedKind] = &[
     watched("AgentgatewayPolicy", "agentgatewaypolicies.agentgateway.dev"),
     watched("FrontendTLSPolicy", "frontendtlspolicies.alb.networking.azure.io"),

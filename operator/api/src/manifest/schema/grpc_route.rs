@@ -35,8 +35,7 @@ fn route_rules() -> Schema {
         .rule("Rule name must be unique within the route", unique_names)
 }
 
-/// Returns the schema of a backendRef with weight and filters, which HTTPRoute and GRPCRoute share but for
-/// the filters.
+/// Returns the schema of a backendRef with weight and filters, in which HTTPRoute and GRPCRoute differ only by the filters.
 pub(super) fn backend_ref(filters: Schema) -> Schema {
     let [group, kind, name, namespace, port] = backend_fields();
     let weight: Field = optional("weight", int32().min(0).max(1_000_000)).default(1);

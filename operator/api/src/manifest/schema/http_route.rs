@@ -87,7 +87,7 @@ fn is_one_prefix(rule: &Node) -> bool {
     matches.len() == 1 && path.is_some_and(|path| path.text("type") == Some("PathPrefix"))
 }
 
-/// Returns the backendRef that replaces a prefix although the rule does not match exactly one. Upstream's
+/// Returns the backendRef that uses `ReplacePrefixMatch` although its rule does not have exactly one prefix match. Upstream's CEL
 /// rule ignores the case of several such backendRefs.
 fn backend_prefix(rule: &Node, field: &str) -> Vec<RelativePath> {
     let backends = rule.field("backendRefs");

@@ -5,8 +5,8 @@
 //! fields and has upstream's message. Kinds of Gateway API and our own have full schemas, except for
 //! `status`.
 //!
-//! An object is valid if the API server accepts it with the CRDs of either channel. The experimental one has more fields,
-//! and a few constraints on fields of the standard one; those are left out here.
+//! An object is valid if the API server accepts it with the CRDs of either channel. The experimental one has more fields, and a
+//! few constraints on fields of the standard one; those constraints are left out here.
 
 mod check;
 mod filters;
@@ -137,9 +137,9 @@ pub(super) enum Shape {
 #[derive(Clone, Copy)]
 pub(super) enum Unique {
     No,
-    /// The whole item.
+    /// Items that are equal as a whole.
     Item,
-    /// These fields of the item together.
+    /// Items that are equal in all of these fields.
     Keys(&'static [&'static str]),
 }
 
@@ -291,7 +291,7 @@ impl Schema {
         self
     }
 
-    /// Adds a hint on what to do to the last rule.
+    /// Adds a hint on how to fix a violation to the rule that was added last.
     pub(super) fn hint(mut self, hint: &'static str) -> Self {
         if let Some(rule) = self.rules.last_mut() {
             rule.hint = hint;

@@ -98,7 +98,7 @@ pub(super) fn backend() -> Schema {
     with_port_rule(object(backend_fields()))
 }
 
-/// A share of something.
+/// A fraction, with `numerator` and `denominator`.
 pub(super) fn fraction() -> Schema {
     object([required("numerator", int32().min(0)), optional("denominator", int32().min(1)).default(100)])
         .rule("numerator must be less than or equal to denominator", |fraction| {

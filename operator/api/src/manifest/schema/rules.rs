@@ -3,7 +3,7 @@
 use super::super::tree::Node;
 use super::{RelativePath, Step};
 
-/// Returns the value itself if the rule is violated.
+/// Returns a violation at the value itself if `violations` is true, and none otherwise.
 pub(super) fn violated(violations: bool) -> Vec<RelativePath> {
     if violations { vec![Vec::new()] } else { Vec::new() }
 }
@@ -26,9 +26,9 @@ pub(super) fn duplicates(list: &Node, same: impl Fn(&Node, &Node) -> bool) -> Ve
     violating_items(list, |index, item| all[..index].iter().any(|other| same(other, item)))
 }
 
-/// Moves violations into a field.
+/// Makes violations point at a field of the value.
 pub(super) trait WithinField {
-    /// Returns the violations at this field of each value.
+    /// Appends `field` to the path of each violation.
     fn within(self, field: &'static str) -> Self;
 }
 

@@ -21,7 +21,7 @@ fn with_rules(rules: Schema) -> Schema {
     ])
 }
 
-/// Returns the schema of the rules, of which there is one.
+/// Returns the schema of `rules`, which must have exactly one item.
 pub(super) fn rules() -> Schema {
     list(rule()).min(1).max(1)
 }

@@ -92,7 +92,7 @@ impl AccessPolicySpec {
         self.authorization.iter().flat_map(|rules| rules.allow.iter().flatten().chain(&rules.deny))
     }
 
-    /// Returns whether it can refuse a request. The stand-in for a policy that cannot be read refuses all.
+    /// Returns whether the policy can refuse a request. The stand-in for a policy that cannot be read refuses all.
     pub fn has_check(&self) -> bool {
         self.addresses.is_some()
             || self.csrf.is_some()
@@ -223,7 +223,7 @@ pub struct HeaderSettings {
 }
 
 impl AccessPolicySpec {
-    /// The kinds that it can target, all in the group of the Gateway API.
+    /// The kinds that an AccessPolicy can target, all in the group of the Gateway API.
     pub(crate) const TARGET_KINDS: [Kind; 7] = [
         Kind::Gateway,
         Kind::ListenerSet,

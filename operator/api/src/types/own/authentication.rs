@@ -81,7 +81,7 @@ pub struct PasswordFile {
 }
 
 impl PasswordFile {
-    /// The keys that are tried without `key`, in order. Only these may hold more than 16 KiB in a cluster.
+    /// The Secret's keys that are tried in order if `key` is not set. Only these may hold more than 16 KiB in a cluster.
     pub const DEFAULT_KEYS: [&str; 4] = ["auth", ".htpasswd", "htpasswd", "users"];
 }
 

@@ -1,10 +1,10 @@
-//! The fields that protect only if they are there, so that a key without a value must not count as absent.
+//! The fields whose absence removes protection. For them, a key without a value must not be treated as absent.
 //!
 //! In YAML, `addresses:` with nothing below it is null. An API server drops such a field unless its CRD makes it nullable.
 
 use crate::kind::Kind;
 
-/// Returns those fields of a kind, as paths below `spec` without indexes.
+/// Returns the fields of a kind that must not be empty, as paths below `spec` without indexes.
 pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {
     match kind {
         Kind::AccessPolicy => &[
@@ -37,7 +37,7 @@ pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {
     }
 }
 
-/// Makes those fields nullable in the OpenAPI schema of a kind's `spec`.
+/// Makes the fields that must not be empty nullable in the OpenAPI schema of `spec`, so that the API server keeps a null.
 pub(crate) fn make_nullable(kind: Kind, spec: &mut serde_json::Value) {
     for field in fields(kind) {
         let schema = field.split('.').fold(&mut *spec, |schema, name| {

@@ -6,16 +6,16 @@ use serde_json::Value;
 
 use crate::plain;
 
-/// A `T`, or a value that is none. This happens if the CRD is newer than the operator.
+/// A `T`, or a value that cannot be parsed as one. The latter happens if the CRD is newer than the operator.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Part<T> {
-    /// It has the expected form.
+    /// The part has the expected form.
     Read(T),
-    /// It has an unknown field or value.
+    /// The part has an unknown field or value.
     Unreadable {
-        /// What was written.
+        /// The value as it was written.
         value: Value,
-        /// Why it cannot be read.
+        /// The reason why the value cannot be parsed.
         why: String,
     },
 }

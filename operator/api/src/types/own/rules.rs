@@ -108,7 +108,8 @@ rules! {
     ONE_VALUE = "has(self.from) != has(self.value)", "exactly one of from and value must be set";
     STATUSES_OF_RESPONSES = "self.all(h, !has(h.statuses))", "statuses can only be set for response headers";
     ONE_SOURCE = "has(self.text) != has(self.configMapRef)", "exactly one of text and configMapRef must be set";
-    /// `maxLength` counts characters. This is the most expensive rule: 26,215 for each of the 256 bodies of a TrafficPolicy.
+    /// Limits a body in bytes, since `maxLength` counts characters. This is the most expensive rule: it costs 26,215 for each of
+    /// the 256 bodies of a TrafficPolicy.
     BODY_SIZE = "size(bytes(self)) <= 65536", "text must have at most 65536 bytes";
 
     HASH_ON = "(has(self.algorithm) && self.algorithm == 'ConsistentHash') == (has(self.hashOn) && size(self.hashOn) > 0)",

@@ -46,7 +46,7 @@ pub struct LabelRequirement {
 }
 
 impl LabelRequirement {
-    /// Returns whether it has values exactly if its operator needs them. A selector with any other selects nothing.
+    /// Returns whether the requirement has values exactly if its operator needs them. Otherwise its selector selects nothing.
     pub fn is_valid(&self) -> bool {
         matches!(self.operator, LabelOperator::In | LabelOperator::NotIn) != self.values.is_empty()
     }

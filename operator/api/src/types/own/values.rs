@@ -1,4 +1,4 @@
-//! The schemas of the fields whose Rust types do not tell their form: mostly strings with a pattern, and lists of them.
+//! The schemas of the fields whose Rust types do not express their constraints: mostly strings with a pattern, and lists of them.
 
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::json;

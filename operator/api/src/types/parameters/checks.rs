@@ -10,7 +10,8 @@ fn max_bits(address: std::net::IpAddr) -> u8 {
     if address.is_ipv4() { 32 } else { 128 }
 }
 
-/// Returns whether pods may have an annotation: one can take AppArmor away, which no user of the Gateway API is to decide.
+/// Returns whether pods may have an annotation. The AppArmor annotation could turn AppArmor off, which no user of the Gateway API
+/// may decide.
 pub fn is_safe_for_pods(annotation: &str) -> bool {
     !annotation.starts_with("container.apparmor.security.beta.kubernetes.io/")
 }

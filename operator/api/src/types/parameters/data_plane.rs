@@ -198,7 +198,7 @@ pub struct ProxyProtocolParameters {
 }
 
 impl ProxyProtocolParameters {
-    /// Returns whether connections to this listener port can begin with a header.
+    /// Returns whether connections to this listener port can begin with a PROXY protocol header.
     pub fn covers(&self, port: u16) -> bool {
         self.ports.as_ref().is_none_or(|ports| ports.contains(&port.into()))
     }

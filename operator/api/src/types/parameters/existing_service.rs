@@ -1,4 +1,4 @@
-//! A Service that the operator does not manage, and that leads to the pods of a Gateway.
+//! A Service that the operator does not manage, and that selects the pods of a Gateway.
 
 use std::collections::BTreeMap;
 
@@ -53,7 +53,7 @@ pub struct NamedPort {
 }
 
 impl ExistingServiceParameters {
-    /// Returns the ports that have names.
+    /// Returns the named ports, which are `http` and `https` by default.
     pub fn ports(&self) -> Vec<NamedPort> {
         let usual = |(name, port): (&str, i32)| NamedPort { name: name.into(), port, protocol: None };
         self.ports.clone().unwrap_or_else(|| [("http", 80), ("https", 443)].map(usual).into())
@@ -61,7 +61,7 @@ impl ExistingServiceParameters {
 }
 
 impl PortProtocol {
-    /// As in `protocol` of a Service's or a container's port.
+    /// Returns the name as in `protocol` of a Service's or a container's port.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::Tcp => "TCP",

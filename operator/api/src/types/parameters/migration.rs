@@ -15,7 +15,7 @@ pub(super) fn migrated<'de, D: Deserializer<'de>>(from: D) -> Result<Value, D::E
     Ok(spec)
 }
 
-/// Returns `None` if the spec sets no level in `dataPlane`. A level in `telemetry` takes precedence.
+/// Moves `dataPlane.logLevel` to `telemetry`, unless a level is set there. Returns `None` if `dataPlane` has no level.
 fn move_level(spec: &mut Map<String, Value>) -> Option<()> {
     let data_plane = spec.get_mut("dataPlane")?.as_object_mut()?;
     let level = data_plane.remove("logLevel")?;
@@ -32,8 +32,8 @@ fn move_level(spec: &mut Map<String, Value>) -> Option<()> {
     Some(())
 }
 
-/// A lock on all of `dataPlane` follows the level only if the class `had_level` there. Other classes with that lock leave all of
-/// `telemetry` to their Gateways.
+/// Renames a lock on `dataPlane.logLevel`. A lock on all of `dataPlane` also locks the moved level, but only if the class
+/// `had_level` there. Other classes with that lock leave all of `telemetry` to their Gateways.
 fn move_locks(locked: &mut Vec<Value>, had_level: bool) {
     const LEVEL: &str = "telemetry.logLevel";
     for field in locked.iter_mut() {

@@ -54,7 +54,7 @@ pub struct Parameters {
 }
 
 impl Parameters {
-    /// Returns whether they set a field that says where the address of a client comes from.
+    /// Returns whether the parameters set a field that says where the address of a client comes from.
     pub fn has_address_source(&self) -> bool {
         ["clientAddress", "proxyProtocol", "trustedProxies"]
             .iter()

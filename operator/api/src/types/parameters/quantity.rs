@@ -15,7 +15,7 @@ pub enum Quantity {
 }
 
 impl Quantity {
-    /// Returns it in whole cores or bytes, rounded up; `None` if it is invalid or too large.
+    /// Returns the quantity in whole cores or bytes, rounded up; `None` if it is invalid or too large.
     pub fn rounded_up(&self) -> Option<i64> {
         u128::try_from(billionths(&self.to_string())?).ok()?.div_ceil(1_000_000_000).try_into().ok()
     }

@@ -16,7 +16,7 @@ pub fn crd() -> Value {
     crd
 }
 
-/// Returns whether `spec` has a field, which may be in another one: `service.type`.
+/// Returns whether `spec` has a field, given by a path such as `service.type`.
 pub fn has_parameter(path: &str) -> bool {
     static SPEC: LazyLock<Value> = LazyLock::new(|| {
         let mut crd = crd();
@@ -31,7 +31,7 @@ pub(in crate::types) fn tidy(value: &mut Value) {
         Value::Object(fields) => {
             // The API server drops null fields, so nothing is nullable.
             fields.remove("nullable");
-            // It has no unsigned formats. Each such field has a range within that of `int32`.
+            // Kubernetes has no unsigned formats. Each such field has a range within that of `int32`.
             if let Some(format) = fields
                 .get_mut("format")
                 .filter(|it| ["uint8", "uint16", "uint32"].iter().any(|name| **it == *name))
@@ -197,7 +197,7 @@ pub(super) fn open_object(_: &mut SchemaGenerator) -> Schema {
     json_schema!({ "type": "object", "x-kubernetes-preserve-unknown-fields": true })
 }
 
-/// Keys of the access log, each once.
+/// Returns the schema of a set of access log fields.
 pub(super) fn access_log_fields(_: &mut SchemaGenerator) -> Schema {
     let items = json_schema!({ "type": "string", "enum": postern_config::ACCESS_LOG_FIELDS });
     json_schema!({ "type": "array", "items": items, "x-kubernetes-list-type": "set" })

@@ -1,4 +1,4 @@
-//! What data planes tell. Names and meanings are those of `XTelemetryPolicy` (GEP-4768), as far as it has them.
+//! The telemetry settings of data planes. Names and meanings follow `XTelemetryPolicy` (GEP-4768) where it has the same setting.
 
 use postern_config::monitoring::MAX_TEMPLATE;
 use schemars::JsonSchema;

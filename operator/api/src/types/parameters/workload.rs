@@ -1,4 +1,4 @@
-//! What only the parameters of a GatewayClass may say about the objects that run its Gateways.
+//! The settings for the workloads of Gateways that only the parameters of a GatewayClass may set.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};

@@ -27,15 +27,15 @@ pub struct BackendTlsPolicySpec {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackendTlsValidation {
-    /// The authorities, any of which may have issued the certificate.
+    /// The CAs, any of which may have issued the certificate.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ca_certificate_refs: Vec<AuthorityReference>,
-    /// `System` for the authorities that the system trusts, in place of `ca_certificate_refs`.
+    /// `System` for the CAs that the system trusts, in place of `ca_certificate_refs`.
     #[serde(default, skip_serializing_if = "Option::is_none", rename = "wellKnownCACertificates")]
     pub well_known_ca_certificates: Option<String>,
-    /// The server name to ask for. The certificate has to be for it, unless there are `subject_alt_names`.
+    /// The server name (SNI) to send. The certificate must be valid for this name, unless there are `subject_alt_names`.
     pub hostname: String,
-    /// The names of which the certificate needs one.
+    /// The certificate must have at least one of these names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subject_alt_names: Vec<SubjectAltName>,
     /// Fields of a newer API.

@@ -8,7 +8,7 @@ use crate::types::{DescendantSpec, PolicyTargetReference, SessionPersistence, Un
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BackendTrafficPolicySpec {
-    /// The Services that it is for.
+    /// The Services that the policy applies to.
     pub target_refs: Vec<PolicyTargetReference>,
     /// The limit on retries.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -43,7 +43,7 @@ pub struct RetryBudgetDetails {
     /// At most this many retries for 100 requests; 20 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub percent: Option<u32>,
-    /// The time over which both are counted, in the GEP-2257 format; `10s` by default.
+    /// The time over which requests and retries are counted, in the GEP-2257 format; `10s` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
     /// Fields of a newer API.

@@ -28,20 +28,20 @@ pub struct PolicyTargetReference {
 }
 
 impl PolicyTargetReference {
-    /// Returns whether it is plainly meant for a Service, and does not name one: `group: core`, or `kind: service`.
+    /// Returns whether the target is clearly meant to be a Service, but is misspelled, as in `group: core` or `kind: service`.
     pub fn is_misspelled_service(&self) -> bool {
         self.service().is_none()
             && !self.group.contains('.')
             && crate::nearest::is_typo_of(&self.kind, "Service")
     }
 
-    /// Returns the kind and the name of the Service or ServiceImport that it targets, if it does.
+    /// Returns the kind and the name of the target, if it is a Service or ServiceImport.
     pub fn service(&self) -> Option<(Kind, &str)> {
         let kind = Kind::find_in(&self.group, &self.kind)?;
         kind.is_service().then_some((kind, &self.name))
     }
 
-    /// Returns the part that it targets; `None` is all of the target.
+    /// Returns the `sectionName`; `None` means the whole target.
     pub fn section(&self) -> Option<&str> {
         self.section_name.as_deref().filter(|name| !name.is_empty())
     }
@@ -55,7 +55,7 @@ pub struct PolicyStatus {
     pub ancestors: Vec<AncestorStatus>,
 }
 
-/// The most entries that the API server takes in the status of a policy.
+/// The most entries that the API server accepts in the status of a policy.
 pub const MAX_ANCESTORS: usize = 16;
 
 /// What one controller reports about the effect of a policy on one ancestor, which is a Gateway.

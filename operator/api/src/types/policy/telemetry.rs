@@ -11,7 +11,7 @@ use crate::types::{
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TelemetryPolicySpec {
-    /// The Gateways that it is for.
+    /// The Gateways that the policy applies to.
     pub target_refs: Vec<PolicyTargetReference>,
     /// Traces.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -21,20 +21,20 @@ pub struct TelemetryPolicySpec {
     pub unknown: UnknownFields,
 }
 
-/// Traces. All but the mode is only there where that is `Enabled`.
+/// The tracing settings. Fields other than `mode` are set only if the mode is `Enabled`.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyTracing {
     /// Whether requests are traced.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<PolicyMode>,
-    /// Who gets the spans.
+    /// The collector that receives the spans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub provider: Option<PolicyProvider>,
     /// The share of new traces that are sampled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sampling_rate: Option<Fraction>,
-    /// What holds for requests that belong to a trace already.
+    /// The sampling of requests that already belong to a trace.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub parent_based_sampling: Option<PolicyParentSampling>,
     /// `service.name` of the resource.
@@ -65,14 +65,14 @@ pub struct PolicyProvider {
     pub unknown: UnknownFields,
 }
 
-/// What holds for requests that belong to a trace already.
+/// The sampling of requests that already belong to a trace.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PolicyParentSampling {
-    /// Whether the decision of the parent counts.
+    /// Whether the sampling decision of the parent span is followed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<PolicyMode>,
-    /// The share of those with a sampled parent that are sampled; all by default.
+    /// The share of requests with a sampled parent span that are sampled; all by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sampling_rate: Option<Fraction>,
     /// Fields of a newer API.
@@ -84,7 +84,7 @@ pub struct PolicyParentSampling {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SpanAttribute {
-    /// Its key.
+    /// The attribute's key.
     pub name: String,
     /// Which of the following fields says what its value is.
     pub source_type: AttributeSourceType,
@@ -103,13 +103,13 @@ pub struct SpanAttribute {
 }
 
 open_enum! {
-    /// Whether something is done.
+    /// Whether a telemetry feature is on.
     PolicyMode {
-        /// It is.
+        /// The feature is on.
         Enabled = "Enabled",
-        /// It is not.
+        /// The feature is off.
         Disabled = "Disabled",
-        /// As the parameters of the Gateway say; the default.
+        /// The parameters of the Gateway decide. This is the default.
         ImplementationDefault = "ImplementationDefault",
     }
 }

@@ -1,7 +1,7 @@
 //! The schemas of Postern's own kinds, converted from their CRDs so that files and clusters accept the same.
 //!
-//! They are read from the files in `crds`, which a test compares with the types. Generating the CRDs here would take most of the time
-//! of a short command.
+//! The schemas are read from the files in `crds`, which a test compares with the types. Generating the CRDs here would take most
+//! of the time of a short command.
 
 mod parameter_rules;
 mod rules;
@@ -36,7 +36,7 @@ specs! {
     traffic_policy = "trafficpolicies.yaml";
 }
 
-/// The keywords that [`convert`] knows. Any other would make clusters refuse what files accept.
+/// The keywords that [`convert`] knows. Ignoring another keyword would let files accept what clusters refuse.
 const KEYWORDS: [&str; 24] = [
     "additionalProperties",
     "anyOf",

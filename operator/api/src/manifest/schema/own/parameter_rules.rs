@@ -1,4 +1,4 @@
-//! The counterparts of the CEL rules in the CRD of PosternParameters, by their messages. The test `oracle` compares the two.
+//! Rust versions of the CEL rules in the CRD of PosternParameters, by their messages. The test `oracle` compares the two.
 
 use super::rules::Violations;
 use crate::manifest::schema::references::{backend, fraction};
@@ -61,7 +61,7 @@ const COUNTERPARTS: &[(&str, Violations)] = &[
     }),
 ];
 
-/// Returns the rule with this message; `None` if there is none. Backends and fractions have the rules that routes have.
+/// Returns the rule with this message; `None` if there is none. Backends and fractions have the same rules as in routes.
 pub(super) fn counterpart(message: &str) -> Option<Rule> {
     let own = COUNTERPARTS.iter().map(|&(message, violations)| Rule { message, hint: "", violations });
     own.chain(backend().rules).chain(fraction().rules).find(|rule| rule.message == message)
@@ -84,7 +84,7 @@ pub(super) fn check_networks(schema: &mut Schema) {
     }
 }
 
-/// Returns the field if the Service has a type other than these.
+/// Reports a violation at `field` if it is set although the Service's type is not among `types`.
 fn needs(service: &Node, field: &'static str, types: &[&str]) -> Vec<RelativePath> {
     let is_other = service.text("type").is_some_and(|kind| !types.contains(&kind));
     violated(service.has(field) && is_other).within(field)

@@ -1,4 +1,4 @@
-//! The counterparts of the CEL rules in the CRDs of Postern's own policies and filters. The test `oracle` compares the two.
+//! Rust versions of the CEL rules in the CRDs of Postern's own policies and filters. The test `oracle` compares the two.
 
 use std::time::Duration;
 
