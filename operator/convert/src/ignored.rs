@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-/// The annotation which says that Postern does not need a policy, or the other annotations of an object, if it is `"true"`.
+/// The annotation that, if `"true"`, tells Postern to ignore a foreign policy or an object's foreign annotations.
 pub const IGNORE: &str = "postern.dev/ignore-foreign";
 
-/// Returns whether these annotations say that Postern does not need those of other implementations.
+/// Returns whether an object's annotations tell Postern to ignore the annotations of other implementations.
 pub fn are_ignored(all: &BTreeMap<String, String>) -> bool {
     all.get(IGNORE).is_some_and(|value| value == "true")
 }

@@ -1,10 +1,10 @@
-//! Reads and writes objects that have no type.
+//! Reads and writes Kubernetes objects as untyped JSON.
 
 use postern_api::kinds::Kind;
 use postern_config::ObjectKey;
 use serde_json::{Value, json};
 
-/// Returns the items of a list, and none of any other value.
+/// Returns the items of a list, or no items for any other value.
 pub fn items(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }

@@ -14,7 +14,7 @@ use serde_json::Value;
 
 use crate::json::{items, text};
 
-/// The annotation of an object that Postern reads, which lists the policies in its namespace that it replaces, as `KIND/NAME`.
+/// The annotation with which an object lists the foreign policies of its namespace that it replaces, as `KIND/NAME`.
 pub const REPLACES: &str = "postern.dev/replaces";
 
 /// An object of a kind that Postern reads, or a section of it.
@@ -29,12 +29,12 @@ pub struct Target {
 }
 
 impl Target {
-    /// Returns a whole object.
+    /// Returns the target for a whole object.
     pub fn new(kind: Kind, key: &ObjectKey) -> Self {
         Self { kind, key: key.clone(), section: None }
     }
 
-    /// Returns the object that has this section.
+    /// Returns the same target without its section.
     pub fn whole(&self) -> Self {
         Self::new(self.kind, &self.key)
     }
@@ -91,7 +91,7 @@ impl<'a> Index<'a> {
         Self { objects, by_kind }
     }
 
-    /// Indexes only some of the objects, which are given with their kinds. Selectors select no others.
+    /// Indexes only the `candidates`, which are given with their kinds. Selectors cannot select any other object.
     pub fn among(objects: &'a ObjectSet, candidates: Vec<(Kind, &'a ObjectKey, &'a ObjectMeta)>) -> Self {
         let mut by_kind = BTreeMap::<_, Vec<_>>::new();
         for (kind, key, metadata) in candidates {
@@ -124,11 +124,11 @@ impl<'a> Index<'a> {
         targets
     }
 
-    /// Returns whether a selector of a policy looks into a namespace.
+    /// Returns whether a selector of a policy covers a namespace.
     fn reaches(&self, selector: &Value, policy: &ObjectKey, namespace: &str) -> bool {
         match text(&selector["namespaces"]["from"]) {
             "" | "Same" => namespace == policy.namespace,
-            // The labels of a namespace that is not in the input may match.
+            // A namespace that is not in the input counts as selected, because its labels may match.
             "Selector" => self.objects.namespaces.get(&ObjectKey::new("", namespace)).is_none_or(|found| {
                 let mut labels = found.metadata.labels.clone().unwrap_or_default();
                 labels.insert("kubernetes.io/metadata.name".into(), namespace.into());
@@ -139,12 +139,12 @@ impl<'a> Index<'a> {
     }
 }
 
-/// A list with a missing dash still shows what its author wants to protect.
+/// Returns the items of a list, or a mapping as one item. A list with a missing dash still shows what is meant to be protected.
 fn one_or_more(value: &Value) -> &[Value] {
     if value.is_object() { std::slice::from_ref(value) } else { items(value) }
 }
 
-/// Returns whether labels match a selector. One that cannot be read selects everything.
+/// Returns whether labels match a selector. A selector that cannot be read selects everything.
 fn selects(selector: &Value, labels: &BTreeMap<String, String>) -> bool {
     let selector = LabelSelector::deserialize(selector).ok().and_then(|it| Selector::try_from(it).ok());
     selector.is_none_or(|selector| selector.matches(labels))
@@ -157,7 +157,7 @@ fn kind_of(reference: &Value) -> Option<Kind> {
     (kind.group() == GROUP || kind.is_service()).then_some(kind)
 }
 
-/// Reads a reference of an object in `namespace`.
+/// Parses a reference that is written in an object of `namespace`.
 pub fn reference(reference: &Value, namespace: &str) -> Option<Target> {
     let kind = kind_of(reference)?;
     let namespace = match kind.scope() {

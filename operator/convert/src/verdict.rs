@@ -1,15 +1,15 @@
 //! What a conversion reports about each setting of its input.
 
-/// What becomes of a part of the input.
+/// What the conversion does with a part of the input.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Verdict {
-    /// It is converted, and requests get the same responses.
+    /// The part is converted, and requests get the same responses.
     Kept,
-    /// It is left out, and requests get the same responses. The text says why.
+    /// The part is left out, and requests get the same responses. The text says why.
     Unneeded(String),
     /// Some requests are handled differently. The text says how.
     Changed(String),
-    /// It cannot be converted. The paths of an Ingress that it applies to respond with 500. The text says what to do.
+    /// The part cannot be converted, and the affected paths of an Ingress respond with 500. The text says what to do.
     Unsupported(String),
 }
 
@@ -19,7 +19,7 @@ impl Verdict {
         matches!(self, Self::Kept | Self::Unneeded(_))
     }
 
-    /// Returns how much it matters, so that an annotation of several paths gets the verdict of the worst.
+    /// Returns the verdict's rank, so that an annotation that applies to several paths gets the worst of their verdicts.
     pub fn severity(&self) -> u8 {
         match self {
             Self::Kept => 0,

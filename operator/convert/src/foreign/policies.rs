@@ -1,4 +1,4 @@
-//! The policies of other implementations: which of them may keep requests out, and what they target.
+//! The policies of other implementations: which of them may refuse requests, and what they target.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +16,7 @@ use crate::targets::{Index, REPLACES, Target};
 const INDEPENDENT: [(&str, &str); 2] = [("kuadrant.io", "DNSPolicy"), ("kuadrant.io", "TLSPolicy")];
 /// The domains of service meshes, which enforce their policies on Services whichever gateway sends the requests.
 const MESHES: [&str; 3] = ["istio.io", "kuma.io", "linkerd.io"];
-/// Fields of policies that keep no request out, in the spelling of any vendor.
+/// Fields of policies that refuse no request, as the various vendors spell them.
 const TUNING: [&str; 33] = [
     "accessLog",
     "autoHostRewrite",
@@ -52,7 +52,7 @@ const TUNING: [&str; 33] = [
     "urlRewrite",
     "useClientProtocol",
 ];
-/// Kinds that keep no request out.
+/// Kinds of policies that refuse no request.
 const TUNING_KINDS: [&str; 11] = [
     "AccessLogPolicy",
     "GCPSessionAffinityPolicy",
@@ -81,7 +81,7 @@ const OF_HTTP: [&str; 12] = [
     "rateLimit",
     "requestBuffer",
 ];
-/// Kinds of which that is true for all fields.
+/// Kinds of guards that can only check HTTP requests, whatever their fields are.
 const HTTP_KINDS: [&str; 13] = [
     "AuthPolicy",
     "ClientSettingsPolicy",
@@ -97,7 +97,7 @@ const HTTP_KINDS: [&str; 13] = [
     "WAFPolicy",
     "WebApplicationFirewallPolicy",
 ];
-/// The fields whose values matter, in addition to the [`TARGET_FIELDS`]. Of all others, only the names do.
+/// The fields whose values matter, in addition to the [`TARGET_FIELDS`]. For all other fields, only the names matter.
 const READ: [&str; 10] = [
     "action",
     "authorization",
@@ -115,7 +115,7 @@ const READ: [&str; 10] = [
 pub struct Replaced(BTreeSet<(String, String)>);
 
 impl Replaced {
-    /// Returns those that some objects replace.
+    /// Collects the policies that these objects replace, according to their annotations.
     pub fn by<'a>(objects: impl Iterator<Item = (&'a ObjectKey, &'a ObjectMeta)>) -> Self {
         let mut replaced = BTreeSet::new();
         for (key, metadata) in objects {
@@ -126,25 +126,25 @@ impl Replaced {
         Self(replaced)
     }
 
-    /// Returns those that any policy of Postern or any possible target replaces.
+    /// Collects the policies that are replaced by any policy of Postern or any possible target.
     pub fn of_all(index: &Index<'_>) -> Self {
         let policies = index.objects.descendants().map(|it| (it.key, it.metadata));
         Self::by(policies.chain(index.candidates()))
     }
 }
 
-/// Returns whether Postern does not need a policy.
+/// Returns whether a foreign policy needs no action: it is marked as ignored, is replaced, or works with any implementation.
 pub fn is_resolved(Foreign { group, kind, key, value, .. }: &Foreign, replaced: &Replaced) -> bool {
     value["metadata"]["annotations"][IGNORE] == "true"
         || replaced.0.contains(&(key.namespace.clone(), format!("{kind}/{}", key.name)))
         || INDEPENDENT.contains(&(group.as_str(), kind.as_str()))
 }
 
-/// Returns whether a policy may keep requests out. That is assumed of every field that is not known.
+/// Returns whether a policy may refuse requests. Every unknown field is assumed to do so.
 pub fn is_guard(policy: &Foreign) -> bool {
     let spec = &policy.value["spec"];
     match policy.kind.as_str() {
-        // Without any rule, it refuses everything.
+        // Even an AuthorizationPolicy without rules is a guard: it refuses everything.
         "AuthorizationPolicy" => spec["action"] != "AUDIT",
         kind => !TUNING_KINDS.contains(&kind) && !is_tuning(spec),
     }
@@ -154,7 +154,7 @@ pub fn is_guard(policy: &Foreign) -> bool {
 pub fn needs_http(policy: &Foreign) -> bool {
     let spec = &policy.value["spec"];
     let mut names = spec.as_object().into_iter().flat_map(|it| it.keys()).map(String::as_str);
-    // Beside a login, the rules are about its users unless they name networks.
+    // Next to authentication, authorization rules are about HTTP users, unless they name networks.
     let has_networks = items(&spec["authorization"]["rules"])
         .iter()
         .any(|rule| rule["principal"].get("clientCIDRs").is_some());
@@ -173,7 +173,7 @@ pub fn targets(policy: &Foreign, index: &Index<'_>) -> Vec<Target> {
     targets
 }
 
-/// Returns those of them that it names or selects by their own labels.
+/// Returns the targets that a policy names, or selects by the targets' own labels.
 pub fn named_targets(policy: &Foreign, index: &Index<'_>) -> Vec<Target> {
     let is_for_backends =
         policy.kind.ends_with("Policy") && !MESHES.iter().any(|mesh| policy.group.ends_with(mesh));
@@ -182,14 +182,14 @@ pub fn named_targets(policy: &Foreign, index: &Index<'_>) -> Vec<Target> {
     targets
 }
 
-/// Returns whether a guard closes one of its targets. Otherwise any tenant could stop the traffic of all others.
+/// Returns whether a guard may close a target. It may only in its own namespace, or any tenant could stop the traffic of others.
 pub fn may_close(policy: &Foreign, target: &Target) -> bool {
-    // Files give a namespace to objects of all kinds.
+    // Cluster-scoped kinds are recognized by name, because the loader gives every foreign object a namespace.
     let is_of_cluster = policy.group == "cilium.io" || policy.kind == "KongClusterPlugin";
     !is_of_cluster && target.key.namespace == policy.key.namespace
 }
 
-/// Removes from a namespaced policy what these functions do not read. Its author decides how large it is.
+/// Removes the parts of a namespaced policy that this module does not read, because a tenant can make them large.
 pub fn trim(policy: &mut Value) {
     let is_ignored = policy["metadata"]["annotations"][IGNORE] == "true";
     policy["metadata"] = json!({ "annotations": { IGNORE: is_ignored.to_string() } });
@@ -222,7 +222,8 @@ fn is_usual_tls(tls: &Value) -> bool {
     })
 }
 
-/// Returns the Gateways that a policy selects by the labels of their pods, or that it covers because they are its vendor's.
+/// Returns the Gateways that a policy selects by the labels of their pods, or that it covers because their class is of the same
+/// vendor.
 fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: &ObjectSet) -> Vec<Target> {
     let of_vendor = |vendor: &str| -> Vec<Target> {
         let gateways = objects.gateways.iter().filter(|(_, gateway)| {
@@ -252,7 +253,7 @@ fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: 
         {
             let spec = &value["spec"];
             let labels = spec["selector"].get("matchLabels").unwrap_or(&spec["workloadSelector"]["labels"]);
-            // Without a selector, it covers the pods of its namespace, and from Istio's own namespace all pods.
+            // Without a selector, the policy covers the pods of its namespace, or all pods if it is in `istio-system`.
             if labels.is_null() && TARGET_FIELDS.iter().all(|it| spec.get(it).is_none()) {
                 let is_covered =
                     |it: &Target| [&*it.key.namespace, "istio-system"].contains(&&*key.namespace);

@@ -1,7 +1,7 @@
-//! What the ConfigMap forbids Ingresses to have: words, risky annotations and snippets.
+//! What ingress-nginx's ConfigMap forbids in Ingresses: blocked words, risky annotations and snippets.
 //!
-//! ingress-nginx ignores such an Ingress, and relies on its webhook to keep it out of the cluster. Without that webhook, an edit could
-//! hand protected paths to another Ingress, so one with a guard keeps its paths, which respond with 404.
+//! ingress-nginx ignores such an Ingress, and relies on its webhook to keep it out of the cluster. Without that webhook, an edit
+//! could hand protected paths to another Ingress, so a forbidden Ingress with a guard keeps its paths, which respond with 404.
 
 use k8s_openapi::api::networking::v1::IngressSpec;
 use postern_api::nearest::is_typo_of;
@@ -12,15 +12,15 @@ use super::controller::WAIVED;
 use super::snippet::{Level, Reader, has_refusal, may_guard, may_refuse};
 use super::{Options, Verdict};
 
-/// Begins the verdict about an Ingress that is forbidden.
+/// The beginning of the verdict about a forbidden Ingress.
 pub const FORBIDDEN: &str = "the Ingress is not served, as by ingress-nginx";
 
 const BLOCKLIST: &str = "annotation-value-word-blocklist";
 const RISK_LEVEL: &str = "annotations-risk-level";
-/// The keys of the ConfigMap that are enforced when Postern stands in for ingress-nginx.
+/// The keys of the ConfigMap that are enforced when Postern replaces ingress-nginx.
 pub(super) const KEYS: [&str; 2] = [BLOCKLIST, RISK_LEVEL];
 
-/// The levels above `Low`, from the highest on, each with its annotations.
+/// The risk levels above `Low`, highest first, each with its annotations.
 const RISKS: [(&str, &str); 3] = [
     ("Critical", "auth-snippet configuration-snippet modsecurity-snippet server-snippet stream-snippet"),
     (
@@ -42,7 +42,7 @@ const RISKS: [(&str, &str); 3] = [
     ),
 ];
 
-/// What ingress-nginx takes for an attack on its own files if a path has it.
+/// Strings that ingress-nginx treats as an attack on its own files if a path contains them.
 const SUSPECT: [&str; 7] = [
     "/etc/group",
     "/etc/ingress-controller",
@@ -53,17 +53,17 @@ const SUSPECT: [&str; 7] = [
     "_by_lua",
 ];
 
-/// What becomes of an Ingress as a whole.
+/// Whether an Ingress as a whole is served.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Admission {
     Served,
-    /// It is forbidden, and keeps its paths because it may have guarded them.
+    /// The Ingress is forbidden, but keeps its paths because it may have guarded them. They respond with 404.
     Vacant,
-    /// It is forbidden, and has no effect.
+    /// The Ingress is forbidden, and has no effect.
     Ignored,
 }
 
-/// Takes out the annotations that may not have an effect. Returns the verdicts about that, by their subjects.
+/// Decides whether an Ingress is served, and removes the annotations that must have no effect. Also returns verdicts by subject.
 pub(super) fn admit(
     annotations: &mut Annotations<'_>,
     spec: &IngressSpec,
@@ -81,7 +81,7 @@ pub(super) fn admit(
     let has_guard =
         !annotations.is_on("canary", false) && annotations.iter().any(|(name, value)| is_guard(name, value));
     let has_guard = has_guard || annotations.has("auth-tls-secret");
-    // What stays decides which requests are its own, or protects the whole host.
+    // Keep only the annotations that decide which requests the Ingress gets, or that protect the whole host.
     annotations.retain(|name, value| {
         let is_of_host = name.starts_with("auth-tls-") || name == "server-snippet" && may_guard(value);
         has_guard && (is_of_host || ["canary", "rewrite-target", "use-regex"].contains(&name))
@@ -98,10 +98,10 @@ fn is_guard(name: &str, value: &str) -> bool {
         || matches!(catalog::verdict(name, value), Some(Verdict::Unsupported(_)))
 }
 
-/// Returns the first part of an Ingress that is forbidden, with why and what to do.
+/// Returns the first part of an Ingress that is forbidden, with the reason and the fix.
 fn offense(annotations: &Annotations<'_>, spec: &IngressSpec, options: &Options) -> Option<(String, String)> {
     let words = options.setting(BLOCKLIST).unwrap_or_default();
-    // The default differs between releases of ingress-nginx. A level that it does not know counts as `Low`.
+    // The default level differs between releases of ingress-nginx. An unknown level counts as `Low`.
     let default = options.risk_level.as_deref().filter(|_| !options.waived.contains(RISK_LEVEL));
     let level = options.setting(RISK_LEVEL).or(default).unwrap_or("Critical");
     for (name, value) in annotations.iter() {
@@ -123,7 +123,7 @@ fn offense(annotations: &Annotations<'_>, spec: &IngressSpec, options: &Options)
     })
 }
 
-/// Takes out a `backend-protocol` that ingress-nginx does not know and replaces with HTTP, unless its author may have meant TLS.
+/// Removes a `backend-protocol` that ingress-nginx does not know and replaces with HTTP, unless its author may have meant TLS.
 fn drop_unknown_protocol(annotations: &mut Annotations<'_>, options: &Options) -> Option<(String, Verdict)> {
     const NAME: &str = "backend-protocol";
     let value = annotations.get(NAME).filter(|_| options.mode.tolerates_like_nginx)?.to_ascii_uppercase();
@@ -141,7 +141,8 @@ fn drop_unknown_protocol(annotations: &mut Annotations<'_>, options: &Options) -
     Some((format!("{PREFIX}{NAME}"), Verdict::Unneeded(why.into())))
 }
 
-/// Takes out the empty annotations with which charts turn a login off. Beside settings of a login, the value may be lost.
+/// Removes the empty annotations with which charts turn a login off. They stay if another `auth-` annotation has a value, since
+/// their own value may then be missing by mistake.
 fn drop_empty_login(annotations: &mut Annotations<'_>, options: &Options) -> Vec<(String, Verdict)> {
     let has_settings = annotations.iter().any(|(name, value)| name.starts_with("auth-") && !value.is_empty());
     let mut empty = vec!["auth-type", "auth-url"];
@@ -151,7 +152,7 @@ fn drop_empty_login(annotations: &mut Annotations<'_>, options: &Options) -> Vec
     empty.iter().map(|name| (format!("{PREFIX}{name}"), Verdict::Changed(what.into()))).collect()
 }
 
-/// Takes out the snippets under a misspelled name, which ingress-nginx ignores, unless their author meant to refuse requests.
+/// Removes the snippets with a misspelled name, which ingress-nginx ignores, unless their author meant to refuse requests.
 fn drop_misspelled_snippets(annotations: &mut Annotations<'_>, options: &Options) -> Vec<(String, Verdict)> {
     let mut verdicts = Vec::new();
     annotations.retain(|name, value| {
@@ -169,7 +170,7 @@ fn drop_misspelled_snippets(annotations: &mut Annotations<'_>, options: &Options
     verdicts
 }
 
-/// Takes out the snippets that are waived, and those that cannot be used and keep nobody out, so that they close no other Ingress.
+/// Removes waived snippets, and unusable snippets that refuse no request, so that they cannot close other Ingresses of the host.
 fn drop_snippets(annotations: &mut Annotations<'_>, options: &Options) -> Vec<(String, Verdict)> {
     let (mut verdicts, is_canary) = (Vec::new(), annotations.is_on("canary", false));
     annotations.retain(|name, value| {

@@ -10,7 +10,7 @@ use postern_api::types::Ingress;
 /// The prefix of ingress-nginx's annotations.
 pub(super) const PREFIX: &str = postern_api::annotations::NGINX_PREFIX;
 
-/// The annotations that ingress-nginx ignores on an Ingress without rules, whose backend is for all hosts that no Ingress names.
+/// The annotations that ingress-nginx ignores on an Ingress without rules, whose backend serves all hosts that no Ingress names.
 const OF_RULES: [&str; 13] = [
     "app-root",
     "force-ssl-redirect",
@@ -37,12 +37,12 @@ impl<'a> Annotations<'a> {
         Self(all.filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value.as_str()))).collect())
     }
 
-    /// Takes out what is ignored on an Ingress without rules, and returns the names.
+    /// Removes the annotations that are ignored on an Ingress without rules, and returns their names.
     pub(super) fn take_those_of_rules(&mut self) -> Vec<&'a str> {
         OF_RULES.iter().filter_map(|name| Some(self.0.remove_entry(name)?.0)).collect()
     }
 
-    /// Keeps those that `is_kept` accepts by name and value.
+    /// Keeps the annotations that `is_kept` accepts by name and value.
     pub(super) fn retain(&mut self, mut is_kept: impl FnMut(&str, &str) -> bool) {
         self.0.retain(|name, value| is_kept(name, value.trim()));
     }
@@ -62,7 +62,7 @@ impl<'a> Annotations<'a> {
         self.0.get(name).is_some_and(|value| !value.is_empty())
     }
 
-    /// Returns whether an annotation is true. As in ingress-nginx, a value that is no boolean means the default.
+    /// Returns whether an annotation is true. As in ingress-nginx, a value that is not a boolean means the default.
     pub(super) fn is_on(&self, name: &str, default: bool) -> bool {
         self.get(name).and_then(boolean).unwrap_or(default)
     }
@@ -83,7 +83,8 @@ pub fn is_set(ingress: &Ingress, name: &str) -> bool {
     annotation(ingress, name).and_then(boolean).unwrap_or(false)
 }
 
-/// Returns the most intermediate CAs that a value of `auth-tls-verify-depth` allows. ingress-nginx takes 0 and mistakes for 1.
+/// Returns the most intermediate CAs that a value of `auth-tls-verify-depth` allows. As in ingress-nginx, 0 and invalid values
+/// mean 1.
 pub fn verify_depth(value: Option<&str>) -> u8 {
     let depth = value.and_then(|text| text.parse::<u64>().ok()).unwrap_or(1);
     u8::try_from(depth.max(1)).unwrap_or(u8::MAX)
@@ -98,7 +99,7 @@ pub(super) fn boolean(value: &str) -> Option<bool> {
     }
 }
 
-/// Returns whether a value asks for nothing.
+/// Returns whether a value turns its setting off.
 pub(super) fn is_off(value: &str) -> bool {
     ["", "0", "false", "off"].contains(&value)
 }
@@ -108,16 +109,16 @@ pub(super) fn is_cleartext(protocol: &str) -> bool {
     ["HTTP", "GRPC"].iter().any(|known| known.eq_ignore_ascii_case(protocol))
 }
 
-/// Returns the items of a list with commas.
+/// Returns the items of a comma-separated list.
 pub(super) fn items(list: &str) -> impl Iterator<Item = &str> {
     list.split(',').map(str::trim).filter(|item| !item.is_empty())
 }
 
-/// A size of nginx.
+/// A size in nginx's notation, such as `8m`.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Size {
     pub(super) bytes: u64,
-    /// As Kubernetes writes it, in the unit that the user chose.
+    /// The size as a Kubernetes quantity, in the unit that the user chose.
     pub(super) quantity: String,
 }
 
@@ -141,7 +142,7 @@ pub(super) fn switch(text: &str) -> Option<bool> {
     ["on", "off"].contains(&text).then_some(text == "on")
 }
 
-/// Returns whether a value is no boolean, and may have been meant as true.
+/// Returns whether a value is not a valid boolean, but may have been meant as true.
 pub(super) fn is_unclear(value: &str) -> bool {
     boolean(value).is_none() && !means_no(value)
 }
@@ -151,7 +152,7 @@ pub(super) fn means_no(value: &str) -> bool {
     is_off(&value.to_ascii_lowercase()) || value.eq_ignore_ascii_case("no")
 }
 
-/// Returns the name of a header. Fails with what to do for a pattern, which nginx would take for a name that no header has.
+/// Checks that a header name has no `*`. nginx would treat such a pattern as a literal name that no header has.
 pub(super) fn header_name(name: &str) -> Result<&str, String> {
     if name.contains('*') {
         return Err(format!(
@@ -161,7 +162,7 @@ pub(super) fn header_name(name: &str) -> Result<&str, String> {
     Ok(name)
 }
 
-/// Parses a network or a single address. Fails with what to do.
+/// Parses a network or a single address. The error tells the user what to do.
 pub(super) fn network(text: &str) -> Result<IpNet, String> {
     let network = text.parse::<IpNet>().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from));
     network
@@ -169,7 +170,7 @@ pub(super) fn network(text: &str) -> Result<IpNet, String> {
         .ok_or_else(|| format!("`{text}` is not an address or a network: correct it"))
 }
 
-/// Parses a list of networks. Fails with what to do.
+/// Parses a list of networks. The error tells the user what to do.
 pub(super) fn networks(list: &str) -> Result<Vec<IpNet>, String> {
     items(list).map(network).collect()
 }

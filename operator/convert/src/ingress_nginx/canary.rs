@@ -9,16 +9,16 @@ use super::annotations::Annotations;
 /// Which requests a canary gets.
 #[derive(Debug, Default)]
 pub(super) struct Canary {
-    /// Conditions on headers, from the first that decides, with whether the canary gets the requests that fulfill it.
+    /// Header matches in the order of precedence, each with whether the canary gets the matching requests.
     pub(super) conditions: Vec<(Value, bool)>,
-    /// Its share of all others.
+    /// The canary's weight for all other requests.
     pub(super) weight: u32,
-    /// The share of the main Ingress.
+    /// The weight of the main Ingress.
     pub(super) rest: u32,
 }
 
 impl Canary {
-    /// Reads the annotations of a canary. Fails with the annotation that stands in the way, and what to do.
+    /// Reads the annotations of a canary. The error has the invalid annotation and the fix.
     pub(super) fn read(annotations: &Annotations<'_>) -> Result<Self, (&'static str, String)> {
         let mut conditions = Vec::new();
         if let Some(name) = annotations.get("canary-by-header") {
@@ -30,7 +30,7 @@ impl Canary {
             match (value, annotations.get("canary-by-header-pattern")) {
                 (Some(value), _) => conditions.push((header("Exact", value.into()), true)),
                 (None, Some(pattern)) => {
-                    // It may match anywhere in the value.
+                    // The pattern may match anywhere in the value.
                     let expression = format!(".*(?:{pattern}).*");
                     check_regex(&expression).map_err(|why| {
                         ("canary-by-header-pattern", format!("change the regular expression: {why}"))
@@ -57,7 +57,7 @@ impl Canary {
             }));
         }
         let number = |name| annotations.get(name).and_then(|text| text.parse::<u32>().ok());
-        // Like ingress-nginx, which knows no smaller total.
+        // As in ingress-nginx, the total is at least 100.
         let total = number("canary-weight-total").unwrap_or(100).clamp(100, 1_000_000);
         let weight = number("canary-weight").unwrap_or(0).min(total);
         Ok(Self { conditions, weight, rest: total - weight })

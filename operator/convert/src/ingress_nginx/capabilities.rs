@@ -1,12 +1,12 @@
-//! What follows from the mode in which Ingresses are used. Conversion and translation ask for these, and never for the mode.
+//! The capabilities of each mode: converted or served, with or without drop-in. Other code checks these, and never the mode.
 
 /// What a mode lets conversion and translation do.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Capabilities {
-    /// Whether the result is for an API server: it has valid names, listeners and ReferenceGrants, and has to be right for the objects
-    /// that are known now. Otherwise, it stays in memory and is made again when they change.
+    /// Whether the result is manifests for an API server, which need valid names, listeners and ReferenceGrants, and must fit the
+    /// objects that are known now. Otherwise, the result stays in memory and is recomputed when those objects change.
     pub writes_manifests: bool,
-    /// Whether an Ingress can lead to policies for the Services of other namespaces. Somebody has to apply those.
+    /// Whether an Ingress can lead to policies for the Services of other namespaces. The user has to apply those policies.
     pub configures_foreign_services: bool,
     /// Whether the Service with the error pages gets the headers of clients, which include their credentials.
     pub shows_clients_to_error_pages: bool,
@@ -24,19 +24,19 @@ pub struct Capabilities {
     /// Whether details of messages follow nginx where Postern has a better default, such as the port in a redirect.
     pub copies_details: bool,
     /// Whether data planes and translation treat the result as nginx would: its headers, its pages, the order of its checks, and
-    /// the way to its backends.
+    /// how it connects to backends.
     pub replaces_nginx: bool,
     /// Whether routes name the Ingress and the path of each rule, for the logs and metrics of ingress-nginx.
     pub names_origins: bool,
 }
 
 impl Capabilities {
-    /// Returns those of a conversion into manifests, with or without the drop-in switch.
+    /// Returns the capabilities of a conversion into manifests, with or without drop-in mode.
     pub const fn of_manifests(is_drop_in: bool) -> Self {
         Self::new(false, is_drop_in)
     }
 
-    /// Returns those of Ingresses that are served as they are, with or without the drop-in switch.
+    /// Returns the capabilities for Ingresses that are served directly, with or without drop-in mode.
     pub const fn of_served(is_drop_in: bool) -> Self {
         Self::new(true, is_drop_in)
     }

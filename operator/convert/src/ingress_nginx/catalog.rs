@@ -5,18 +5,18 @@ use postern_api::nearest::{closest, is_typo_of};
 use super::Verdict;
 use super::annotations::{Annotations, is_cleartext, is_off, is_unclear, means_no};
 
-/// What is done about an annotation.
+/// How the conversion treats an annotation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Treatment {
-    /// It is converted. Its verdict comes from the result.
+    /// The annotation is converted, and its verdict comes from the result.
     Converted,
-    /// The same, and its paths must never be served without it.
+    /// Like `Converted`, but the Ingress's paths must never be served without the annotation.
     Guard,
-    /// It tunes nginx, and changes no response.
+    /// The annotation tunes nginx, and changes no response.
     Tuning,
-    /// Its paths are served without it, and the text says what that changes.
+    /// The paths are served without the annotation, and the text says what that changes.
     Changed(&'static str),
-    /// Its paths respond with 500, and the text says what to do.
+    /// The Ingress's paths respond with 500, and the text says what to do.
     Unsupported(&'static str),
 }
 use Treatment::{Changed, Converted, Guard, Tuning, Unsupported};
@@ -174,7 +174,7 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("x-forwarded-prefix", Converted),
 ];
 
-/// Returns what is done about an annotation; `None` if ingress-nginx does not know it.
+/// Returns the treatment of an annotation; `None` if ingress-nginx does not know it.
 pub(super) fn treatment(name: &str) -> Option<Treatment> {
     let index = ANNOTATIONS.binary_search_by_key(&name, |(name, _)| *name).ok()?;
     Some(ANNOTATIONS[index].1)
@@ -200,8 +200,8 @@ pub(super) fn verdict(name: &str, value: &str) -> Option<Verdict> {
     })
 }
 
-/// Returns the same for an annotation among the others of its Ingress. A mistake that cannot have removed a protection there only
-/// gets a hint.
+/// Like `verdict`, but also considers the Ingress's other annotations. A mistake that cannot have removed a protection from this
+/// Ingress only gets a hint.
 pub(super) fn verdict_among(name: &str, value: &str, all: &Annotations<'_>) -> Option<Verdict> {
     let hint = match verdict(name, value) {
         None if name == "backend-protocol" && value.is_empty() => {
@@ -220,7 +220,7 @@ pub(super) fn verdict_among(name: &str, value: &str, all: &Annotations<'_>) -> O
     Some(Verdict::Changed(hint.into()))
 }
 
-/// Returns what to do about a value with which ingress-nginx would leave out the protection that the annotation stands for.
+/// Returns the fix for an invalid value with which ingress-nginx would silently drop the annotation's protection.
 pub(super) fn mistake(name: &str, value: &str) -> Option<String> {
     let fix = match name {
         "auth-tls-secret" | "auth-type" | "auth-url" if value.is_empty() => "give it a value",

@@ -1,4 +1,4 @@
-//! Sorts Ingresses by class, and converts each class by itself.
+//! Groups Ingresses by class, and converts each class separately.
 //!
 //! A class stands for one installation of ingress-nginx with its own address. One Gateway for all classes would publish the hosts of
 //! an internal class, so that happens only with `--gateway`.
@@ -16,13 +16,13 @@ pub type Skipped = BTreeMap<String, usize>;
 
 /// The Ingresses of the input, by class.
 pub struct Classes<'a> {
-    /// In the order of the command line.
+    /// The classes to convert with their Ingresses, in the order of the command line.
     chosen: Vec<(&'a str, Vec<&'a Ingress>)>,
     others: Vec<(&'a str, ObjectKey)>,
 }
 
 impl<'a> Classes<'a> {
-    /// Sorts Ingresses. Those without a class belong to the first of the wanted classes.
+    /// Groups Ingresses by class. Those without a class belong to the first of the wanted classes.
     pub fn new(ingresses: &'a [Ingress], wanted: &'a [String]) -> Self {
         let mut chosen = Vec::from_iter(wanted.iter().map(|class| (class.as_str(), Vec::new())));
         let mut others = Vec::new();
@@ -51,7 +51,7 @@ impl<'a> Classes<'a> {
         skipped
     }
 
-    /// Converts all chosen classes. The Gateways of a class get its name, and those of the first get the TCP and UDP services.
+    /// Converts all chosen classes. Gateways are named after their class, and the first class gets the TCP and UDP services.
     pub fn convert(&self, options: &Options, cluster: &dyn Cluster) -> Conversion {
         if !matches!(options.target, Target::Gateways { .. }) {
             let all = Vec::from_iter(self.chosen.iter().flat_map(|(_, all)| all).copied());
@@ -70,7 +70,8 @@ impl<'a> Classes<'a> {
     }
 }
 
-/// Adds an object of a class. Those that are named after a Service or a Secret can be there already, and nothing refers to them.
+/// Adds an object of a class. An object that is named after a Service or a Secret may already exist for another class. Nothing
+/// refers to such an object, so it can be renamed.
 fn add(result: &mut Conversion, taken: &mut BTreeMap<String, usize>, mut object: Converted, class: &str) {
     let metadata = &object.value["metadata"];
     let name = metadata["name"].as_str().unwrap_or_default().to_owned();

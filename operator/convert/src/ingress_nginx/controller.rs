@@ -1,4 +1,4 @@
-//! What becomes of the keys of ingress-nginx's ConfigMap.
+//! The verdicts about the keys of ingress-nginx's ConfigMap.
 
 use postern_api::nearest::is_typo_of;
 use postern_config::ObjectKey;
@@ -38,7 +38,7 @@ pub(super) const PROXIES_TRUSTED: &str = "postern-trusts-proxies";
 
 const FORCE_HTTPS: &str = "force-ssl-redirect";
 
-/// What becomes of something that the administrator does without.
+/// The verdict about a setting that the administrator has waived.
 pub(super) const WAIVED: &str = "the administrator has waived it, so requests are served without it";
 
 /// The other keys that are converted.
@@ -101,7 +101,7 @@ const PROTECTIONS: [&str; 11] = [
     "whitelist-source-range",
 ];
 
-/// The keys whose counterparts [`PROXIES_TRUSTED`] confirms.
+/// The keys that need no warning once [`PROXIES_TRUSTED`] confirms that the Gateway has equivalent settings.
 const OF_TRUSTED_PROXIES: [&str; 3] = ["enable-real-ip", "proxy-real-ip-cidr", "use-forwarded-headers"];
 
 /// The keys that can keep clients out and are not converted. Unless their value is harmless, all paths respond with 500.
@@ -114,7 +114,7 @@ const GUARDS: [&str; 6] = [
     "plugins",
 ];
 
-/// The beginnings of keys whose counterparts are settings of a Gateway, each with what to do.
+/// The prefixes of keys whose counterparts are settings of a Gateway, each with what to do.
 const OF_GATEWAYS: [(&[&str], &str); 6] = [
     (
         &["use-forwarded-headers", "enable-real-ip", "forwarded-", "proxy-real-ip-cidr"],
@@ -153,7 +153,7 @@ const OF_CONNECTIONS: [(&str, &str); 3] = [
     ),
 ];
 
-/// The beginnings of keys that tune nginx or the controller.
+/// The prefixes of keys that tune nginx or the controller.
 const TUNING: [&str; 24] = [
     "brotli-level",
     "client-body-buffer-size",
@@ -189,14 +189,14 @@ pub(super) fn obstacles(options: &Options) -> impl Iterator<Item = (&str, String
     })
 }
 
-/// Returns what becomes of each key of the controller's ConfigMap. Values that cannot be converted are findings of the Ingresses
+/// Returns a finding for each key of the controller's ConfigMap. Values that cannot be converted are findings of the Ingresses
 /// that they apply to.
 pub fn config_map_findings(config_map: &ObjectKey, options: &Options) -> Vec<Finding> {
     let finding = |(key, verdict)| Finding { ingress: config_map.clone(), subject: subject(key), verdict };
     verdicts(options).map(finding).collect()
 }
 
-/// Returns the keys without which Ingresses are served, although they change responses in ingress-nginx, each with what to do.
+/// Returns the keys that Postern does not apply although they change responses in ingress-nginx, each with advice.
 pub fn unapplied_keys(options: &Options) -> impl Iterator<Item = (&str, String)> {
     let is_confirmed = !options.mode.configures_gateway && options.is_on(PROXIES_TRUSTED, false);
     verdicts(options).filter_map(move |(key, verdict)| match verdict {
@@ -206,7 +206,7 @@ pub fn unapplied_keys(options: &Options) -> impl Iterator<Item = (&str, String)>
     })
 }
 
-/// Returns the verdict about each key. One that becomes a setting of the Gateway gets it from there.
+/// Returns the verdict about each key. For a key that becomes a setting of the Gateway, it comes from `GatewaySettings`.
 fn verdicts(options: &Options) -> impl Iterator<Item = (&str, Verdict)> {
     let of_gateway = options.mode.configures_gateway.then(|| GatewaySettings::new(options).verdicts);
     let mut of_gateway = of_gateway.unwrap_or_default();
@@ -281,7 +281,7 @@ fn verdict(key: &str, value: &str, options: &Options) -> Verdict {
     }
 }
 
-/// Returns what clients or backends notice without one of the few values of [`TUNING`] that change messages.
+/// Returns what clients or backends notice if a key of [`TUNING`] is dropped. Only a few of its values have a visible effect.
 fn effect_of_tuning(key: &str, value: &str) -> Option<&'static str> {
     Some(match (key, value) {
         ("enable-ocsp", _) if boolean(value) == Some(true) => "handshakes have no stapled OCSP response",
@@ -293,9 +293,9 @@ fn effect_of_tuning(key: &str, value: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns the protection that a key which is not converted was probably meant to be.
+/// Returns the protecting key of which an unknown key is probably a misspelling.
 fn misspelled(key: &str) -> Option<&'static str> {
-    // Only the annotation has this second name.
+    // `allowlist` is an alias only in the annotation, so in the ConfigMap it is a mistake for `whitelist`.
     let key = key.replace("allowlist", "whitelist");
     PROTECTIONS.into_iter().find(|known| is_typo_of(&key, known))
 }
@@ -313,7 +313,7 @@ pub(super) fn is_overridden(key: &str, annotations: &Annotations<'_>) -> bool {
     }
 }
 
-/// Returns whether a mistake hides if the ConfigMap redirects the cleartext requests of an Ingress.
+/// Returns whether a mistake in the ConfigMap makes it unclear if an Ingress's cleartext requests are redirected to HTTPS.
 pub(super) fn may_force_https(options: &Options, annotations: &Annotations<'_>) -> bool {
     annotations.get(FORCE_HTTPS).and_then(boolean).is_none() && has_unclear_redirect(options)
 }
@@ -367,7 +367,7 @@ mod tests {
     fn guard_for_all_ingresses_protects_one_that_is_not_served() {
         let unknown =
             super::PROTECTIONS.into_iter().filter(|key| !postern_api::relations::GUARD_KEYS.contains(key));
-        // These only change what another guard does.
+        // These keys only change what another guard does.
         assert_eq!(Vec::from_iter(unknown), ["global-auth-response-headers", "use-forwarded-headers"]);
     }
 }

@@ -13,20 +13,20 @@ use crate::ignored::are_ignored;
 /// What to do about an annotation that can be converted.
 const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";
 
-/// What the annotations of an Ingress ask for that its fields do not say.
+/// The behavior that the annotations of an Ingress ask for, beyond its fields.
 #[derive(Debug, Default)]
 pub struct Demands {
-    /// Whether it is a canary, which gets some of the requests for other Ingresses.
+    /// Whether the Ingress is a canary, which gets some of the requests for other Ingresses.
     pub is_canary: bool,
-    /// The annotations that no request should get past, each with what to do.
+    /// The annotations without which no request may be served, each with advice for the user.
     pub protective: Vec<(String, String)>,
-    /// Whether one of these is for all paths of its hosts, also those of other Ingresses.
+    /// Whether a protective annotation applies to all paths of the Ingress's hosts, including those of other Ingresses.
     pub refuses_hosts: bool,
-    /// All others without which requests are handled differently.
+    /// All other annotations that change how requests are handled.
     pub others: Vec<String>,
-    /// The annotations with which other Ingress controllers keep clients out, unless it says that Postern does not need them.
+    /// The guard annotations of other Ingress controllers, unless the Ingress tells Postern to ignore them.
     pub foreign_guards: Vec<String>,
-    /// The protections that it has only under an unknown prefix, which ingress-nginx ignores by default.
+    /// The protections that the Ingress has only under an unknown prefix, which ingress-nginx ignores by default.
     pub unknown_guards: Vec<String>,
 }
 
@@ -45,7 +45,7 @@ impl Demands {
         }
         let asks = |(name, value): &(&str, &str)| !is_off(value) || catalog::mistake(name, value).is_some();
         for (name, value) in annotations.iter().filter(asks) {
-            // Of a canary, ingress-nginx reads only the certificates that clients need.
+            // Among these annotations, ingress-nginx reads only `auth-tls-*` on a canary.
             if demands.is_canary && !name.starts_with("auth-tls-") {
                 continue;
             }
@@ -83,7 +83,7 @@ fn is_protective(annotations: &Annotations<'_>, name: &str, value: &str) -> bool
     }
 }
 
-/// Returns whether an annotation may be a protection of another Ingress controller, with or without the drop-in switch.
+/// Returns whether an annotation may be a protection of another Ingress controller, with or without drop-in mode.
 pub fn is_foreign_guard(name: &str, value: &str) -> bool {
     others::place(name, value) == Some(Place::OtherGuard)
         || others::protection_under_any_prefix(name, value).is_some()

@@ -1,4 +1,4 @@
-//! Makes the rules of each host, and reports what differs from ingress-nginx whatever the annotations ask for.
+//! Makes the rules of each host, and reports the differences from ingress-nginx that do not depend on annotations.
 
 use postern_config::routing::MAX_TEXT;
 use postern_config::{Hostname, ObjectKey, PathMatch};
@@ -25,13 +25,13 @@ struct Hosts<'a, 'o> {
 /// The rules of a host.
 #[derive(Default)]
 struct Rules<'a> {
-    /// Those that nginx asks before the locations, with and without TLS.
+    /// The rules that nginx applies before the locations, with and without TLS.
     first: Vec<Rule<'a>>,
     https: Vec<Rule<'a>>,
     http: Vec<Rule<'a>>,
 }
 
-/// Leaves out the hosts that no listener can have, and reports them. They would make the Gateway of all others invalid.
+/// Removes and reports the hosts that are not valid listener hostnames. They would make the Gateway invalid for all other hosts.
 pub(super) fn retain_valid(servers: &mut Vec<Server<'_>>, report: &mut Report) {
     servers.retain(|server| {
         let Some(Err(why)) = (!server.host.is_empty()).then(|| server.host.parse::<Hostname>()) else {
@@ -103,7 +103,7 @@ impl Hosts<'_, '_> {
                 continue;
             };
             compared.extend(simplifies.then(|| (entry, actions.https.clone())));
-            // Of two equal matches, the second takes nothing.
+            // Of two equal matches, the second gets no request, so it is dropped.
             let taken: Vec<&PathMatch> =
                 rules.first.iter().chain(&rules.https).flat_map(|rule| &rule.paths).collect();
             let mut paths: Vec<PathMatch> = entry
@@ -112,7 +112,7 @@ impl Hosts<'_, '_> {
                 .filter(|it| !taken.iter().any(|other| paths::is_same(other, it)))
                 .cloned()
                 .collect();
-            // The prefix `/a/` takes all below `/a`, but not that path itself.
+            // If the prefix `/a/` came first, it gets everything below `/a`, but nginx still gives `/a` itself to this location.
             if let ([], [PathMatch::PathPrefix(path)]) = (&paths[..], &entry.matches[..]) {
                 let exact = PathMatch::Exact(path.clone());
                 paths.extend((!path.ends_with('/') && !taken.contains(&&exact)).then_some(exact));
@@ -139,7 +139,8 @@ impl Hosts<'_, '_> {
         is_open || self.options.passthrough_skips_guards
     }
 
-    /// Returns whether no location of a host keeps clients out. Simpler matches could give the requests for such a location to another.
+    /// Returns whether no location of a host has a guard. Simplified matches could send a guarded location's requests to another
+    /// one.
     fn is_unprotected(&self, server: &Server<'_>) -> bool {
         let has_blocks =
             |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
@@ -185,7 +186,7 @@ impl Hosts<'_, '_> {
             options.mode.replaces_nginx && !server.host.is_empty() && draft.report.obstacles().is_empty();
         let needs_rule = entry.obstacle.is_some() || entry.is_special() || is_exact;
         if is_vacant && !needs_rule && draft.response.is_none() && draft.redirects.iter().all(is_cors) {
-            // A request that no rule matches gets 404 as well.
+            // No rule is needed for the 404, unless a catch-all Ingress would get the request instead.
             let isolates = matches!(options.target, Target::Live { has_catch_all: true, .. });
             let https: Vec<Action> =
                 isolates.then(|| Action::of(behavior::not_found())).into_iter().collect();
@@ -232,7 +233,7 @@ impl Hosts<'_, '_> {
         if https.len() == http.len() && https.iter().zip(&http).all(is_same) {
             return self.objects.add_routes(server, &Vec::from_iter(first.into_iter().chain(https)), None);
         }
-        // One rule is enough where all paths are redirected alike. A path that no Ingress has needs no policies.
+        // One rule is enough if all paths get the same redirect. A path that no Ingress has needs no policies.
         let is_alike = |one: &Rule<'_>, other: &Rule<'_>| {
             let is_vacant = other.action.policies.traffic.is_empty() && other.paths == [PathMatch::default()];
             one.action == other.action || (is_vacant && one.action.filters == other.action.filters)
@@ -308,7 +309,7 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
             change("nested subdomains get 404 instead of the paths for all other hosts");
         }
     }
-    // ingress-nginx serves every host over HTTPS, also without `spec.tls`.
+    // ingress-nginx serves every host over HTTPS, even without `spec.tls`.
     if !server.serves_https(options) {
         change(
             "it is no longer served over HTTPS, because it relied on the default certificate of ingress-nginx: pass that with \
@@ -317,7 +318,7 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
     }
 }
 
-/// Reports the prefixes that ingress-nginx exempts only because it adds a slash to them. They keep their protection.
+/// Reports the prefixes that ingress-nginx exempts only because it adds a slash to them. In Postern, they stay protected.
 fn report_partial_exemptions(server: &Server<'_>, options: &Options, report: &mut Report) {
     let keys = ["no-auth-locations", "no-tls-redirect-locations"];
     for key in keys.into_iter().filter(|key| options.config_map.contains_key(*key)) {
@@ -331,7 +332,7 @@ fn report_partial_exemptions(server: &Server<'_>, options: &Options, report: &mu
     }
 }
 
-/// Reports the requests that prefixes give to another location than ingress-nginx's expressions.
+/// Reports the requests that simplified prefix matches send to another location than ingress-nginx's regular expressions do.
 fn report_simplification(server: &Server<'_>, entries: &[(&Entry<'_>, Vec<Action>)], report: &mut Report) {
     let mut changes = Vec::new();
     let is_narrower = |matched: &PathMatch| matches!(matched, PathMatch::PathPrefix(it) if it != "/");
@@ -342,7 +343,7 @@ fn report_simplification(server: &Server<'_>, entries: &[(&Entry<'_>, Vec<Action
                 .to_owned(),
         );
     }
-    // What is no expression here has been reported, and responds with 500.
+    // Skip the locations that could not be converted. They have been reported, and respond with 500.
     let known = entries.iter().filter(|(entry, actions)| entry.obstacle.is_none() && !actions.is_empty());
     let served = known.filter_map(|(entry, actions)| {
         let key = &entry.location.source.key;

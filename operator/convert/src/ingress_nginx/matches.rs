@@ -1,8 +1,8 @@
 //! Finds path matches with which Postern chooses the same location for each request as nginx.
 //!
-//! nginx asks exact locations, then expressions in the order of its configuration, and then takes the longest prefix. Postern asks
-//! exact matches, then prefixes, then expressions from the longest on, and the prefix `/` last. So wherever a host has an
-//! expression, its prefixes become expressions, too, and expressions are made longer until they are in nginx's order.
+//! nginx tries exact locations, then regular expressions in the order of its configuration, and then takes the longest prefix.
+//! Postern tries exact matches, then prefixes, then expressions from the longest to the shortest, and the prefix `/` last. So if
+//! a host has an expression, its prefixes become expressions too, and expressions are padded until they are in nginx's order.
 
 use std::cmp::Reverse;
 
@@ -18,40 +18,42 @@ use super::{Options, paths};
 /// Makes an expression longer without changing what it matches.
 const PADDING: &str = "(?:)";
 
-/// The most expressions of a host that are put in order. Each is compared with all later ones, and may be longer than all of them.
+/// The most expressions of a host that are put in order. Each is compared with all later ones, and may be padded beyond them.
 const MAX_ORDERED: usize = 2048;
 
 /// The longest value of a path match, in characters.
 const MAX_MATCH: usize = 1024;
 
-/// A location of nginx's configuration, with the requests that it takes.
+/// A location of nginx's configuration, with the matches for its requests.
 #[derive(Clone)]
 pub(super) struct Entry<'a> {
-    /// The location of an Ingress. For a block, it is the one around it, or the host's location for all other paths.
+    /// The location of an Ingress. For a snippet's block, it is the enclosing location, or the host's location for all other
+    /// paths.
     pub(super) location: &'a Location<'a>,
-    /// The `location` of a snippet, with whether it is nested in that of an Ingress.
+    /// The `location` block of a snippet, with whether it is nested in the location of an Ingress.
     pub(super) block: Option<(&'a Block, bool)>,
-    /// Any of these takes a request.
+    /// The path matches. A request has to fulfill one of them.
     pub(super) matches: Vec<PathMatch>,
-    /// What to do if the matches are not exact. They then take more requests, and those get 500.
+    /// Advice for the user if no exact matches were found. The matches are then wider, and their requests get 500.
     pub(super) obstacle: Option<String>,
-    /// The text in lower case that all of its paths begin with.
+    /// The lower-case prefix that all matching paths have in common.
     pub(super) start: String,
-    /// The requests that it is limited to, if snippets have a script for them.
+    /// The subset of requests that this entry is for, if snippets treat the location's requests differently.
     pub(super) case: Option<Case<'a>>,
-    /// Whether it stands for the location's path without its final slash, which nginx redirects.
+    /// Whether the entry is for the location's path without its final slash, which nginx redirects to the path with the slash.
     pub(super) adds_slash: bool,
 }
 
-/// Returns the locations of a host in the order in which nginx asks them. With `simplifies`, expressions become prefixes where they can.
+/// Returns the locations of a host in the order in which nginx tries them. `simplifies` turns expressions into prefixes if it
+/// can.
 pub(super) fn entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
     options: &Options,
     simplifies: bool,
 ) -> Vec<Entry<'a>> {
-    // The redirects of a server precede the body limit and the guards of its locations, so they need rules of their own. Where
-    // those cannot be made, filters in the locations' rules are better than 500.
+    // The redirects of a server precede the body limit and the guards of its locations, so they need rules of their own. If such
+    // rules cannot be made, filters in the locations' rules are better than 500.
     let has_plain_redirects =
         |snippet: &Snippet| !snippet.steps.is_empty() && !snippet.is_script(Level::Server);
     // Connections that are passed through need the backend of `/`, which a rule that only redirects lacks.
@@ -68,7 +70,7 @@ pub(super) fn entries<'a>(
     ordered_entries(server, fallback, options, simplifies, false)
 }
 
-/// Does the same. With `follows_server`, the steps of the server divide the locations even if filters could stand for them.
+/// Implements `entries`. With `follows_server`, the server's steps split locations into cases even if filters could replace them.
 fn ordered_entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
@@ -92,7 +94,7 @@ fn ordered_entries<'a>(
     for block in blocks {
         let entry = Entry::of_block(fallback, block, false);
         match block.modifier.as_str() {
-            // The expression for `/` takes all requests before a prefix is considered.
+            // On a host with expressions, `/` is an expression too, and gets all requests before a prefix is considered.
             "" if server.has_expressions => {}
             "^~" if has_expressions => {
                 let is_below = |other: &Entry<'_>| {
@@ -140,12 +142,13 @@ fn ordered_entries<'a>(
 }
 
 impl<'a> Entry<'a> {
-    /// Returns whether a script has set its requests apart from the others of their location.
+    /// Returns whether a snippet treats this entry's requests differently from the other requests of the location.
     pub(super) fn is_special(&self) -> bool {
         self.case.as_ref().is_some_and(|case| case.is_special)
     }
 
-    /// Marks the expressions of a snippet that may read an escape otherwise than nginx. Data planes know served ones by their route.
+    /// Marks a snippet's expressions that may match percent escapes differently than nginx, so that data planes decode the path.
+    /// Data planes recognize the expressions of served Ingresses by their route.
     fn ask_for_decoding(&mut self) {
         let is_of_snippet = self.block.is_some() || self.is_special();
         for matched in self.matches.iter_mut().filter(|_| is_of_snippet) {
@@ -175,7 +178,7 @@ impl<'a> Entry<'a> {
             let matched = match simplifies {
                 true if server.is_whole(location) => Ok(literal),
                 true => paths::matched(path),
-                // The older prefix is asked first, but only for what is below the path.
+                // An older prefix location with the same path comes first, but only for the paths below it.
                 false if server.is_whole(location) => paths::expression(&format!("{path}(?:[^/]|$)")),
                 false if !location.is_exact && server.locations.iter().any(is_split) => {
                     paths::expression(&format!("{path}/"))
@@ -183,7 +186,8 @@ impl<'a> Entry<'a> {
                 false => paths::expression(path),
             };
             vec![matched.unwrap_or_else(|fix| {
-                // Nobody knows which requests it means. Only a guard is worth taking them from other Ingresses.
+                // The requests of an invalid expression are unknown. Taking requests from other Ingresses is justified only for a
+                // guard.
                 let is_shared = server.locations.iter().any(|other| other.source.key != location.source.key);
                 if options.mode.tolerates_like_nginx && is_shared && !location.source.is_guarded() {
                     obstacle = Some(format!(
@@ -235,7 +239,8 @@ impl<'a> Entry<'a> {
     fn of_block(location: &'a Location<'a>, block: &'a Block, is_nested: bool) -> Self {
         let (path, mut obstacle) = (block.path.as_str(), None);
         let matched = match block.modifier.as_str() {
-            // An exact match would also take the requests that nginx gives to another location than the one around it.
+            // Use an expression: an exact match would also get requests that nginx gives to another location than the enclosing
+            // one.
             "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
             "=" => fields::literal(path, true),
             "~" | "~*" => {
@@ -269,7 +274,8 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// A prefix with `^~` precedes all expressions, but only where no longer prefix matches.
+    /// Refuses a `^~` block with a longer prefix below it. `^~` precedes all expressions, but only where no longer prefix
+    /// matches.
     fn unless_covering(mut self, server: &Server<'_>) -> Self {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
         let blocks = server.snippet().iter().flat_map(|it| &it.blocks);
@@ -284,7 +290,7 @@ impl<'a> Entry<'a> {
         self
     }
 
-    /// Returns the place of a block among those in one location.
+    /// Returns the sort key of a block among those that are nested in one location.
     fn nested_place(&self) -> (usize, Reverse<usize>) {
         let (modifier, path) =
             self.block.map_or(("", ""), |(block, _)| (block.modifier.as_str(), block.path.as_str()));
@@ -317,7 +323,7 @@ fn put_in_order(entries: &mut [Entry<'_>]) {
                 .iter()
                 .filter(|(start, _)| start.starts_with(&entry.start) || entry.start.starts_with(start));
             let wanted = rivals.map(|(_, length)| length + 1).max().unwrap_or_default();
-            // Spaces mean nothing in this mode, so they add exactly the missing length.
+            // With the flag `x`, spaces are ignored, so they add exactly the missing length.
             match wanted.saturating_sub(expression.chars().count()) {
                 0 => {}
                 missing if missing <= PADDING.len() => expression.push_str(PADDING),

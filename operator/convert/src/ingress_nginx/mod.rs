@@ -1,8 +1,8 @@
 //! Turns Ingresses into objects that respond as ingress-nginx does.
 //!
-//! `servers` puts the Ingresses together as ingress-nginx does. `behavior` works out what nginx does with the requests of each
-//! location, `rules` and `hosts` turn that into rules, and `objects` into routes, filters, policies and listeners. A location
-//! that cannot be converted keeps its paths and responds with 500, so that no request gets past what an annotation demands.
+//! `servers` merges the Ingresses as ingress-nginx does. `behavior` works out what nginx does with the requests of each location,
+//! `rules` and `hosts` turn that into rules, and `objects` into routes, filters, policies and listeners. A location that cannot
+//! be converted keeps its paths and responds with 500, so that no request gets past what an annotation demands.
 
 mod admission;
 mod annotations;
@@ -59,7 +59,7 @@ use crate::Verdict;
 pub struct Conversion {
     /// The objects, in an order in which they can be applied while traffic flows.
     pub objects: Vec<Converted>,
-    /// What became of each annotation, and what else differs from ingress-nginx.
+    /// The verdict about each annotation, and other differences from ingress-nginx.
     pub findings: Vec<Finding>,
 }
 
@@ -95,16 +95,17 @@ fn oldest_first<'a>(ingresses: &[&'a Ingress], report: &mut Report) -> Vec<(Obje
     sorted
 }
 
-/// Returns what sorts Ingresses as ingress-nginx prefers them: the oldest first, and then the last by name.
+/// Returns the sort key for ingress-nginx's precedence of Ingresses: the oldest first, and then the last by name.
 pub fn preference(key: &ObjectKey, ingress: &Ingress) -> impl Ord + use<> {
     // The names are compared as text: `shop-next/web` comes after `shop/web`.
     (ingress.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
 }
 
-/// Returns the hosts of Ingresses, which are given from the oldest on. The first entry of a host decides on its client certificates.
+/// Returns each host with its Ingress, given Ingresses oldest first. A host's first entry decides its client certificate
+/// settings.
 ///
-/// ingress-nginx skips a rule with a host and without `http`, so such a rule must not override the others. It still counts where no
-/// other asks for certificates, because its author expects the host to be protected.
+/// ingress-nginx skips a rule with a host and without `http`, so such a rule must not override the others. The rule still counts
+/// if no other asks for certificates, because its author expects the host to be protected.
 pub fn by_right_to_client_ca<'a, T: Clone>(
     ingresses: impl Iterator<Item = (&'a IngressSpec, T)>,
 ) -> impl Iterator<Item = (String, T)> {

@@ -1,4 +1,4 @@
-//! What a conversion is told besides the Ingresses.
+//! The input of a conversion other than the Ingresses: options and access to the cluster's objects.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,13 +18,13 @@ pub trait Cluster {
     fn service(&self, key: &ObjectKey) -> Option<ServiceSpec>;
     /// Returns the data of a ConfigMap, if it is known.
     fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>>;
-    /// Returns what is wrong if a Secret is known to be missing. Only served Ingresses can tell.
+    /// Returns an error message if a Secret is known to be missing. That is known only when Ingresses are served.
     fn missing_secret(&self, _key: &ObjectKey) -> Option<String> {
         None
     }
 }
 
-/// Gets the kind and the `spec` of a converted object, and fails with the reason if translation would refuse it.
+/// A function that gets the kind and `spec` of a converted object, and fails with the reason if translation would refuse it.
 pub type CheckSettings = fn(Kind, &Value) -> Result<(), String>;
 
 /// The Gateways that the routes attach to.
@@ -47,7 +47,7 @@ pub enum Target {
     Live {
         /// The Gateway.
         gateway: ObjectKey,
-        /// Whether an Ingress serves all other hosts, which must not get the requests for paths that a host lacks.
+        /// Whether there is a catch-all Ingress without a host. It must not get the requests for paths that a named host lacks.
         has_catch_all: bool,
     },
 }
@@ -71,33 +71,34 @@ pub struct Options {
     pub udp_services: Option<ObjectKey>,
     /// Whether standard matches and filters are preferred, even where they handle some requests differently.
     pub is_portable: bool,
-    /// Whether what ingress-nginx does without being asked is converted, too: the body limit, HSTS and headers such as `X-Real-IP`.
+    /// Whether ingress-nginx's default behavior is converted too: the body limit, HSTS and headers such as `X-Real-IP`.
     pub has_defaults: bool,
     /// Whether a TrafficPolicy of the Gateway or of one of its listeners has `retry`.
     pub inherits_retry: bool,
-    /// What follows from the target and from the drop-in switch.
+    /// The capabilities that follow from the target and from drop-in mode.
     pub mode: Capabilities,
-    /// The keys of the ConfigMap and the directives of snippets that the administrator does without. They count as changed.
+    /// The ConfigMap keys and snippet directives that the administrator has waived. They are left out and reported as changed.
     pub waived: BTreeSet<String>,
-    /// Those among them that the ConfigMap had. [`Options::waiving`] sets both.
+    /// The waived keys that the ConfigMap had. [`Options::waiving`] sets both.
     pub waived_keys: BTreeSet<String>,
     /// Whether `ssl-passthrough` is applied, as with the controller's `--enable-ssl-passthrough`.
     pub has_passthrough: bool,
-    /// Whether it may bypass the guards of a host. ingress-nginx enforces them unless it has that argument, so that has to be known.
+    /// Whether `ssl-passthrough` may bypass a host's guards. It does only if the controller is known to have that argument.
     pub passthrough_skips_guards: bool,
     /// Whether ExternalName Services can be backends, as without the controller's `--disable-svc-external-name`.
     pub allows_external_names: bool,
     /// The default of `annotations-risk-level` in the controller's release, if that is known to forbid anything.
     pub risk_level: Option<String>,
-    /// Whether `use-forwarded-headers` names the client also with `use-proxy-protocol`. Older releases ignore the header then.
+    /// Whether `use-forwarded-headers` also sets the client's address with `use-proxy-protocol`. Older releases ignore the header
+    /// then.
     pub reads_header_after_proxy_protocol: bool,
     /// Whether the controller's pods have files of their own for ModSecurity, which may make it block requests.
     pub has_modsecurity_files: bool,
-    /// The Secrets of other namespaces that served Ingresses may not use, each with the namespace of such an Ingress.
+    /// The Secrets of other namespaces that served Ingresses may not use, each with the namespace of the referring Ingress.
     pub forbidden_secrets: BTreeSet<(String, ObjectKey)>,
-    /// The checks of translation, which depends on this crate.
+    /// The checks of translation. They are passed in, because the translation crate depends on this one.
     pub check_settings: CheckSettings,
-    /// What has passed these checks and validation, also in earlier conversions.
+    /// The cache of objects that have passed `check_settings` and validation, including those of earlier conversions.
     pub accepted: Accepted,
 }
 
@@ -141,26 +142,26 @@ impl Options {
         Self { waived, ..self }
     }
 
-    /// Returns whether a request without TLS can count as one with HTTPS, because a load balancer says that it has ended TLS.
+    /// Returns whether a cleartext request can count as HTTPS, because a load balancer reports that it has terminated TLS.
     pub(super) fn skips_redirects(&self) -> bool {
         self.is_on("use-forwarded-headers", false)
             || (!self.mode.writes_manifests && self.is_on("use-proxy-protocol", false))
     }
 
-    /// Returns whether an annotation may name a Secret of another namespace. A ReferenceGrant then decides, which only somebody with
-    /// rights in that namespace can create.
+    /// Returns whether an annotation may name a Secret of another namespace. A ReferenceGrant then decides, which only a user
+    /// with RBAC permissions in that namespace can create.
     pub(super) fn shares_secrets(&self) -> bool {
         !self.knows_config_map
     }
 
-    /// Fails with what to do if annotations may not have snippets. As in ingress-nginx, a ConfigMap has to allow them.
+    /// Fails with advice if annotations may not have snippets. As in ingress-nginx, a ConfigMap has to allow them.
     pub(super) fn permit_snippets(&self) -> Result<(), String> {
         let fix = "the ConfigMap does not allow snippets: set `allow-snippet-annotations` there, or remove the snippet";
         if self.is_on("allow-snippet-annotations", !self.knows_config_map) { Ok(()) } else { Err(fix.into()) }
     }
 
-    /// Fails with what to do if ingress-nginx takes the client's address from a header, and nothing confirms that the Gateway does.
-    /// It would then see the address of the load balancer for all clients.
+    /// Fails with advice if ingress-nginx takes the client's address from a header, and nothing confirms that the Gateway does
+    /// too. The Gateway would then see the address of the load balancer for all clients.
     pub(super) fn know_client_address(&self) -> Result<(), String> {
         if self.mode.configures_gateway {
             return super::gateway::clients::check(self);
@@ -185,7 +186,8 @@ impl Options {
         self.setting(key).and_then(boolean).unwrap_or(default)
     }
 
-    /// Returns whether a location is in one of the ConfigMap's lists of exemptions, which have ACME challenges by default.
+    /// Returns whether a location is in one of the ConfigMap's lists of exemptions, which by default have the path of ACME
+    /// challenges.
     pub(super) fn exempts(&self, key: &str, path: &str) -> bool {
         let list = self.config_map.get(key).map_or("/.well-known/acme-challenge", String::as_str);
         super::annotations::items(list).any(|prefix| path.starts_with(prefix))

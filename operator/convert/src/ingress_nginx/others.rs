@@ -1,4 +1,4 @@
-//! The annotations of an Ingress that are not ingress-nginx's: which object gets each, and which ones are guards of other controllers.
+//! The annotations of other programs on an Ingress: which object gets each, and which ones are guards of other controllers.
 
 use postern_api::annotations::{is_of_domain, is_of_other_controller, resembles_foreign_guard};
 
@@ -12,19 +12,19 @@ pub(super) enum Place {
     Listeners,
     /// On the Gateway, where external-dns looks for the target of its records.
     Gateway,
-    /// On the routes, where external-dns looks for it.
+    /// On the routes, where external-dns looks for its other annotations.
     DnsOfRoutes,
-    /// On the routes. No known controller acts on it.
+    /// On the routes. No known controller acts on the annotation.
     Routes,
     /// Nowhere: it is a tool's note about the Ingress itself.
     Bookkeeping,
     /// Nowhere: it is for another Ingress controller.
     OtherController,
-    /// Nowhere, but another Ingress controller would keep clients out with it.
+    /// Nowhere, but the annotation is a guard of another Ingress controller.
     OtherGuard,
 }
 
-/// The beginnings of annotations that would mislead their tools on another object.
+/// The prefixes of annotations that would mislead their tools if they were copied to another object.
 const BOOKKEEPING: [&str; 13] = [
     "acme.cert-manager.io/http01-edit-in-place",
     "acme.cert-manager.io/http01-ingress-",
@@ -73,15 +73,15 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
     })
 }
 
-/// Does the same for an Ingress with these annotations of ingress-nginx. A protection that it has only under an unknown prefix is
-/// that of another controller.
+/// Like `place`, but also considers the Ingress's `own` ingress-nginx annotations. A protection that the Ingress has only under
+/// an unknown prefix counts as a guard of another controller.
 pub(super) fn place_among(name: &str, value: &str, own: &Annotations<'_>) -> Option<Place> {
     let is_lost = || protection_under_any_prefix(name, value).is_some_and(|usual| own.get(usual).is_none());
     place(name, value)
         .map(|place| if place == Place::Routes && is_lost() { Place::OtherGuard } else { place })
 }
 
-/// Returns whether an Ingress has a counterpart of another controller's guard: the same annotation, or a login for a login.
+/// Returns whether the Ingress has an ingress-nginx equivalent of another controller's guard: the same name, or any login.
 pub(super) fn has_counterpart(name: &str, own: &Annotations<'_>) -> bool {
     let rest = name.split_once('/').map_or(name, |(_, rest)| rest);
     let has_login = ["auth-type", "auth-url"].iter().any(|login| own.get(login).is_some());
@@ -91,7 +91,7 @@ pub(super) fn has_counterpart(name: &str, own: &Annotations<'_>) -> bool {
     is_of_other_controller(name) && (has_same || has_login && may_be_login)
 }
 
-/// Returns the name that a protection would have for an ingress-nginx with another `--annotations-prefix`.
+/// Returns the part after the slash, if it would be a protection for an ingress-nginx with another `--annotations-prefix`.
 pub(super) fn protection_under_any_prefix<'a>(name: &'a str, value: &str) -> Option<&'a str> {
     let (_, rest) = name.split_once('/')?;
     (catalog::protects(rest, value) && !is_off(value.trim())).then_some(rest)

@@ -5,15 +5,17 @@ use postern_compare::RegexCombiner;
 use postern_config::routing::check_regex;
 use postern_config::{PathMatch, PathModifier};
 
-/// How expressions end that take what is below a prefix, with the group that has it.
+/// The endings of expressions that match everything below a prefix, each with the group that captures that remainder.
 const TAILS: [(&str, &str); 3] = [("(/|$)(.*)", "$2"), ("/?(.*)", "$1"), ("/(.*)", "$1")];
 
-/// Returns the simplest match that comes close to such a path, which is a prefix where possible. Fails with what to do.
+/// Returns the simplest match that approximates a regular expression path: a prefix if possible. The error tells the user what to
+/// do.
 pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
     prefix(path).map_or_else(|| expression(path), |(prefix, _)| Ok(PathMatch::PathPrefix(prefix.into())))
 }
 
-/// Returns an expression that takes what ingress-nginx does: in any case, and with any characters behind. Fails with what to do.
+/// Returns an expression that matches a path as ingress-nginx does: case-insensitively, and with any suffix. The error tells the
+/// user what to do.
 pub(super) fn expression(path: &str) -> Result<PathMatch, String> {
     let rewritten = excluding(&with_literal_braces(path), "(?i)")
         .map_err(|why| format!("change the regular expression: {why}"))?;
@@ -24,7 +26,7 @@ pub(super) fn expression(path: &str) -> Result<PathMatch, String> {
     Ok(PathMatch::RegularExpression(expression))
 }
 
-/// Returns the expression for the whole texts in which nginx finds a pattern. Fails with the reason.
+/// Converts a pattern that nginx searches for anywhere into an expression that matches whole texts. Fails with the reason.
 pub(super) fn searched(pattern: &str) -> Result<String, String> {
     let (flags, pattern) = pattern.strip_prefix("(?i)").map_or(("", pattern), |rest| ("(?i)", rest));
     if ["&&", "~~", r"\<", r"\>"].iter().any(|sign| pattern.contains(sign)) {
@@ -45,7 +47,7 @@ pub(super) fn with_line_feed(expression: &str) -> String {
     result + &expression[copied..]
 }
 
-/// Rewrites the braces that nginx reads as text because they repeat nothing, as in `/users/{id}`. Clients may encode them.
+/// Rewrites the braces that nginx reads as text because they are no quantifier, as in `/users/{id}`. Clients may encode them.
 fn with_literal_braces(path: &str) -> String {
     let (mut result, mut copied, mut is_in_operator) = (String::new(), 0, false);
     for (index, sign) in operators(path).filter(|(_, sign)| "{}".contains(*sign)) {
@@ -88,7 +90,7 @@ fn end_of_group(pattern: &str) -> Option<usize> {
     operators(pattern).find(closes).map(|(index, _)| index)
 }
 
-/// Returns a pattern that is found in the same texts, with its negative lookahead spelled out. Fails with the reason.
+/// Returns an equivalent pattern without its negative lookahead, which Postern's expressions lack. Fails with the reason.
 fn excluding(pattern: &str, flags: &str) -> Result<String, String> {
     let Some((before, excluded, rest)) = lookahead(pattern) else { return Ok(pattern.into()) };
     // In `/((?!api).*)`, the group belongs to the rest.
@@ -115,7 +117,7 @@ fn excluding(pattern: &str, flags: &str) -> Result<String, String> {
     Ok(format!("{before}{}$", left.ok_or(why)?))
 }
 
-/// Returns a pattern with the same groups, for paths that have passed its negative lookahead.
+/// Removes the negative lookahead from a pattern, but keeps its group numbers. This is for paths that have passed the lookahead.
 pub(super) fn without_lookahead(pattern: &str) -> String {
     match lookahead(pattern) {
         Some((before, excluded, rest)) => {
@@ -138,7 +140,7 @@ pub(super) fn check(expression: &str) -> Result<(), String> {
     check_regex(expression).map_err(|why| why.to_string())
 }
 
-/// Returns the pattern that matches a request's path from its start to the end of what an expression takes, with the same groups.
+/// Returns a pattern with the same groups that matches a request's path from its start to the end of the expression's match.
 pub(super) fn anchored(path: &str) -> String {
     let path = &without_lookahead(&with_literal_braces(path));
     if has_alternatives(path) { format!("^.*?(?:{path})") } else { format!("^{path}") }
@@ -153,7 +155,7 @@ pub(super) fn groups(pattern: &str) -> usize {
     operators(pattern).filter(|(index, char)| *char == '(' && captures(*index)).count()
 }
 
-/// Returns the text in lower case that all paths of an expression begin with.
+/// Returns the lower-case prefix that all paths which match an expression have in common.
 pub(super) fn start(path: &str) -> String {
     let end = path.find(|char| char == '.' || !is_literal(char)).unwrap_or(path.len());
     // A quantifier makes the character before it optional.
@@ -161,19 +163,19 @@ pub(super) fn start(path: &str) -> String {
     if has_alternatives(path) { String::new() } else { path[..end].to_ascii_lowercase() }
 }
 
-/// Returns the expression that matches just a text.
+/// Escapes a text, so that it matches literally as a regular expression.
 pub(super) fn quoted(text: &str) -> String {
     let quote = |char: char| if r"\.+*?()|[]{}^$".contains(char) { format!(r"\{char}") } else { char.into() };
     text.chars().map(quote).collect()
 }
 
-/// Returns a prefix that has all paths of an expression, for one that cannot be carried over.
+/// Returns a path prefix that covers all paths of an expression. It replaces an expression that cannot be converted.
 pub(super) fn around(path: &str) -> String {
     if has_alternatives(path) {
         return "/".into();
     }
     let segments: Vec<&str> = path.split('/').skip(1).collect();
-    // What follows a slash can make it optional.
+    // A quantifier after a slash can make the slash optional.
     let is_whole = |pair: &&[&str]| {
         let is_plain = pair[0].chars().all(is_literal) && !["", ".", ".."].contains(&pair[0]);
         is_plain && !pair[1].starts_with(['?', '*', '{'])
@@ -182,23 +184,23 @@ pub(super) fn around(path: &str) -> String {
     format!("/{}", whole.collect::<Vec<_>>().join("/"))
 }
 
-/// Returns the standard change of the path that a rewrite-target asks for, which may be none at all; `None` if there is no such change.
+/// Returns the standard path modifier for a `rewrite-target`: `Some(None)` if the path stays, `None` if no modifier can do it.
 pub(super) fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>> {
     if !target.starts_with('/') || target.contains('?') {
         return None;
     }
     if !target.contains('$') {
-        // The whole path is replaced, whatever follows the one that matched.
+        // The whole path is replaced, including whatever follows the part that matched.
         return Some(Some(PathModifier::ReplaceFullPath(target.into())));
     }
     let below = prefix(path).and_then(|(prefix, group)| Some((prefix, target.strip_suffix(group?)?)));
     let (prefix, replaced) =
         below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$'))?;
-    // The slash at its end is there for the prefix itself, too.
+    // The replacement keeps its final slash, which nginx also sends for a request to the prefix itself.
     Some((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
 }
 
-/// Returns the prefix that an expression stands for, and the group with what is below it.
+/// Returns the prefix that an expression stands for, and the group that captures the rest of the path.
 pub(super) fn prefix(path: &str) -> Option<(&str, Option<&'static str>)> {
     let tail = TAILS.iter().find_map(|(tail, group)| Some((path.strip_suffix(*tail)?, Some(*group))));
     let (prefix, group) = tail.unwrap_or((path, None));
@@ -217,12 +219,12 @@ pub(super) fn is_same(a: &PathMatch, b: &PathMatch) -> bool {
     }
 }
 
-/// Returns whether a character stands for itself. Nobody means any character by the dot of `/robots.txt`.
+/// Returns whether a character stands for itself. A dot counts as literal, since users mean that in a path such as `/robots.txt`.
 fn is_literal(char: char) -> bool {
     char.is_ascii_alphanumeric() || "/-_.~!&',;=:@".contains(char)
 }
 
-/// Returns whether an expression has alternatives that are in no group.
+/// Returns whether an expression has a `|` outside of all groups.
 fn has_alternatives(path: &str) -> bool {
     let mut depth = 0_usize;
     operators(path).any(|(_, char)| {

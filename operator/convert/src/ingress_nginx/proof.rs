@@ -1,5 +1,5 @@
-//! Finds the requests that other locations take than in ingress-nginx: there, the longest expression is asked first, and in an
-//! HTTPRoute, prefixes precede expressions.
+//! Finds the requests that simplified matches send to another location than ingress-nginx does. ingress-nginx tries the longest
+//! expression first, while in an HTTPRoute, prefixes precede expressions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,13 +17,13 @@ use super::paths;
 pub(super) struct Served<'a> {
     pub(super) path: &'a str,
     pub(super) matched: &'a PathMatch,
-    /// The HTTPRoute that has the match. Of two expressions of the same length, the one whose route has the first name is asked first.
+    /// The HTTPRoute that has the match. Between two expressions of the same length, the route whose name sorts first wins.
     pub(super) route: ObjectKey,
-    /// The same number for locations that answer alike.
+    /// A number that is equal for locations which respond in the same way.
     pub(super) answer: usize,
 }
 
-/// Returns what differs, with a request for each difference. The locations are in the order in which ingress-nginx asks them.
+/// Describes each difference, with a sample request. The locations are in the order in which ingress-nginx tries them.
 pub(super) fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     let answers: Vec<usize> = locations.iter().map(|location| location.answer).collect();
     let nginx = ObjectKey::new("ingress", "nginx");
@@ -51,8 +51,8 @@ pub(super) fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     found.chain(undecided).collect()
 }
 
-/// Returns what a location takes, apart from the case of letters, and from what follows the last segment of a path without special
-/// characters.
+/// Returns the expression for a location's paths in ingress-nginx, ignoring two known differences: case, and that a plain path
+/// also matches as a prefix of a longer segment.
 fn expression(location: &Served<'_>) -> String {
     match location.matched {
         PathMatch::RegularExpression(expression) => return expression.clone(),
@@ -67,18 +67,18 @@ fn expression(location: &Served<'_>) -> String {
     prefix.replace('.', r"\.") + &below
 }
 
-/// Makes expressions that are asked in this order: the table begins with the longest, so they get the same length.
+/// Pads expressions to the same length, so that the table keeps their order. It would otherwise try the longest first.
 fn in_order(expressions: Vec<String>) -> Vec<PathMatch> {
     let length = |expression: &String| expression.chars().count();
     let longest = expressions.iter().map(length).max().unwrap_or_default();
     let padded = expressions.iter().map(|expression| {
-        // White space means nothing in this mode.
+        // With the flag `x`, white space is ignored.
         format!("{expression}(?x:{})", " ".repeat(longest - length(expression)))
     });
     padded.map(PathMatch::RegularExpression).collect()
 }
 
-/// Returns the table of routes that have a rule for each match. It comes with the index of its location.
+/// Returns a routing table with a rule for each match. Each match comes with the index of its location, and its route.
 fn table(
     matches: impl Iterator<Item = (usize, (ObjectKey, PathMatch))>,
     answers: &[usize],
@@ -114,7 +114,7 @@ mod tests {
         found_in(&paths.iter().map(|path| ("web", *path)).collect::<Vec<_>>())
     }
 
-    /// Takes paths with the names of their routes.
+    /// Returns the differences for pairs of a route's name and a path.
     fn found_in(paths: &[(&str, &str)]) -> Vec<String> {
         let matches: Vec<_> =
             paths.iter().map(|(_, path)| paths::matched(path).expect("it is supported")).collect();

@@ -1,4 +1,4 @@
-//! Collects what becomes of each part of an Ingress.
+//! Collects the verdicts about each part of an Ingress.
 
 use std::collections::BTreeMap;
 
@@ -6,14 +6,14 @@ use postern_config::ObjectKey;
 
 use crate::Verdict;
 
-/// What becomes of a part of an Ingress.
+/// The verdict about one part of an Ingress.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Finding {
     /// The Ingress, or the ConfigMap of the controller.
     pub ingress: ObjectKey,
     /// An annotation, a key of the ConfigMap, a host or a path.
     pub subject: String,
-    /// What becomes of it.
+    /// What the conversion does with the subject.
     pub verdict: Verdict,
 }
 

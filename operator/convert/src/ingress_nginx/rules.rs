@@ -9,14 +9,14 @@ use super::source::Source;
 /// A rule of an HTTPRoute, before its filters and policies have names.
 #[derive(Clone)]
 pub(super) struct Rule<'a> {
-    /// The Ingress whose routes get it.
+    /// The Ingress whose routes get the rule.
     pub(super) source: &'a Source<'a>,
-    /// Any of these takes a request. Without one, it takes all.
+    /// The path matches, of which a request has to fulfill one. An empty list matches all paths.
     pub(super) paths: Vec<PathMatch>,
     pub(super) action: Action,
 }
 
-/// What a rule asks of a request besides its path, and what it does.
+/// The conditions of a rule other than the path, and what the rule does with a request.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Action {
     pub(super) method: Option<&'static str>,
@@ -26,7 +26,7 @@ pub(super) struct Action {
     pub(super) backends: Vec<Value>,
     pub(super) session: Option<Value>,
     pub(super) policies: Policies,
-    /// Why it has neither a backend nor a filter, and so responds with 500.
+    /// The reasons why the rule has neither a backend nor a filter, and so responds with 500.
     pub(super) obstacles: Vec<String>,
 }
 
@@ -36,12 +36,12 @@ impl Action {
         Self { filters: vec![filter], ..Self::default() }
     }
 
-    /// Limits it to the requests that a trusted proxy in front has received by HTTPS.
+    /// Limits the action to the requests that a trusted proxy in front has received by HTTPS.
     pub(super) fn if_forwarded_by_https(self) -> Self {
         self.if_forwarded_by("https")
     }
 
-    /// Returns the scheme that a proxy in front has to report.
+    /// Returns the scheme that the action requires in `X-Forwarded-Proto`.
     pub(super) fn forwarded_scheme(&self) -> Option<&str> {
         self.headers.last().filter(|header| header["name"] == "X-Forwarded-Proto")?["value"].as_str()
     }
@@ -69,7 +69,7 @@ impl Actions {
 
     fn of_all_requests(draft: &Draft<'_>, trusts_proxies: bool) -> Self {
         let obstacles = draft.report.obstacles();
-        // nginx responds to these before it checks clients or counts them. Only certificates are checked before that.
+        // nginx sends these responses before access checks and rate limits. Only client certificates are checked earlier.
         let unguarded = |last: Filter| Action {
             filters: draft.redirects.iter().cloned().chain([last]).collect(),
             policies: Policies { traffic: draft.policies.traffic.clone(), ..Policies::default() },
@@ -113,13 +113,13 @@ impl Actions {
         };
         let redirect = if obstacles.is_empty() { unguarded(to_https) } else { Action::of(to_https) };
         if draft.options.is_on("use-forwarded-headers", false) {
-            // A load balancer may encrypt what it has received in cleartext.
-            // Each redirect has one header more than the action that it precedes, since the two may be in different routes.
+            // A load balancer may re-encrypt a request that it received in cleartext. Each redirect has one more header match
+            // than the action that it must precede, since the two may be in different routes.
             let others = https.iter().filter(|action| action.method.is_none());
             let redirects = Vec::from_iter(
                 others.map(|action| Action { headers: action.headers.clone(), ..redirect.clone() }),
             );
-            // A case of a script drops the actions that follow a wider one.
+            // Insert the redirects first, because `Requests::limit` drops an action that comes after a wider one.
             let first = usize::from(preflight.is_some());
             https.splice(first..first, redirects.into_iter().map(|action| action.if_forwarded_by("http")));
         }

@@ -1,4 +1,4 @@
-//! Puts Ingresses together to servers and locations, as ingress-nginx does.
+//! Merges Ingresses into nginx servers and locations, as ingress-nginx does.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -21,26 +21,26 @@ pub(super) const MAX_ALIAS_PATHS: usize = 4096;
 /// A host with its paths.
 #[derive(Clone)]
 pub(super) struct Server<'a> {
-    /// Empty for all hosts without a server of their own.
+    /// The hostname; empty for the catch-all server, which gets all hosts without a server of their own.
     pub(super) host: String,
-    /// The Secret with its certificate, and an Ingress of the same namespace.
+    /// An Ingress, and the name of the Secret in its namespace that has the host's certificate.
     pub(super) secret: Option<(&'a Source<'a>, &'a str)>,
-    /// The Secrets of an Ingress that does not list the host in `tls`. The names in their certificates decide.
+    /// The Secrets of an Ingress that does not list the host in `tls`. The names in their certificates decide which one is used.
     pub(super) candidates: Vec<ObjectKey>,
     /// Whether an Ingress asks for HTTPS, with a certificate or without.
     pub(super) has_tls: bool,
-    /// The first Ingress that names it.
+    /// The first Ingress that names the host.
     pub(super) first: &'a Source<'a>,
     pub(super) locations: Vec<Location<'a>>,
     /// Repeated paths that ingress-nginx fails to drop. They get no requests, but their annotations count for the host.
     repeated: Vec<Location<'a>>,
-    /// The location whose app-root requests for `/` are redirected to.
+    /// The location whose `app-root` is the target of the redirect for `/`.
     pub(super) start: Option<Location<'a>>,
-    /// Whether ingress-nginx takes all paths for regular expressions.
+    /// Whether ingress-nginx treats all paths of the host as regular expressions.
     pub(super) has_expressions: bool,
-    /// The first Ingress with a `server-snippet`, or else the first one, which has that of the ConfigMap.
+    /// The first Ingress with a `server-snippet`, or else the host's first Ingress, which supplies the ConfigMap's snippet.
     pub(super) snippet_of: &'a Source<'a>,
-    /// Whether the `server-snippet` of that Ingress is for this host.
+    /// Whether the Ingress `snippet_of` has its own `server-snippet` for this host.
     pub(super) has_own_snippet: bool,
     /// An Ingress that asks for another `server-snippet` or `auth-tls-secret`, and may be the older one.
     pub(super) rival: Option<&'a Source<'a>>,
@@ -48,13 +48,13 @@ pub(super) struct Server<'a> {
     pub(super) has_too_many_aliases: Option<&'a Source<'a>>,
     /// The first Ingress that asks its clients for certificates.
     pub(super) clients_of: Option<&'a Source<'a>>,
-    /// The first `ssl-ciphers` of its Ingresses.
+    /// The first `ssl-ciphers` among the host's Ingresses.
     ciphers: Option<&'a str>,
-    /// The first Ingress that asks to pass its TLS connections through.
+    /// The first Ingress of the host with `ssl-passthrough`.
     pub(super) passthrough_of: Option<&'a Source<'a>>,
-    /// The Ingress whose `server-alias` it is.
+    /// The Ingress whose `server-alias` names this host.
     pub(super) alias_of: Option<&'a Source<'a>>,
-    /// The host that `from-to-www-redirect` sends all its requests to.
+    /// The host that `from-to-www-redirect` sends all requests for this host to.
     pub(super) redirects_to: Option<String>,
 }
 
@@ -64,13 +64,13 @@ pub(super) struct Location<'a> {
     pub(super) source: &'a Source<'a>,
     pub(super) path: String,
     pub(super) is_exact: bool,
-    /// Nothing for all paths that no Ingress has.
+    /// The backend; `None` for the location that gets the paths which no Ingress has.
     pub(super) backend: Option<&'a IngressServiceBackend>,
-    /// The canary that gets some of its requests.
+    /// The canary that gets some of the location's requests.
     pub(super) canary: Option<Canary<'a>>,
     /// Another Ingress with the same path, which may be the older one.
     pub(super) rival: Option<&'a Source<'a>>,
-    /// Whether it is there for want of another one for `/`.
+    /// Whether the location was added only because no Ingress has the path `/`.
     pub(super) is_default: bool,
 }
 
@@ -80,7 +80,7 @@ type Service<'a> = (&'a str, &'a IngressServiceBackend);
 /// A canary with its backend.
 type Canary<'a> = (&'a Source<'a>, &'a IngressServiceBackend);
 
-/// Returns the servers of Ingresses, which are given from the oldest on.
+/// Returns the servers of Ingresses, which are given oldest first.
 pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Server<'a>> {
     let (canaries, sources): (Vec<_>, Vec<_>) = all.iter().partition(|source| source.canary.is_some());
     let mut servers: BTreeMap<String, Server<'a>> = BTreeMap::new();
@@ -183,7 +183,7 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Adds what an Ingress asks of the whole host, unless an older one has.
+    /// Adds an Ingress's settings for the whole host, unless an older Ingress has already set them.
     fn add_settings(&mut self, source: &'a Source<'a>) {
         if source.annotations.get("server-snippet").is_some() {
             if self.has_own_snippet {
@@ -198,14 +198,14 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Remembers an Ingress that has lost an annotation of the whole host only because of its name.
+    /// Records an Ingress whose host-wide annotation lost only by the order of names, because the ages are unknown.
     fn note_rival(&mut self, winner: &Source<'a>, loser: &'a Source<'a>, name: &str) {
         if loser.is_rival_of(winner) && loser.annotations.get(name) != winner.annotations.get(name) {
             self.rival = Some(loser);
         }
     }
 
-    /// Returns its `server-snippet` together with that of the ConfigMap, or what to do about them.
+    /// Returns the host's `server-snippet` together with the ConfigMap's, or advice if they cannot be converted.
     pub(super) fn snippet(&self) -> &'a Result<Snippet, String> {
         if self.has_own_snippet { &self.snippet_of.server_snippet } else { &self.snippet_of.global_snippet }
     }
@@ -220,7 +220,7 @@ impl<'a> Server<'a> {
         self.secret = self.secret.or_else(|| Some((source, fields::secret(source.spec, &self.host)?)));
     }
 
-    /// Returns the Ingress that has its first path.
+    /// Returns the Ingress that has the host's first path.
     pub(super) fn source(&self) -> &'a Source<'a> {
         self.locations
             .iter()
@@ -228,7 +228,7 @@ impl<'a> Server<'a> {
             .map_or(self.first, |location| location.source)
     }
 
-    /// Returns the namespace whose Gateway serves it: that of its certificate, or else that of its first path.
+    /// Returns the namespace whose Gateway serves the host: that of its certificate, or else that of its first path.
     pub(super) fn namespace(&self) -> &'a str {
         let source = self.secret.map_or_else(|| self.source(), |(source, _)| source);
         &source.key.namespace
@@ -274,27 +274,27 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Returns whether an exact path takes no more than itself, although it is an expression: an older prefix of the same path is asked
-    /// first for all that is below.
+    /// Returns whether an `Exact` path matches only itself, although ingress-nginx treats it as an expression. That is so if an
+    /// older prefix location with the same path gets all paths below it first.
     pub(super) fn is_whole(&self, location: &Location<'_>) -> bool {
         let before = self.locations.iter().take_while(|other| !other.is_like(location));
         let mut same = before.filter(|other| other.path == location.path);
         location.is_exact && same.any(Location::has_slash_added)
     }
 
-    /// Returns whether ingress-nginx has a certificate for the host, which makes it redirect to HTTPS. That can be its default one.
+    /// Returns whether ingress-nginx has a certificate for the host, and so redirects to HTTPS. The default certificate counts.
     pub(super) fn is_secure(&self) -> bool {
         !self.host.is_empty() && (self.has_tls || self.secret.is_some())
     }
 
-    /// Returns the Secret that its HTTPS listener has.
+    /// Returns the Secret for the host's HTTPS listener.
     pub(super) fn certificate(&self, options: &Options) -> Option<ObjectKey> {
         let own = self.secret.map(|(source, name)| ObjectKey::new(source.key.namespace.as_str(), name));
         own.or_else(|| options.default_certificate.clone())
     }
 
-    /// Returns the Secret with the CAs of its clients, and whether a client needs a certificate. `None` also if the Secret is in
-    /// another namespace, and ingress-nginx would not read it.
+    /// Returns the Secret with the CAs of the host's clients, and whether a client needs a certificate. `None` also if the Secret
+    /// is in another namespace, and ingress-nginx would not read it.
     pub(super) fn client_authorities(&self, options: &Options) -> Option<(ObjectKey, bool)> {
         let source = self.clients_of?;
         let mode = source.annotations.get("auth-tls-verify-client").unwrap_or("on");
@@ -304,7 +304,7 @@ impl<'a> Server<'a> {
         (mode != "off").then_some((secret, mode != "optional"))
     }
 
-    /// Returns the `tls.options` for the versions and algorithms that its Ingresses ask for.
+    /// Returns the `tls.options` for the versions and algorithms that the host's Ingresses ask for.
     pub(super) fn tls_options(&self, options: &Options) -> BTreeMap<String, String> {
         let mut own = self.snippet().as_ref().map(|snippet| snippet.tls.clone()).unwrap_or_default();
         if let Some(list) = self.ciphers {
@@ -313,7 +313,8 @@ impl<'a> Server<'a> {
         TlsSettings::of_host(own, options)
     }
 
-    /// Returns whether clients can reach it by HTTPS. A Gateway that serves Ingresses has a certificate of its own for all hosts.
+    /// Returns whether clients can reach the host by HTTPS. A Gateway that serves Ingresses has its own certificate for all
+    /// hosts.
     pub(super) fn serves_https(&self, options: &Options) -> bool {
         !options.mode.writes_manifests || self.passthrough_of.is_some() || self.certificate(options).is_some()
     }
@@ -331,8 +332,8 @@ impl<'a> Location<'a> {
         Self { path: path.into(), is_exact, backend: Some(backend), is_default: false, ..plain }
     }
 
-    /// Returns the location that a host has for all other paths, given the first Ingress that names the host. The annotations of that
-    /// Ingress hold there, too, with or without a default backend.
+    /// Returns the location that a host has for all other paths, given the first Ingress that names the host. The annotations of
+    /// that Ingress apply there too, with or without a default backend.
     pub(super) fn for_all_others(source: &'a Source<'a>) -> Self {
         let backend = source.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
         Self {
@@ -346,7 +347,7 @@ impl<'a> Location<'a> {
         }
     }
 
-    /// Returns whether its Service would get the connections that are passed through.
+    /// Returns whether this is the location for `/`, whose Service would get the connections of `ssl-passthrough`.
     pub(super) fn is_root(&self) -> bool {
         self.path == "/" && self.backend.is_some()
     }
@@ -355,7 +356,7 @@ impl<'a> Location<'a> {
         self.source.annotations.is_on("use-regex", false) || self.source.has_unclear_expressions()
     }
 
-    /// Returns its place among the locations of a host: ingress-nginx begins with the longest path.
+    /// Returns the sort key of the location within its host: ingress-nginx begins with the longest path.
     pub(super) fn place(&self) -> (Reverse<usize>, Reverse<String>) {
         (Reverse(self.path.len()), Reverse(self.path.clone()))
     }
@@ -368,13 +369,15 @@ impl<'a> Location<'a> {
         Some((&*self.source.key.namespace, self.backend?))
     }
 
-    /// Returns the rewrite-target if it changes anything. ingress-nginx compares it with the path that its location has.
+    /// Returns the `rewrite-target` if it changes anything. ingress-nginx compares it with the location's path, with any added
+    /// slash.
     pub(super) fn target(&self) -> Option<&'a str> {
         let target = self.source.annotations.get("rewrite-target");
         target.filter(|target| *target != self.path || self.has_slash_added())
     }
 
-    /// Returns whether ingress-nginx makes two locations of it: one for the path itself, and one with a slash at its end for all below.
+    /// Returns whether ingress-nginx splits the path into two locations: an exact one, and one with a final slash for the paths
+    /// below.
     pub(super) fn has_slash_added(&self) -> bool {
         let is_rewritten =
             self.source.annotations.get("rewrite-target").is_some_and(|target| target != self.path);
@@ -382,7 +385,7 @@ impl<'a> Location<'a> {
     }
 }
 
-/// Adds the other names of hosts, unless Ingresses have paths for them. Only the first Ingress of a host can name some.
+/// Adds a server for each `server-alias`, unless Ingresses have paths for that host. Only a host's first annotation counts.
 fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a Source<'a>]) {
     let mut named: BTreeMap<String, &'a Source<'a>> = BTreeMap::new();
     for source in sources.iter().copied().filter(|source| source.annotations.get("server-alias").is_some()) {
@@ -390,7 +393,7 @@ fn add_aliases<'a>(servers: &mut BTreeMap<String, Server<'a>>, sources: &[&'a So
             named.entry(host).or_insert(source);
         }
     }
-    // nginx gives a name to the first server that has it. They are sorted, with `_` for all other hosts.
+    // nginx gives an alias to the first server that names it. Servers are sorted by name, and the catch-all server is `_`.
     let mut named: Vec<(String, &'a Source<'a>)> = named.into_iter().collect();
     named.sort_by_key(|(host, _)| if host.is_empty() { "_".into() } else { host.clone() });
     for (host, source) in named {
@@ -437,7 +440,7 @@ fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
     servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));
 }
 
-/// Gives hosts without a certificate that of the wildcard for them, as ingress-nginx does. If that is the default certificate, they
+/// Gives a host without a certificate that of its wildcard host, as ingress-nginx does. If that is the default certificate, they
 /// are still redirected to HTTPS.
 fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
     let secure = servers.values().filter(|server| server.is_secure());
@@ -450,7 +453,8 @@ fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
     }
 }
 
-/// Adds canaries to the paths that they have in common with others. ingress-nginx gives one to all paths of the same Service.
+/// Adds each canary to the paths that it shares with a main Ingress, and, as ingress-nginx does, to all paths of the same
+/// Service.
 fn add_canaries<'a>(servers: &mut BTreeMap<String, Server<'a>>, canaries: &[&'a Source<'a>]) {
     let mut of_services: Vec<(Service<'_>, Canary<'a>)> = Vec::new();
     for source in canaries.iter().copied() {
@@ -460,7 +464,7 @@ fn add_canaries<'a>(servers: &mut BTreeMap<String, Server<'a>>, canaries: &[&'a 
             let same = locations.filter(|location| location.is_like(&canary));
             for main in same.filter_map(Location::service) {
                 let is_known = of_services.iter().any(|(service, _)| *service == main);
-                // A Service is no canary of itself.
+                // A Service cannot be its own canary.
                 if !is_known && Some(main) != canary.service() {
                     of_services.push((main, (source, backend)));
                 }

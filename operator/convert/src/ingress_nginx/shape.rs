@@ -1,4 +1,4 @@
-//! A served Ingress without its names. Thousands of Ingresses may differ in nothing else, and then need only one conversion.
+//! The shape of a served Ingress: the Ingress without its names. Thousands of Ingresses may share one shape and one conversion.
 //!
 //! An Ingress has a shape only if the converter cannot branch on the spelling of its names. A conversion that compares a name with
 //! a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
@@ -11,7 +11,7 @@ use super::annotations::PREFIX;
 use super::others::{self, Place};
 use crate::accepted::is_label;
 
-/// Begins each placeholder. Two digits follow.
+/// The prefix of each placeholder. Two digits follow.
 const PLACEHOLDER: &str = "placeholder--";
 /// The most names of a shape.
 const MAX_NAMES: usize = 100;
@@ -34,7 +34,7 @@ pub struct Shape {
 }
 
 impl Shape {
-    /// Returns the shape of an Ingress that is converted by itself; `None` if the result may depend on its names.
+    /// Returns the shape of an Ingress that is converted on its own; `None` if the result may depend on its names.
     pub fn of(given: &Ingress, options: &Options) -> Option<Self> {
         let annotations = given.metadata.annotations.iter().flatten();
         let own = annotations.clone().filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value)));
@@ -90,7 +90,7 @@ impl Shape {
     }
 }
 
-/// Returns whether an annotation or a key of the ConfigMap has the converter look into names, as with `$host` and `$service_name`.
+/// Returns whether an annotation or a ConfigMap key makes the converter inspect names, as `$host` and `$service_name` do.
 fn examines_names(key: &str, value: &str) -> bool {
     key.ends_with("snippet")
         || ["from-to-www-redirect", "server-alias"].contains(&key)
@@ -113,7 +113,7 @@ fn is_ordinary(role: Role, name: &str) -> bool {
     name.len() <= longest && name.split('.').all(is_label)
 }
 
-/// Returns all names in an Ingress; `None` if it lacks its own, or has a backend that is not a Service.
+/// Returns all names in an Ingress; `None` if the Ingress has no name or namespace, or has a backend that is not a Service.
 fn names_in(Ingress { metadata, spec, .. }: &mut Ingress) -> Option<Vec<(Role, &mut String)>> {
     let spec = spec.as_mut()?;
     let mut all =

@@ -1,4 +1,4 @@
-//! An Ingress, with what its annotations decide before it is put together with others.
+//! An Ingress, with the settings that its annotations determine before it is merged with other Ingresses.
 
 use std::cell::Cell;
 
@@ -34,21 +34,21 @@ pub(super) struct Source<'a> {
     pub(super) key: ObjectKey,
     pub(super) spec: &'a IngressSpec,
     pub(super) annotations: Annotations<'a>,
-    /// Whether the ConfigMap lets it be served.
+    /// Whether the ConfigMap lets the Ingress be served.
     pub(super) admission: Admission,
     /// The annotations of other programs, with their values and where they belong.
     pub(super) others: Vec<(&'a str, &'a str, Place)>,
-    /// How much it gets of the requests for the paths of other Ingresses.
+    /// If the Ingress is a canary, which requests it gets from the main Ingress.
     pub(super) canary: Option<Canary>,
-    /// Its `configuration-snippet` and the ConfigMap's `location-snippet`, or what to do about them.
+    /// The Ingress's `configuration-snippet` with the ConfigMap's `location-snippet`, or advice if they cannot be converted.
     pub(super) snippet: Result<Snippet, String>,
-    /// Its `server-snippet` and that of the ConfigMap, or what to do about them.
+    /// The Ingress's `server-snippet` with the ConfigMap's, or advice if they cannot be converted.
     pub(super) server_snippet: Result<Snippet, String>,
-    /// The ConfigMap's `server-snippet` alone, for hosts that it does not name.
+    /// The ConfigMap's `server-snippet` alone, for hosts that the Ingress does not name.
     pub(super) global_snippet: Result<Snippet, String>,
-    /// Whether it has a creation timestamp, which manifests in files usually lack.
+    /// Whether the Ingress has a creation timestamp, which manifests in files usually lack.
     pub(super) has_age: bool,
-    /// Whether another Ingress uses a port of its backends with another protocol. That is known once all hosts are.
+    /// Whether another Ingress uses one of the same Service ports with another protocol. It is set once all hosts are known.
     pub(super) shares_port: Cell<bool>,
     /// The verdicts that do not depend on a location, by the whole names of their annotations.
     pub(super) verdicts: Vec<(String, Verdict)>,
@@ -89,7 +89,7 @@ impl<'a> Source<'a> {
                 verdicts.push((name.clone(), Verdict::Changed(HAS_COUNTERPART.into())));
                 return Some((&**name, &**value, Place::OtherController));
             }
-            // ingress-nginx with its default prefix serves such an Ingress.
+            // With its default prefix, ingress-nginx ignores such an annotation and serves the Ingress.
             if usual != strict && !options.mode.knows_controller {
                 verdicts.push((name.clone(), Verdict::Changed(UNKNOWN_PREFIX.into())));
             }
@@ -146,7 +146,7 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Adds a verdict about each annotation that its locations have not judged.
+    /// Adds a verdict about each annotation that has not got one from a location.
     pub(super) fn complete(&self, report: &mut Report) {
         for (subject, verdict) in &self.verdicts {
             report.add(&self.key, subject, verdict.clone());
@@ -160,12 +160,12 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// Returns whether it is another Ingress, and nothing tells which of the two is older.
+    /// Returns whether `other` is a different Ingress, and it is unknown which of the two is older.
     pub(super) fn is_rival_of(&self, other: &Self) -> bool {
         self.key != other.key && !(self.has_age && other.has_age)
     }
 
-    /// Returns whether one of its annotations may keep clients out, or asks for TLS with the backend.
+    /// Returns whether an annotation of the Ingress may refuse requests, or asks for TLS with the backend.
     pub(super) fn is_guarded(&self) -> bool {
         self.annotations.wants_backend_tls()
             || self
@@ -175,7 +175,7 @@ impl<'a> Source<'a> {
             || self.verdicts.iter().any(|(_, verdict)| matches!(verdict, Verdict::Unsupported(_)))
     }
 
-    /// Returns whether it may have a guard that another Ingress lacks.
+    /// Returns whether this Ingress may have a guard that another Ingress lacks.
     pub(super) fn guards_more_than(&self, other: &Self) -> bool {
         let is_alike = self.key.namespace == other.key.namespace
             && self.annotations == other.annotations
@@ -183,12 +183,13 @@ impl<'a> Source<'a> {
         self.is_guarded() && !is_alike
     }
 
-    /// Returns whether its paths may have been meant as expressions, whose requests would otherwise go to paths without its guards.
+    /// Returns whether a guarded Ingress has an unclear `use-regex`. If its paths were meant as expressions, their requests would
+    /// otherwise go to paths without its guards.
     pub(super) fn has_unclear_expressions(&self) -> bool {
         self.annotations.get("use-regex").is_some_and(is_unclear) && self.is_guarded()
     }
 
-    /// Returns the annotations of other programs that belong in a place.
+    /// Returns the annotations of other programs that belong on the object `wanted`.
     pub(super) fn others_for(&self, wanted: Place) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
         self.others
             .iter()
@@ -196,14 +197,14 @@ impl<'a> Source<'a> {
             .map(|(name, value, _)| (*name, *value))
     }
 
-    /// Returns the other names of its hosts, and those that are no names, but regular expressions.
+    /// Returns the entries of `server-alias`: first the hostnames, then all others, such as regular expressions.
     pub(super) fn aliases(&self) -> (Vec<String>, Vec<String>) {
         let names = items(self.annotations.get("server-alias").unwrap_or_default());
         names.map(str::to_ascii_lowercase).partition(|name| name.parse::<Hostname>().is_ok())
     }
 
-    /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with what to do if it is in another namespace,
-    /// unless `may_leave` or the ConfigMap allows that. For served Ingresses, ReferenceGrants decide later.
+    /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with advice if the object is in another
+    /// namespace, unless `may_leave` or the ConfigMap allows that. For served Ingresses, ReferenceGrants decide later.
     pub(super) fn reference(
         &self,
         text: &str,
@@ -234,7 +235,7 @@ impl<'a> Source<'a> {
         self.spec.rules.iter().flatten()
     }
 
-    /// Returns whether a path or its `defaultBackend` names a Service.
+    /// Returns whether a path or the `defaultBackend` of the Ingress names a Service.
     pub(super) fn names_backend(&self, service: &ObjectKey) -> bool {
         let paths = self.rules().flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
         let backends = paths.map(|path| &path.backend).chain(&self.spec.default_backend);
@@ -259,7 +260,7 @@ fn of_own(name: &str, value: &str, annotations: &Annotations<'_>, options: &Opti
     match annotations.is_on("canary", false) {
         true if name.starts_with("canary") && catalog::treatment(name).is_some() => Some(Verdict::Kept),
         true if name == "affinity-canary-behavior" || name == "service-upstream" => Some(Verdict::Kept),
-        // The certificates that clients need are a setting of the host.
+        // Client certificates are a setting of the whole host, so these annotations apply even on a canary.
         true if name.starts_with("auth-tls-") => None,
         true if name == "upstream-hash-by" || name == "affinity" => Some(Verdict::Changed(
             "the pods of a canary are chosen with the settings of the main Ingress".into(),
@@ -274,7 +275,7 @@ fn of_own(name: &str, value: &str, annotations: &Annotations<'_>, options: &Opti
     }
 }
 
-/// Returns the verdict about an annotation of another program; `None` if it is not worth a line.
+/// Returns the verdict about an annotation of another program; `None` if it needs no report.
 fn of_other(place: Place) -> Option<Verdict> {
     match place {
         Place::Listeners | Place::Gateway | Place::DnsOfRoutes => Some(Verdict::Kept),

@@ -12,7 +12,7 @@ use crate::ingress_nginx::snippet::Snippet;
 /// The most `allow` and `deny` rules of a location. Each is compared with all earlier ones.
 const MAX_ADDRESS_RULES: usize = 4096;
 
-/// Networks in the order in which nginx asks them, each with whether it is allowed.
+/// Networks in the order in which nginx checks them, each with whether it is allowed.
 type Rules = Vec<(IpNet, bool)>;
 
 /// Adds the checks of a location of an Ingress. The snippets are those of the location and of the server.
@@ -40,7 +40,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
                         a sign-in page, and gets 500 without a prompt if that service fails";
             draft.change("satisfy", what);
         }
-        // A client that the list does not allow can still log in, so only the allowed networks matter.
+        // With `satisfy: any`, a client that the list does not allow can still log in, so only the allowed networks matter.
         let trusted = draft.or_refuse(draft.origin("satisfy"), allowed(&rules)).unwrap_or_default();
         if !trusted.is_empty() {
             check_client_address(draft);
@@ -52,7 +52,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
     add(draft, policy);
 }
 
-/// Adds a policy, unless it is empty. One that only blocks some networks admits all others, so it must replace no login.
+/// Adds an AccessPolicy unless it is empty. A mere deny list admits all other clients, so it is `additive` and replaces no login.
 fn add(draft: &mut Draft<'_>, mut policy: Map<String, Value>) {
     if policy.len() == 1 && policy.get("addresses").is_some_and(|list| list.get("allow").is_none()) {
         policy.insert("additive".into(), true.into());
@@ -60,7 +60,7 @@ fn add(draft: &mut Draft<'_>, mut policy: Map<String, Value>) {
     draft.policies.access.extend((!policy.is_empty()).then_some(policy.into()));
 }
 
-/// Returns the allowed networks without the parts that an earlier rule denies. Fails with what to do.
+/// Returns the allowed networks without the parts that an earlier rule denies. The error tells the user what to do.
 fn allowed(rules: &[(IpNet, bool)]) -> Result<Vec<IpNet>, String> {
     let (mut denied, mut found, mut splits) = (Vec::<IpNet>::new(), Vec::new(), 0);
     for &(network, is_allowed) in rules {
@@ -86,7 +86,7 @@ fn allowed(rules: &[(IpNet, bool)]) -> Result<Vec<IpNet>, String> {
     Ok(found)
 }
 
-/// Reports what else leads to the sign-in page in nginx, where that page is the location's `error_page` for any 401.
+/// Reports the other 401 responses that lead to the sign-in page only in nginx, where it is the `error_page` for any 401.
 fn report_sign_in(draft: &mut Draft<'_>, has_password: bool) {
     let name = if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" };
     if has_password {
@@ -108,7 +108,7 @@ pub(super) fn asks_for_password(draft: &Draft<'_>) -> bool {
     draft.peek("auth-type").is_some() && !draft.options.exempts("no-auth-locations", &draft.location.path)
 }
 
-/// Adds the checks of a `location` in a snippet. The snippets are its own, that of the location around it, and the server's.
+/// Adds the checks of a `location` block in a snippet, given the snippets of the block, the enclosing location and the server.
 pub(super) fn of_block(draft: &mut Draft<'_>, [own, nest, server]: &[Option<&Snippet>; 3], is_nested: bool) {
     let mut rules: Rules = own.iter().flat_map(|snippet| &snippet.addresses).copied().collect();
     if rules.is_empty() && is_nested {
@@ -142,7 +142,7 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     rules
 }
 
-/// Reports a list with an empty entry, which ingress-nginx cannot parse. One without any network must not admit everybody.
+/// Reports a list with an empty entry, which ingress-nginx cannot parse. An empty list is refused, not left open.
 fn check_entries(draft: &mut Draft<'_>, name: &'static str) {
     let annotations = &draft.location.source.annotations;
     if !annotations.has(name) {
@@ -162,7 +162,7 @@ fn check_entries(draft: &mut Draft<'_>, name: &'static str) {
     }
 }
 
-/// Returns the rules that apply: nginx uses those of an outer level only if there are no others.
+/// Returns the address rules that apply: nginx inherits the rules of an outer level only if the inner level has none.
 fn inherited(draft: &mut Draft<'_>, own: Rules, outer: &[Option<&Snippet>]) -> Rules {
     let outer = outer.iter().flatten().map(|snippet| snippet.addresses.clone());
     std::iter::once(own).chain(outer).find(|rules| !rules.is_empty()).unwrap_or_else(|| {
@@ -174,8 +174,8 @@ fn inherited(draft: &mut Draft<'_>, own: Rules, outer: &[Option<&Snippet>]) -> R
 
 /// Returns `addresses` of a policy; `None` if the rules admit everybody.
 ///
-/// In nginx the first network with the address decides, and in a policy the longest. They agree once the networks that an earlier one
-/// covers are left out.
+/// In nginx the first network that contains the address decides, and in a policy the one with the longest prefix. Both agree once
+/// the networks that an earlier rule covers are left out.
 fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
     if rules.len() > MAX_ADDRESS_RULES {
         let fix =

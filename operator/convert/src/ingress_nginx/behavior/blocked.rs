@@ -9,10 +9,10 @@ use crate::ingress_nginx::{paths, snippet};
 
 /// The entries of `anyOf` that the CRD allows in one condition.
 const ENTRIES_OF_CONDITION: usize = 256;
-/// The length that it allows for each.
+/// The maximum length that the CRD allows for an entry of `anyOf`.
 const LONGEST_ENTRY: usize = 4096;
 
-/// Adds a policy that refuses the listed clients. It is one of its own, because `satisfy` does not apply to it.
+/// Adds a policy that refuses the listed clients. The policy is separate, because `satisfy` does not apply to these lists.
 pub(super) fn apply(draft: &mut Draft<'_>) {
     let mut rules = Vec::new();
     for (key, header) in [("block-user-agents", "User-Agent"), ("block-referers", "Referer")] {
@@ -37,7 +37,8 @@ fn expressions(list: &str) -> Result<Vec<String>, String> {
         .collect()
 }
 
-/// Returns the expression for a whole value. nginx compares a plain key in any case, and searches with an expression.
+/// Converts a `map` key to a regular expression for the whole header value. nginx compares a plain key case-insensitively, and
+/// searches the value for a key that begins with `~`.
 pub(super) fn expression(entry: &str) -> Result<String, String> {
     let key = snippet::word(entry).ok_or("nginx does not read it as one word")?;
     if ["", "default", "include"].contains(&key.as_str()) {

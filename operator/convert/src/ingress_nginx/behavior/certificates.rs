@@ -1,4 +1,5 @@
-//! Converts `auth-tls-secret` and its family. The host's listener verifies certificates, and AccessPolicies demand them.
+//! Converts `auth-tls-secret` and related annotations. The host's listener verifies certificates, and AccessPolicies require
+//! them.
 
 use postern_api::types::{
     AuthenticationMethod, AuthenticationSettings, ClientCaSecret, ClientCertificateSettings,
@@ -16,7 +17,7 @@ const SECRET: &str = "auth-tls-secret";
 const MODE: &str = "auth-tls-verify-client";
 const PASSES: &str = "auth-tls-pass-certificate-to-upstream";
 
-/// Adds the checks for the certificates that an Ingress asks of all clients of the host.
+/// Adds the checks for the client certificates that one Ingress requires of all clients of the host.
 pub(super) fn apply(draft: &mut Draft<'_>) {
     let Some(source) = draft.server.clients_of else { return };
     let mode = source.annotations.get(MODE).unwrap_or("on");
@@ -49,7 +50,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         refusal_status: Some(403),
         ..any
     });
-    // nginx checks certificates first. Where the handshake has done that, the other policies keep their places and so their names.
+    // nginx checks certificates first. If the handshake already does, append the policy, so that the others keep index and name.
     let place = if is_exact || matching.is_some() { 0 } else { draft.policies.access.len() };
     let methods = (mode == "on").then_some(required).into_iter().chain(matching);
     draft.policies.access.splice(place..place, methods.map(policy));
@@ -67,7 +68,7 @@ fn policy(certificate: ClientCertificateSettings) -> Value {
     Value::from_iter([("authentication", settings.expect("the types of the API serialize"))])
 }
 
-/// Gives a verdict about an annotation of the Ingress that decides for the host, if it has that annotation.
+/// Records a verdict about an annotation of `source`, whose client certificate settings apply to the host, if it has one.
 fn judge(draft: &mut Draft<'_>, source: &Source<'_>, name: &'static str, verdict: Verdict) {
     if source.annotations.get(name).is_some() {
         draft.judge_at(Origin { source, name }, verdict);
@@ -111,12 +112,12 @@ fn report(draft: &mut Draft<'_>, source: &Source<'_>, mode: &str) {
     judge(draft, source, "auth-tls-verify-depth", Verdict::Kept);
 }
 
-/// Returns the expression for whole subjects. nginx searches the subject for the value.
+/// Converts `auth-tls-match-cn` to a regular expression for the whole subject. nginx matches the value anywhere in the subject.
 fn subject_pattern(draft: &mut Draft<'_>, source: &Source<'_>) -> Option<String> {
     let origin = Origin { source, name: "auth-tls-match-cn" };
     let text = source.annotations.get(origin.name)?;
     let pattern = format!(".*(?:{text}).*");
-    // The value has to be valid by itself, or its parentheses could undo ours.
+    // The value must be valid by itself, or its parentheses could close the group around it.
     let checked = check_regex(text).and_then(|()| check_regex(&pattern));
     draft.or_refuse(origin, checked.map_err(|why| format!("change the regular expression: {why}")))?;
     draft.judge_at(origin, Verdict::Kept);
@@ -136,7 +137,7 @@ fn error_page(draft: &mut Draft<'_>, source: &Source<'_>, is_reached: bool) -> O
     is_kept.then(|| text.into())
 }
 
-/// Returns the entries that replace what a request says about its certificate, on a host where nginx vouches for that.
+/// Returns the entries that overwrite the `ssl-client-*` request headers, as nginx does on a host with client certificates.
 pub(super) fn headers(draft: &Draft<'_>) -> Vec<Value> {
     let Some(source) = draft.server.clients_of else { return Vec::new() };
     let value = |part: &str| format!("%{{tls.client.{part}}}");

@@ -1,4 +1,4 @@
-//! Converts `enable-cors` and its family.
+//! Converts `enable-cors` and the `cors-*` annotations.
 
 use postern_api::types::HTTP_METHODS;
 use postern_config::access::header_list::Patterns;
@@ -104,7 +104,7 @@ fn standard(annotations: &Annotations<'_>) -> (Value, String) {
     methods.retain(|method| HTTP_METHODS.contains(&method.as_str()));
     let (mut headers, mut exposed) =
         (list("cors-allow-headers", DEFAULT_HEADERS), list("cors-expose-headers", ""));
-    // Browsers match nothing with a pattern, and in the filter it would get a warning.
+    // Drop names with a partial wildcard. They match nothing in browsers, and in the filter they would cause a warning.
     for names in [&mut headers, &mut exposed] {
         names.retain(|name| name == "*" || Patterns::Refused.check(name).is_ok());
     }
@@ -119,7 +119,8 @@ fn standard(annotations: &Annotations<'_>) -> (Value, String) {
         "exposeHeaders": exposed,
         "maxAge": max_age.filter(|seconds| *seconds > 0).unwrap_or(DEFAULT_MAX_AGE),
     });
-    // ingress-nginx responds with `*`, for which browsers send no credentials. The filter would name the origin, and so allow them to all.
+    // ingress-nginx responds with `*`, for which browsers send no credentials. The filter would echo the origin, and so allow
+    // credentials from any origin.
     if !is_any && annotations.is_on("cors-allow-credentials", true) {
         cors["allowCredentials"] = true.into();
     }

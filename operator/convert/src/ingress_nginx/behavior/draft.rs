@@ -24,27 +24,27 @@ pub const DENIED: &str = "its paths return 503, as in ingress-nginx";
 /// A filter of a rule.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Filter {
-    /// One of the Gateway API, as a rule has it.
+    /// A standard filter of the Gateway API, as it is written in a rule.
     Standard(Value),
-    /// The `spec` of an HTTPFilter, with the end of its name.
+    /// The suffix of an HTTPFilter's name, and its `spec`.
     Own(&'static str, Value),
 }
 
 /// The `spec`s of the policies of a rule, without their targets.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Policies {
-    /// Of a TrafficPolicy; empty for none. All rules of a location share it.
+    /// The `spec` of a TrafficPolicy; empty for none. All rules of a location share it.
     pub(in crate::ingress_nginx) traffic: Rc<Map<String, Value>>,
-    /// Of the TrafficPolicy with the body settings of the controller's default backend; empty for none.
+    /// The `spec` of the TrafficPolicy with the body settings of the controller's default backend; empty for none.
     pub(in crate::ingress_nginx) default_backend: Map<String, Value>,
-    /// Of AccessPolicies, all of which have to admit a request.
+    /// The `spec`s of AccessPolicies, all of which have to admit a request.
     pub(in crate::ingress_nginx) access: Vec<Value>,
-    /// Of a RateLimitPolicy.
+    /// The `spec` of a RateLimitPolicy.
     pub(in crate::ingress_nginx) limits: Option<Value>,
 }
 
 impl Policies {
-    /// Returns the settings of the TrafficPolicy for a change.
+    /// Returns the settings of the TrafficPolicy for editing.
     pub(super) fn traffic_mut(&mut self) -> &mut Map<String, Value> {
         Rc::make_mut(&mut self.traffic)
     }
@@ -55,7 +55,7 @@ impl Policies {
 pub(in crate::ingress_nginx) enum Need {
     /// An XBackend for a host outside the cluster.
     External { name: String, host: String, port: u16 },
-    /// A ReferenceGrant from a kind in the Ingress's namespace to an object of another.
+    /// A ReferenceGrant from a kind in the Ingress's namespace to an object in another namespace.
     Grant { from: Kind, kind: Kind, to: ObjectKey },
     /// Settings of a BackendPolicy, and the `spec` of a BackendTLSPolicy that replaces their `tls`. Without a port, the target is
     /// an XBackend. With `has_filter`, the location does not rely on these policies for its protocol and TLS.
@@ -70,41 +70,42 @@ pub(in crate::ingress_nginx) enum Need {
     Filter { name: String, spec: Value },
 }
 
-/// The annotation that asks for something, or the key of the ConfigMap if the Ingress lacks that annotation.
+/// The source of a setting: an annotation of an Ingress, or the ConfigMap key of that name if the Ingress lacks the annotation.
 #[derive(Clone, Copy)]
 pub(super) struct Origin<'a> {
     pub(super) source: &'a Source<'a>,
     pub(super) name: &'static str,
 }
 
-/// What is known about a location so far.
+/// The conversion of one location in progress: the filters, policies, backends and verdicts so far.
 pub(in crate::ingress_nginx) struct Draft<'a> {
     pub(in crate::ingress_nginx) options: &'a Options,
     pub(super) cluster: &'a dyn Cluster,
     pub(super) server: &'a Server<'a>,
     pub(super) location: &'a Location<'a>,
-    /// Whether the location's match is a prefix that stands for an expression, which a standard filter can replace.
+    /// Whether the location's regular expression was simplified to a prefix match, so that a standard filter can rewrite the
+    /// path.
     pub(super) is_simplified: bool,
-    /// The requests that it is for, if snippets have a script for them.
+    /// The subset of requests that this draft is for, if snippets treat the location's requests differently.
     pub(in crate::ingress_nginx) case: Option<Case<'a>>,
     /// The variables that snippets have set.
     pub(super) variables: Variables,
     pub(super) of_service: OfService<'a>,
     /// Filters that redirect some requests before anything else happens, also before the redirect to HTTPS.
     pub(in crate::ingress_nginx) redirects: Vec<Filter>,
-    /// The filter that responds to all other requests, so that no backend is asked.
+    /// The filter that responds to all other requests, so that none reaches a backend.
     pub(in crate::ingress_nginx) response: Option<Filter>,
     /// The filter that responds to the requests without TLS that would go to a backend.
     pub(in crate::ingress_nginx) to_https: Option<Filter>,
     /// The header matches of OPTIONS requests that get 204 at once.
     pub(in crate::ingress_nginx) preflight: Option<Vec<Value>>,
-    /// Whether a header for the backend is made from `Authorization`, which Basic authentication then has to leave.
+    /// Whether a header for the backend is built from `Authorization`, so that Basic authentication must not remove that header.
     pub(super) reads_password: bool,
-    /// Whether an obstacle is one for which ingress-nginx responds with 503.
+    /// Whether the location has a mistake for which ingress-nginx responds with 503.
     pub(in crate::ingress_nginx) is_denied: bool,
     /// The filters of requests that go to a backend.
     pub(in crate::ingress_nginx) filters: Vec<Filter>,
-    /// The backendRefs, each list with the header match that chooses it. The last one has none.
+    /// The lists of backendRefs, each with the header match that selects it. The last list has no match.
     pub(in crate::ingress_nginx) choices: Vec<(Option<Value>, Vec<Value>)>,
     /// The reference to the Service of the path, without a weight or filters.
     pub(in crate::ingress_nginx) main_backend: Option<Value>,
@@ -152,18 +153,18 @@ impl<'a> Draft<'a> {
         &self.location.source.key.namespace
     }
 
-    /// Returns the value of an annotation, or the ConfigMap's default for it, without a verdict.
+    /// Returns the value of an annotation, or the ConfigMap's default for it, without recording a verdict.
     pub(super) fn peek(&self, name: &str) -> Option<&'a str> {
         let default = || self.options.setting(name).filter(|_| controller::DEFAULTS.contains(&name));
         self.location.source.annotations.get(name).or_else(default)
     }
 
-    /// Returns the same, and marks the annotation as kept.
+    /// Like `peek`, but also marks the annotation as kept.
     pub(super) fn get(&mut self, name: &'static str) -> Option<&'a str> {
         self.parsed(name, Some)
     }
 
-    /// Does the same for a value of some form. ingress-nginx uses the default in place of any other value.
+    /// Like `get`, but parses the value. As in ingress-nginx, an invalid value falls back to the ConfigMap's default.
     pub(super) fn parsed<T>(
         &mut self,
         name: &'static str,
@@ -182,27 +183,27 @@ impl<'a> Draft<'a> {
         own.flatten().or_else(|| default().and_then(&parse))
     }
 
-    /// Does the same for a number.
+    /// Like `parsed`, for a number.
     pub(super) fn number<T: FromStr>(&mut self, name: &'static str) -> Option<T> {
         self.parsed(name, |text| text.parse().ok())
     }
 
-    /// Does the same for a boolean.
+    /// Like `parsed`, for a boolean.
     pub(super) fn is_on(&mut self, name: &'static str, default: bool) -> bool {
         self.parsed(name, boolean).unwrap_or(default)
     }
 
-    /// Returns an annotation of the location's Ingress.
+    /// Returns the `Origin` for an annotation of the location's Ingress.
     pub(super) fn origin(&self, name: &'static str) -> Origin<'a> {
         Origin { source: self.location.source, name }
     }
 
-    /// Gives a verdict about an annotation of the location's Ingress.
+    /// Records a verdict about an annotation of the location's Ingress.
     pub(super) fn judge(&mut self, name: &'static str, verdict: Verdict) {
         self.judge_at(self.origin(name), verdict);
     }
 
-    /// Reports what an annotation does differently now.
+    /// Reports that an annotation behaves differently than in ingress-nginx.
     pub(super) fn change(&mut self, name: &'static str, what: impl Into<String>) {
         self.judge(name, Verdict::Changed(what.into()));
     }
@@ -212,13 +213,13 @@ impl<'a> Draft<'a> {
         self.judge(name, Verdict::Unsupported(fix.into()));
     }
 
-    /// Does the same for a mistake with which ingress-nginx closes the location, too. With the switch, it has that status.
+    /// Like `refuse`, for a mistake that also closes the location in ingress-nginx. In drop-in mode, the status is 503, as there.
     pub(super) fn deny(&mut self, name: &'static str, fix: &str) {
         self.is_denied = self.options.mode.tolerates_like_nginx;
         self.refuse(name, if self.is_denied { format!("{DENIED}: {fix}") } else { fix.into() });
     }
 
-    /// Gives a verdict about an annotation, which may be that of another Ingress of the host.
+    /// Records a verdict about an annotation, which may be that of another Ingress of the host.
     pub(super) fn judge_at(&mut self, Origin { source, name }: Origin<'_>, verdict: Verdict) {
         let own = &self.location.source.key;
         if !source.annotations.has(name) {
@@ -242,13 +243,14 @@ impl<'a> Draft<'a> {
         result.map_err(|fix| self.judge_at(origin, Verdict::Unsupported(fix))).ok()
     }
 
-    /// Gives a verdict about a part of the location, such as its backend.
+    /// Records a verdict about a part of the location, such as its backend.
     pub(in crate::ingress_nginx) fn judge_part(&mut self, part: &str, verdict: Verdict) {
         let subject = format!("{part} of {}{}", self.server.host, self.location.path);
         self.report.add(&self.location.source.key, &subject, verdict);
     }
 
-    /// Returns the `server-snippet` or the `configuration-snippet` of an Ingress, or refuses it.
+    /// Returns the `server-snippet` or the `configuration-snippet` of an Ingress, or refuses the annotation if it cannot be
+    /// converted.
     pub(super) fn snippet(&mut self, source: &'a Source<'a>, name: &'static str) -> Option<&'a Snippet> {
         let snippet = if name == "server-snippet" { self.server.snippet() } else { &source.snippet };
         self.judge_at(Origin { source, name }, Verdict::Kept);
@@ -281,12 +283,12 @@ impl<'a> Draft<'a> {
         Some(secret)
     }
 
-    /// Returns the data of the ConfigMap that an annotation refers to. Fails with what to do.
+    /// Returns the data of the ConfigMap that an annotation refers to. The error tells the user what to do.
     pub(super) fn config_map(&self, text: &str) -> Result<BTreeMap<String, String>, String> {
         self.data(&self.location.source.reference(text, self.options, false)?)
     }
 
-    /// Returns the data of the ConfigMap that a key of the controller's ConfigMap refers to. Fails with what to do.
+    /// Returns the data of the ConfigMap that a key of the controller's ConfigMap refers to. The error tells the user what to do.
     pub(super) fn global_config_map(&self, key: &str) -> Result<BTreeMap<String, String>, String> {
         let Some(text) = self.options.setting(key) else { return Ok(BTreeMap::new()) };
         self.data(&self.location.source.reference(text, self.options, true)?)
@@ -297,7 +299,8 @@ impl<'a> Draft<'a> {
         self.cluster.config_map(key).ok_or_else(|| format!("ConfigMap {key} was not found: {fix}"))
     }
 
-    /// Returns a reference to a Service or a Secret, and asks for a ReferenceGrant if it is in another namespace.
+    /// Returns a reference to a Service or a Secret, and adds a ReferenceGrant to the draft if the object is in another
+    /// namespace.
     pub(super) fn refer(&mut self, from: Kind, kind: Kind, to: &ObjectKey) -> Value {
         let mut reference = serde_json::json!({ "name": to.name });
         if to.namespace != self.namespace() {

@@ -1,4 +1,4 @@
-//! Converts `auth-url` and its family, and the ConfigMap's `global-auth-url`, into external authorization.
+//! Converts `auth-url` and related annotations, and the ConfigMap's `global-auth-url`, into external authorization.
 
 use postern_api::ingress::is_normal;
 use postern_api::kinds::Kind;
@@ -15,7 +15,7 @@ use crate::ingress_nginx::servers::Location;
 use crate::ingress_nginx::snippet::{self, Header, Level, Snippet, Step};
 use crate::ingress_nginx::{Verdict, paths};
 
-/// A setting by its annotation and by its key in the ConfigMap.
+/// The two names of a setting: its annotation, and its key in the ConfigMap.
 type Names = [&'static str; 2];
 
 const URL: Names = ["auth-url", "global-auth-url"];
@@ -29,10 +29,10 @@ const CACHE_KEY: Names = ["auth-cache-key", "global-auth-cache-key"];
 const CACHE_DURATION: Names = ["auth-cache-duration", "global-auth-cache-duration"];
 const ALWAYS_SET_COOKIE: Names = ["auth-always-set-cookie", "global-auth-always-set-cookie"];
 
-/// What the names of headers with credentials contain.
+/// Words that suggest that a header carries a credential.
 const CREDENTIALS: [&str; 9] =
     ["authorization", "bearer", "credential", "jwt", "key", "password", "secret", "session", "token"];
-/// The beginnings of the headers in which well-known services describe a user. No client sends those.
+/// The prefixes of the headers in which well-known authorization services describe a user. No client sends these headers.
 const OF_SERVICES: [&str; 5] =
     ["x-auth-request-", "x-authentik-", "x-forwarded-", "x-pomerium-", "x-vouch-idp-"];
 
@@ -53,14 +53,14 @@ impl Reader {
     }
 }
 
-/// Returns whether the draft's location asks a service.
+/// Returns whether the draft's location calls an authorization service.
 pub(super) fn applies(draft: &Draft<'_>) -> bool {
     let (options, annotations) = (draft.options, &draft.location.source.annotations);
     let is_global = options.setting(URL[1]).is_some() && annotations.is_on("enable-global-auth", true);
     (is_global || draft.peek(URL[0]).is_some()) && !options.exempts("no-auth-locations", &draft.location.path)
 }
 
-/// Returns a setting of the service that the draft's location asks, without a verdict.
+/// Returns a setting of the location's authorization service, without recording a verdict.
 pub(super) fn peek<'a>(draft: &Draft<'a>, [own, global]: Names) -> Option<&'a str> {
     let value = if draft.peek(URL[0]).is_some() { draft.peek(own) } else { draft.options.setting(global) };
     value.filter(|_| applies(draft))
@@ -134,13 +134,13 @@ pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
     Some(json!({ "backendRef": backend, "forwardAuth": settings }))
 }
 
-/// Returns the service, with the headers that it gets besides the usual ones. Fails with what to do.
+/// Returns the backendRef of the authorization service, and the extra headers that it gets. The error tells the user what to do.
 fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), String> {
     let server = draft.server;
     if !OWN_HOST.contains(&url.host) {
         return Ok((urls::backend(draft, Kind::AccessPolicy, url)?, Vec::new()));
     }
-    // nginx sends the request to itself. The Service that gets it from there is asked directly, if nothing happens on the way.
+    // The URL names this host, so nginx would call itself. Call the Service behind that location directly, if it only forwards.
     let direct = direct_location(draft, url);
     if let Some((location, backend)) = direct.and_then(|it| Some((it, it.backend?))) {
         let known = draft.needs.len();
@@ -167,7 +167,7 @@ fn direct_location<'a>(draft: &Draft<'a>, url: &Url<'_>) -> Option<&'a Location<
     plain_location(draft, url.target).filter(|found| url.port.is_none() && found.path != draft.location.path)
 }
 
-/// Does the same for a path with its query.
+/// Returns the location that a path with its query leads to, if that is certain and the location only forwards requests.
 pub(super) fn plain_location<'a>(draft: &Draft<'a>, target: &str) -> Option<&'a Location<'a>> {
     let (server, path) = (draft.server, target.split('?').next().unwrap_or_default());
     let is_inert = |it: &Snippet| it.steps.is_empty() && it.addresses.is_empty() && it.blocks.is_empty();
@@ -216,10 +216,10 @@ pub(super) fn plain_location<'a>(draft: &Draft<'a>, target: &str) -> Option<&'a 
     (is_plain && is_own).then_some(found)
 }
 
-/// Returns the headers that the settings add to the requests for the service.
+/// Returns the headers that the settings add to the requests for the authorization service.
 fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
     let mut wanted: Vec<(&'static str, String, String)> = Vec::new();
-    // ingress-nginx describes the request in these, whatever a snippet has set.
+    // ingress-nginx always sets these headers to describe the request, whatever a snippet has set.
     let is_kept =
         |name: &str| !["x-auth-request-redirect", "x-original-method", "x-original-url"].contains(&name);
     let changed = draft
@@ -257,12 +257,13 @@ fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
     entries
 }
 
-/// Returns the headers that an `auth-snippet` sets. Fails with what to do.
+/// Returns the headers that an `auth-snippet` sets. The error tells the user what to do.
 fn of_snippet(draft: &mut Draft<'_>, name: &'static str, text: &str) -> Result<Vec<Header>, String> {
     let snippet = snippet::Reader::new(&draft.options.waived).read(&[text], Level::Location)?;
     let others = snippet.steps.iter().filter(|step| !matches!(step, Step::Set { .. }));
     let exempt: Option<Vec<_>> = others.map(exemptions::of_step).collect();
-    // An exempt request keeps these, so the client would choose the value of a variable.
+    // An exempt request keeps its `Authorization` and `Cookie`, so the client could choose the value of a variable read from
+    // them.
     let reads_credential =
         draft.of_service.read_headers.iter().any(|name| name == "authorization" || name == "cookie");
     let exempt = exempt.filter(|all| all.is_empty() || !reads_credential);
@@ -285,7 +286,7 @@ fn of_snippet(draft: &mut Draft<'_>, name: &'static str, text: &str) -> Result<V
             draft.variables.set(name, draft.variables.fill(value));
         }
     }
-    // The request to the service asks no service itself, so these stay empty.
+    // The subrequest has no `auth_request` of its own, so the variables of `auth_request_set` stay empty.
     snippet.auth_variables.iter().for_each(|(name, _)| draft.variables.declare(name));
     snippet.changes.into_iter().for_each(|what| draft.change(name, what));
     Ok(snippet.request_headers)
@@ -312,7 +313,7 @@ fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
     page(draft, draft.origin(name), &url)
 }
 
-/// Returns the template for a sign-in page. The service refuses the same requests without one, so it never closes a path.
+/// Returns the template for a sign-in page. The same requests are refused without the page, so a failure never closes a path.
 fn page(draft: &mut Draft<'_>, origin: Origin<'_>, url: &str) -> Option<String> {
     let start = if url.starts_with('/') { "$scheme://$host" } else { "" };
     // Only the client gets this target back, so it need not be normalized.
@@ -343,7 +344,7 @@ fn page(draft: &mut Draft<'_>, origin: Origin<'_>, url: &str) -> Option<String> 
     template.ok()
 }
 
-/// Returns whether the location removes a header of clients, because it is one of those that only the service may set.
+/// Returns whether the location removes a client's header, because only the authorization service may set that header.
 pub(super) fn withholds(draft: &Draft<'_>, name: &str) -> bool {
     let listed = items(peek(draft, RESPONSE_HEADERS).unwrap_or_default());
     let mut all = listed.chain(draft.of_service.read_headers.iter().map(String::as_str));

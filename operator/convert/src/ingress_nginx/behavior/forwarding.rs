@@ -1,5 +1,5 @@
-//! The headers in which ingress-nginx tells a backend about the client. Postern keeps those of a trusted proxy, which may have passed
-//! on what its client wrote, so each one that nginx overwrites is set or removed here.
+//! The headers in which ingress-nginx tells a backend about the client. Postern keeps such headers from a trusted proxy, which
+//! may have passed on a client's forgery, so each header that nginx overwrites is set or removed here.
 
 use http::HeaderName;
 use serde_json::Value;
@@ -11,14 +11,14 @@ use crate::ingress_nginx::Options;
 /// The headers that backends get only where Postern replaces ingress-nginx, because clients can write them.
 const OF_CLIENTS: [&str; 3] = ["Forwarded", "X-Original-Forwarded-For", "X-Original-Forwarded-Host"];
 
-/// Returns whether the scheme for backends is that in `X-Forwarded-Proto`. Data planes keep the header of a trusted proxy, and set
-/// it otherwise.
+/// Returns whether the scheme that backends are told comes from `X-Forwarded-Proto`. Data planes keep that header if a trusted
+/// proxy sent it, and set it otherwise.
 pub(super) fn reads_scheme(options: &Options) -> bool {
     options.is_on("use-forwarded-headers", false)
         || (options.mode.replaces_nginx && options.skips_redirects())
 }
 
-/// Returns the entries for the requests to the backend.
+/// Returns the `SetHeaders` entries for the forwarding headers of requests to the backend.
 pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     let options = draft.options;
     if !options.has_defaults {
@@ -40,8 +40,8 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     } else {
         copy("X-Forwarded-Host", "host")
     });
-    // A host that demands HTTPS and has no certificate is reached only through a proxy that ends TLS.
-    // Without a ConfigMap or the switch, only the Gateway's `trustedProxies` say whether there is one.
+    // A host that demands HTTPS and has no certificate is reached only through a proxy that terminates TLS. Without a ConfigMap
+    // or drop-in mode, only the Gateway's `trustedProxies` say whether there is such a proxy.
     if !reads_scheme(options)
         && (options.mode.replaces_nginx || !options.config_map.is_empty())
         && (draft.to_https.is_none() || draft.server.serves_https(options))
@@ -58,9 +58,9 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     entries
 }
 
-/// Returns the entries for [`OF_CLIENTS`]. Data planes have written these headers as the default settings ask.
+/// Returns the entries for [`OF_CLIENTS`]. Data planes already write these headers for the ConfigMap's default settings.
 fn as_sent(options: &Options) -> Vec<Value> {
-    // Unless a filter names it, `Forwarded` follows the changes of the other headers.
+    // Data planes update `Forwarded` along with the other forwarding headers, unless a filter sets it.
     let mut entries = vec![copy("Forwarded", "forwarded")];
     for (name, key, default) in [
         ("X-Original-Forwarded-For", "forwarded-for-header", "x-forwarded-for"),

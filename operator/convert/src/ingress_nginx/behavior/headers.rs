@@ -15,10 +15,10 @@ use crate::ingress_nginx::snippet::{Header, Snippet};
 /// The values of `upstream-vhost` that leave the host as it is.
 pub(in crate::ingress_nginx) const OWN_HOST: [&str; 3] = ["$best_http_host", "$host", "$http_host"];
 
-/// The reference to the header that has a password.
+/// The template expression for the `Authorization` header, which carries the password.
 const AUTHORIZATION: &str = "%{http.request.header.authorization}";
 
-/// The headers that belong to one connection. Postern sets them itself, also for WebSocket.
+/// The hop-by-hop headers. Postern sets them itself, also for WebSocket.
 const OF_CONNECTIONS: [&str; 5] =
     ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
 
@@ -29,12 +29,12 @@ const OF_PROXIES: [&str; 3] = ["location", "set-cookie", "www-authenticate"];
 const HIDDEN: [&str; 6] =
     ["Date", "X-Accel-Buffering", "X-Accel-Charset", "X-Accel-Expires", "X-Accel-Limit-Rate", "X-Pad"];
 
-/// The beginnings of variables that tell about nginx, the client's place or the response. A header does without them.
+/// The prefixes of variables that describe nginx, the client's geolocation or the response. A header that uses one is left out.
 const INFORMATIVE: &str = "body_bytes_sent bytes_sent connection_requests connection_time date_ geoip hostname msec nginx_version \
     opentelemetry_ opentracing_ otel_ pid proxy_alternative_upstream_name request_length request_time sent_http_ server_addr \
     server_protocol ssl_cipher ssl_curve ssl_early_data ssl_protocol ssl_session_ status tcpinfo_ time_ upstream_";
 
-/// The beginnings of the headers of responses that tell browsers and caches what to refuse.
+/// The prefixes of the response headers that tell browsers and caches what to refuse.
 const PROTECTING: [&str; 7] = [
     "access-control-",
     "cache-control",
@@ -45,19 +45,19 @@ const PROTECTING: [&str; 7] = [
     "x-frame-options",
 ];
 
-/// The message that has a header.
+/// Whether a header belongs to the request or the response.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Message {
     Request,
     Response,
 }
 
-/// Returns whether a header belongs to one connection.
+/// Returns whether a header is hop-by-hop.
 pub(super) fn is_of_connection(name: &str) -> bool {
     OF_CONNECTIONS.iter().any(|known| known.eq_ignore_ascii_case(name))
 }
 
-/// Adds the changes of response headers, in the order of nginx's filters. The snippets are given from the outermost on.
+/// Adds the changes of response headers, in the order of nginx's filters. The outermost snippet comes first.
 pub(super) fn of_responses(
     draft: &mut Draft<'_>,
     snippets: &[(Origin<'_>, Option<&Snippet>)],
@@ -92,7 +92,7 @@ pub(super) fn of_responses(
         entries.extend(custom_headers(draft));
         entries.extend(cors::apply(draft));
     }
-    // `add_header` is inherited only where there is none, and ingress-nginx writes one for the cookies of `auth-url`.
+    // A location inherits `add_header` only if it has none, and ingress-nginx adds one for the cookies of `auth-url`.
     let skips_server = is_of_ingress && external::applies(draft);
     let adding = snippets.iter().skip(usize::from(skips_server)).rev();
     let mut adding = adding.filter_map(|(origin, snippet)| Some((*origin, &(*snippet)?.added_headers)));
@@ -162,8 +162,8 @@ fn of_directive(draft: &mut Draft<'_>, origin: Origin<'_>, header: &Header) -> O
 
 /// Returns the template for the value of any header; `None` if it is left out, or its annotation is refused.
 ///
-/// Without one of its variables, a response is sent as it is. A request loses the header, so that no client can choose the value,
-/// unless the receiver of either may use it to keep somebody out.
+/// If a variable is not supported, a response is sent unchanged, and a request loses the header, so that no client can choose its
+/// value. The annotation is refused instead if the receiver may use the header to restrict access.
 pub(super) fn value(
     draft: &mut Draft<'_>,
     origin: Origin<'_>,
@@ -171,7 +171,7 @@ pub(super) fn value(
     name: &str,
     text: &str,
 ) -> Option<String> {
-    // Long policies are often written on several lines, which clients read as spaces.
+    // Long values such as a Content-Security-Policy often span several lines, and clients read the line breaks as spaces.
     let text = draft.variables.fill(text).lines().map(str::trim).collect::<Vec<_>>().join(" ");
     let with_id = text.replace("$req_id", "$http_x_request_id").replace("$request_id", "$http_x_request_id");
     if with_id != text && !draft.options.mode.replaces_nginx {
@@ -182,7 +182,8 @@ pub(super) fn value(
         Ok(template) => return Some(template),
         Err(fix) => fix,
     };
-    // Outside of snippets, a backend or a login may decide by the client's place, or by any other variable of the header.
+    // Outside of snippets, a backend or an authorization service may decide by geolocation, or by any other variable of the
+    // header.
     let is_lenient = origin.name.ends_with("-snippet") && !origin.name.contains("auth-");
     let only_informs = |variable: &str| {
         (is_lenient || !variable.starts_with("geoip"))
@@ -217,7 +218,7 @@ fn hsts(draft: &Draft<'_>) -> Option<Value> {
         value += if options.is_on(key, default) { text } else { "" };
     }
     let mut entry = entry("Strict-Transport-Security", &value);
-    // ingress-nginx leaves it to a load balancer that ends TLS.
+    // ingress-nginx leaves HSTS to the load balancer if that terminates TLS.
     let attribute = if options.mode.replaces_nginx { "listener.scheme" } else { "url.scheme" };
     entry["when"] = json!({ "attribute": attribute, "pattern": "https" });
     Some(entry)
@@ -275,11 +276,11 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
     let reads_password = |it: &Value| it["value"].as_str().is_some_and(|it| it.contains(AUTHORIZATION));
     draft.reads_password = entries.iter().any(reads_password) && super::access::asks_for_password(draft);
     if draft.reads_password {
-        // The login leaves the header for these entries, and the backend still gets it only if one of them sets it.
+        // Basic authentication keeps `Authorization` for these entries, so remove it here. A later entry can still set it.
         entries.insert(0, entry("Authorization", ""));
     }
     if !entries.is_empty() {
-        // It comes first, because it reads the host and the path that the client sent.
+        // The filter comes first, because it reads the host and the path that the client sent.
         draft.filters.insert(0, forwarding::filter("headers", entries));
     }
     // In HTTP/1.1, `keep-alive` means the same as no header.

@@ -94,8 +94,8 @@ pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     draft.policies.clone()
 }
 
-/// Completes the draft of the redirect that adds a slash to a path. It follows the steps of the server, and has the headers of the
-/// location without its steps and guards.
+/// Completes the draft of the redirect that adds a slash to a path. The redirect comes after the server's rewrite directives, and
+/// has the location's headers, but not its rewrites and guards.
 pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
     let mut whole = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
     whole.case = draft.case.clone();
@@ -112,7 +112,7 @@ pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
     }
 }
 
-/// Completes the draft of a `location` in a snippet. One in a `configuration-snippet` is nested in the draft's location.
+/// Completes the draft of a `location` block in a snippet. In a `configuration-snippet`, it is nested in the draft's location.
 pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: bool) {
     let (server, own) = common(draft);
     let outer = draft.origin("configuration-snippet");
@@ -140,7 +140,7 @@ pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: b
     headers::of_responses(draft, &scope.of_responses(), is_nested);
     error_pages::apply(draft, &scope);
     if draft.response.is_none() {
-        // It has no backend, so nginx looks for a file, and finds none.
+        // The block has no backend, so nginx would look for a file, and find none.
         draft.response = Some(not_found());
         access::of_block(draft, &[inner, nest, server], is_nested);
     }
@@ -148,7 +148,7 @@ pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: b
     blocked::apply(draft);
 }
 
-/// Adds what stands in the way of all locations of the draft's Ingress and host. Returns the host's snippet, with its origin.
+/// Reports the problems that affect all locations of the draft's Ingress and host. Returns the host's snippet, with its origin.
 fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
     let source = draft.location.source;
     for (subject, verdict) in source.verdicts.iter().filter(|(_, it)| matches!(it, Verdict::Unsupported(_))) {
@@ -170,7 +170,7 @@ fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>)
     of_host(draft)
 }
 
-/// Does the same for the host alone.
+/// Like `common`, but only for the problems of the host.
 fn of_host<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
     let source = draft.location.source;
     if let Some(rival) = draft.server.rival {

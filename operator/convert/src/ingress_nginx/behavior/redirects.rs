@@ -1,4 +1,4 @@
-//! Makes the filters that redirect: to HTTPS, to a fixed place, to the application's root, and to or from `www`.
+//! Makes the filters that redirect: to HTTPS, to a fixed URL, to `app-root`, and to or from `www`.
 
 use http::Uri;
 use postern_api::ingress as fields;
@@ -12,14 +12,14 @@ use crate::ingress_nginx::annotations::{Annotations, is_unclear};
 use crate::ingress_nginx::snippet::{Flag, Step};
 use crate::ingress_nginx::{Options, Verdict, controller, paths};
 
-/// What differs about a standard redirect to a path.
+/// The verdict about a standard redirect to a path, which differs from nginx's by keeping the query.
 const QUERY: &str = "the redirect now keeps the query string of the request";
 
 /// What `permanent-redirect` or `temporal-redirect` asks for.
 pub(in crate::ingress_nginx) struct FixedRedirect<'a> {
     /// The annotation.
     pub(in crate::ingress_nginx) name: &'static str,
-    /// The annotation that can have the status.
+    /// The annotation that can set the status code.
     pub(super) code_name: &'static str,
     pub(super) url: &'a str,
     pub(in crate::ingress_nginx) status: u16,
@@ -60,7 +60,8 @@ pub(in crate::ingress_nginx) fn standard_redirect(url: &str, status: u16) -> Opt
     Some(redirect)
 }
 
-/// Returns the filter for `return STATUS URL`. `pattern` is that of the location. Fails with what to do.
+/// Returns the filter for `return STATUS URL`. `pattern` is the location's regular expression. The error tells the user what to
+/// do.
 pub(super) fn fixed(
     draft: &mut Draft<'_>,
     origin: Origin<'_>,
@@ -78,7 +79,7 @@ pub(super) fn fixed(
     let location = absolute(draft, draft.template_with_captures(url, pattern.map_or(0, paths::groups))?)?;
     let pattern = pattern.filter(|_| location.contains('\\')).unwrap_or("^");
     let mut settings = json!({ "keepQuery": keeps_query });
-    // The filter would give a URL without a path a slash.
+    // The filter would append a slash to a URL that has no path.
     let is_origin = url.split_once("://").is_some_and(|(_, rest)| !rest.contains(['/', '$', '?', '#']));
     if is_origin && !keeps_query && draft.options.mode.copies_details {
         settings["trimSlash"] = true.into();
@@ -86,7 +87,7 @@ pub(super) fn fixed(
     Ok(own("redirect", pattern, &location, status, settings))
 }
 
-/// Returns the filter for a `rewrite` that redirects. Fails with what to do.
+/// Returns the filter for a `rewrite` that redirects. The error tells the user what to do.
 pub(super) fn conditional(
     draft: &mut Draft<'_>,
     pattern: &str,
@@ -99,7 +100,7 @@ pub(super) fn conditional(
     Ok(own("redirect", pattern, &location, status, json!({ "keepQuery": keeps_query })))
 }
 
-/// Completes a path to a URL of the requested host, as nginx does. Fails with what to do.
+/// Completes a path to a URL of the requested host, as nginx does. The error tells the user what to do.
 fn absolute(draft: &mut Draft<'_>, location: String) -> Result<String, String> {
     let starts = |starts: &[&str]| starts.iter().any(|start| location.starts_with(start));
     if starts(&["http://", "https://", "%{url.scheme}://"])
@@ -159,7 +160,7 @@ pub(super) fn to_https(draft: &mut Draft<'_>) {
     });
 }
 
-/// Returns the filter of a host that `from-to-www-redirect` sends to another.
+/// Returns the filter with which `from-to-www-redirect` redirects to `host`.
 pub(in crate::ingress_nginx) fn to_other_host(host: &str, options: &Options) -> Filter {
     if options.is_portable {
         return standard(json!({ "hostname": host, "statusCode": status(options) }));
@@ -172,7 +173,7 @@ pub(in crate::ingress_nginx) fn to_other_host(host: &str, options: &Options) -> 
 pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter> {
     let root = draft.parsed("app-root", |root| root.starts_with('/').then_some(root))?;
     let server = draft.server;
-    // The snippet of the ConfigMap comes after the redirect.
+    // The ConfigMap's `server-snippet` comes after the redirect, so only the snippet of an Ingress matters.
     if server.has_own_snippet
         && server.snippet().iter().flat_map(|snippet| &snippet.steps).any(may_concern_root)
     {
@@ -192,7 +193,7 @@ pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter
     Some(own("app-root", "^", &location, 302, json!({ "keepQuery": false })))
 }
 
-/// Returns whether a step of a server may apply to `/`, or lead other requests there.
+/// Returns whether a step of a server may apply to `/`, or rewrite other paths to `/`.
 fn may_concern_root(step: &Step) -> bool {
     match step {
         Step::Set { .. } => false,

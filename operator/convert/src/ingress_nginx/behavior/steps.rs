@@ -59,7 +59,7 @@ pub(super) fn of_location<'a>(
     add(draft, scope, &steps, pattern.as_deref(), content_type);
 }
 
-/// Adds the steps of a location that has none of its own.
+/// Adds only the server's steps, for a location that has no steps of its own.
 pub(super) fn of_host<'a>(draft: &mut Draft<'a>, scope: &Scope<'a>, server: Option<&'a Snippet>) {
     let steps = of_snippets(draft, server, draft.origin("server-snippet"), None);
     add(draft, scope, &steps, None, content_type(&[server]));
@@ -91,7 +91,7 @@ pub(super) fn report_order(draft: &mut Draft<'_>) {
     }
 }
 
-/// Returns the steps of the server and of a location, or those of them that the draft's case takes.
+/// Returns the steps of the server and of a location, or only the steps that apply to the draft's case, if it has one.
 fn of_snippets<'a>(
     draft: &mut Draft<'a>,
     server: Option<&Snippet>,
@@ -120,7 +120,7 @@ pub(super) fn content_type<'s>(snippets: &[Option<&'s Snippet>]) -> &'s str {
     snippets.iter().copied().flatten().find_map(of).unwrap_or("text/html")
 }
 
-/// Adds steps. `pattern` is that of the location, whose captures `return` can use.
+/// Adds the filters for steps. `pattern` is the location's regular expression, whose captures `return` can use.
 fn add<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -153,7 +153,8 @@ fn add<'a>(
                 return;
             }
             Step::Redirect { pattern, target, status } => {
-                // The pattern of `rewrite-target` is that of the location, so it matches all requests, as those of a case do.
+                // `rewrite-target` uses the location's own pattern, so it matches all requests of the rule, as does a pattern in
+                // a case.
                 let matches_all = origin.name == "rewrite-target" || is_case;
                 let searched = if matches_all { pattern.clone() } else { DecodedMark::append(pattern) };
                 let filter =
@@ -173,7 +174,7 @@ fn add<'a>(
                 draft.filters.extend(filter.flatten());
             }
             Step::Set { .. } => {}
-            // Only a draft that asks whether a whole location is open gets here.
+            // This is reached only by a trial draft, which checks whether a whole location is open.
             _ => draft.judge_at(*origin, Verdict::Unsupported("its outcome depends on the request".into())),
         }
     }
@@ -202,7 +203,7 @@ fn direct_response(
     Ok(Filter::Own("response", json!({ "type": "DirectResponse", "directResponse": response })))
 }
 
-/// Returns the filter that changes the path; `None` if the path stays as it is. Fails with what to do.
+/// Returns the filter that changes the path; `None` if the path stays as it is. The error tells the user what to do.
 fn rewrite(
     draft: &Draft<'_>,
     pattern: &str,
@@ -226,7 +227,7 @@ fn rewrite(
     let (host, target) = (&draft.server.host, draft.variables.fill(target));
     let is_exact = !host.is_empty() && !host.starts_with('*');
     let mut target = variables::replaced(&target, |name| (name == "host" && is_exact).then(|| host.clone()));
-    // `$uri` becomes a group around the whole pattern, which gives the others the next number.
+    // `$uri` becomes a capture group around the whole pattern, which shifts the numbers of the other groups by one.
     let reads_path = variables::with_path(&target, "") != target && !target.contains("$9");
     if reads_path {
         let next: Vec<String> = (2..=9).map(|number| format!("${number}")).collect();

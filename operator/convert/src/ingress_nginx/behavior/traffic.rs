@@ -58,7 +58,7 @@ fn request_body(limit: &Size) -> Value {
     json!({ "max": limit.quantity })
 }
 
-/// nginx reads a body before it sends it, so backends get its length. Some, such as Django, read nothing without one.
+/// Returns `requestBuffer`. nginx buffers a body, so backends get its length. Some, such as Django, read nothing without it.
 fn request_buffer(draft: &mut Draft<'_>, limit: Option<&Size>) -> Option<Value> {
     // `grpc_pass` never buffers.
     if draft
@@ -104,7 +104,7 @@ pub(super) fn duration(seconds: u32) -> String {
     parts.map(|(number, unit)| number.to_string() + unit).collect()
 }
 
-/// Postern has one limit for pauses in both directions, where nginx has two.
+/// Returns `timeouts`. Postern has one idle timeout for both directions, where nginx has two.
 fn timeouts(draft: &mut Draft<'_>) -> Option<Value> {
     let (read, send) = (draft.number::<u32>("proxy-read-timeout"), draft.number::<u32>("proxy-send-timeout"));
     let idle = read.unwrap_or(DEFAULT_TIMEOUT).max(send.unwrap_or(0));

@@ -13,19 +13,20 @@ use serde_json::{Map, Value, json};
 use super::{Draft, Need};
 use crate::ingress_nginx::objects::own_name;
 
-/// Where a name leads.
+/// The backend that a name resolves to.
 pub(super) struct Destination {
     /// The backendRef.
     pub(super) reference: Value,
     /// The Service or the XBackend.
     pub(super) target: ObjectKey,
-    /// The port, if it is a Service.
+    /// The port, if the target is a Service.
     pub(super) port: Option<u16>,
 }
 
-/// Returns the backend for a host: the Service that has this name in the cluster, or an XBackend. Fails with what to do.
+/// Returns the backend for a host: the Service that has this name in the cluster, or an XBackend. The error tells the user what
+/// to do.
 ///
-/// `from` is the kind that refers to it.
+/// `from` is the kind of the referring object, for a ReferenceGrant.
 pub(super) fn destination(
     draft: &mut Draft<'_>,
     from: Kind,
@@ -72,7 +73,8 @@ pub(super) fn service(draft: &mut Draft<'_>, from: Kind, key: ObjectKey, port: u
     Destination { reference, target: key, port: Some(port) }
 }
 
-/// Returns the backendRef for a URL that nginx sends requests to. Like nginx, it does not verify a certificate. Fails with what to do.
+/// Returns the backendRef for a URL that nginx sends requests to. As in nginx, the backend's certificate is not verified. The
+/// error tells the user what to do.
 pub(super) fn backend(draft: &mut Draft<'_>, from: Kind, url: &Url<'_>) -> Result<Value, String> {
     let Destination { reference, target, port } = destination(draft, from, url.host, url.port())?;
     if url.is_tls {

@@ -11,7 +11,7 @@ const MAX_VARIABLES: usize = 128;
 /// The most bytes that the values of variables add to a text.
 const MAX_FILLED_BYTES: usize = 16 << 10;
 
-/// These stand for values that are not known. They are variables that nothing has, so that any use is refused with their name.
+/// Placeholders for unknown values. No such variables exist, so any use is refused with a message that shows this name.
 pub(super) const LOST_PATH: &str = "${uri around a rewrite}";
 const TOO_LONG: &str = "${set, with so long a value}";
 
@@ -37,7 +37,7 @@ impl Variables {
         }
     }
 
-    /// Notes that `$uri` is no longer what it was when the variables were set.
+    /// Marks `$uri` as unknown in the values of all variables, because a rewrite has changed the path since they were set.
     pub(super) fn forget_path(&mut self) {
         self.0
             .values_mut()
@@ -124,7 +124,7 @@ pub(super) fn with_captures(text: &str, groups: &[String]) -> String {
     )
 }
 
-/// Returns a text whose captures are refused where it is used.
+/// Replaces captures such as `$1` by unknown variables, so that the text is refused wherever it is used.
 pub(super) fn without_captures(text: &str) -> String {
     rebuilt(text, |part| if let Part::Capture(number) = part { Some(format!("${{{number}}}")) } else { None })
 }
@@ -152,7 +152,7 @@ fn rebuilt(text: &str, mut value: impl FnMut(&Part<'_>) -> Option<String>) -> St
             Part::Variable(name) => format!("${{{name}}}"),
             Part::Capture(number) => format!("${number}"),
         });
-        // The text must not become part of the name before it.
+        // Put braces around a preceding variable, so that this text does not become part of its name.
         if let Some(start) = open_name.filter(|_| next.starts_with(is_of_name)) {
             result.insert(start, '{');
             result.push('}');
@@ -168,7 +168,7 @@ fn rebuilt(text: &str, mut value: impl FnMut(&Part<'_>) -> Option<String>) -> St
     result
 }
 
-/// Returns a text as a template that produces just that text.
+/// Escapes a text, so that a template produces it literally.
 pub(super) fn literal(text: &str) -> String {
     text.replace("%{", "%%{")
 }
@@ -193,12 +193,13 @@ fn parts(mut text: &str) -> Vec<Part<'_>> {
 }
 
 impl Draft<'_> {
-    /// Returns the template for a text without captures. Fails with what to do.
+    /// Returns the template for a text without captures. The error tells the user what to do.
     pub(super) fn template(&self, text: &str) -> Result<String, String> {
         self.expand(text, None)
     }
 
-    /// Returns the template for a text in which `$1` refers to a pattern with that many groups. Fails with what to do.
+    /// Returns the template for a text in which `$1` refers to a pattern with `groups` groups. The error tells the user what to
+    /// do.
     pub(super) fn template_with_captures(&self, text: &str, groups: usize) -> Result<String, String> {
         if text.contains('\\') {
             return Err("remove the backslash from the target".into());
@@ -206,7 +207,7 @@ impl Draft<'_> {
         self.expand(text, Some(groups))
     }
 
-    /// Returns a text whose variables are the same for all requests of the location. Fails with what to do.
+    /// Expands a text whose variables are the same for all requests of the location. The error tells the user what to do.
     pub(super) fn constant(&self, text: &str) -> Result<String, String> {
         let text = &self.variables.fill(text);
         let part = |part| match part {

@@ -14,32 +14,32 @@ const NETWORKS: &str = "proxy-real-ip-cidr";
 const HEADER: &str = "forwarded-for-header";
 /// The most trusted networks. The lists of the large CDNs have a few hundred.
 const MAX_NETWORKS: usize = 1000;
-/// The longest name of a header that parameters take.
+/// The longest header name that PosternParameters accept.
 const MAX_HEADER_NAME: usize = 256;
 
 /// The networks in which a load balancer in front of a cluster usually has its addresses.
 const PRIVATE: &str = "10.0.0.0/8, 100.64.0.0/10, 127.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, fc00::/7";
 
-/// What differs if only public networks are trusted, such as those of a CDN. The key is applied all the same.
+/// The verdict if only public networks are trusted, such as those of a CDN. The key is still applied.
 pub(in crate::ingress_nginx) const ONLY_PUBLIC: &str = "only these networks can name the scheme and the host, which \
     ingress-nginx takes from any peer: add the network of a load balancer that terminates TLS, or redirects to HTTPS loop";
 
-/// What proxies may say about their clients.
+/// Which proxies are trusted, and how they report the client's address.
 struct Trust {
     proxies: Vec<IpNet>,
     address: Option<ClientAddressParameters>,
     has_proxy_protocol: bool,
-    /// Whether headers name the address, the scheme or the host.
+    /// Whether the client's address, the scheme or the host is taken from a header.
     reads_any_header: bool,
 }
 
-/// Sets the parameters. After a mistake in one of the keys, no proxy is trusted.
+/// Sets the parameters for trusted proxies. If one of the keys has a mistake, no proxy is trusted.
 pub(super) fn add(keys: &mut Keys<'_>, options: &Options, to: &mut PosternParametersSpec) {
     match read(keys, options) {
         Ok(Some(Trust { proxies, address, has_proxy_protocol, reads_any_header })) => {
             let data_plane = to.data_plane.get_or_insert_default();
             data_plane.trusted_proxies = Some(proxies.iter().map(ToString::to_string).collect());
-            // Any client can then choose what they name, which the authors of routes do not expect.
+            // If all peers are trusted, any client can forge these headers. Authors of routes do not expect that.
             let trusts_everybody =
                 reads_any_header && proxies.iter().any(|network| network.prefix_len() == 0);
             data_plane.ingress_headers.get_or_insert_default().trust_only_for_ingresses =
@@ -59,12 +59,12 @@ pub(super) fn add(keys: &mut Keys<'_>, options: &Options, to: &mut PosternParame
     }
 }
 
-/// Fails with what to do if the keys have a mistake. The Gateway would then see the address of the load balancer for all clients.
+/// Fails with advice if the keys have a mistake. The Gateway would then see the address of the load balancer for all clients.
 pub(in crate::ingress_nginx) fn check(options: &Options) -> Result<(), String> {
     read(&mut Keys::new(&options.config_map), options).map(drop)
 }
 
-/// Returns `None` if no proxy is to be trusted. Fails with the mistake and what to do.
+/// Reads the keys, and returns `None` if no proxy is to be trusted. The error has the mistake and its fix.
 fn read(keys: &mut Keys<'_>, options: &Options) -> Result<Option<Trust>, String> {
     for key in SWITCHES {
         if keys.text(key).is_some_and(is_unclear) {
@@ -77,7 +77,7 @@ fn read(keys: &mut Keys<'_>, options: &Options) -> Result<Option<Trust>, String>
     if !(is_forwarded || has_real_ip || has_proxy_protocol) {
         return Ok(None);
     }
-    // The defaults of these two believe more than their author meant to.
+    // A misspelling of these two keys would apply their defaults, which trust more than the user meant to.
     [NETWORKS, HEADER].into_iter().find_map(|key| keys.misspelling_of(key)).map_or(Ok(()), Err)?;
     let reads_any_header = is_forwarded || !has_proxy_protocol;
     let reads_address = !has_proxy_protocol || (is_forwarded && options.reads_header_after_proxy_protocol);

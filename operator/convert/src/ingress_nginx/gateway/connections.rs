@@ -22,13 +22,13 @@ const HEAD_BUFFERS: (u64, u64) = (1 << 10, 32 << 10);
 const FIRST: &str = "client-header-buffer-size";
 const LARGE: &str = "large-client-header-buffers";
 
-/// Returns whether nginx accepts a header that is longer than a regular expression reads. Each has to fit into one buffer.
+/// Returns whether nginx accepts a header that is too long for Postern's regular expressions. A header must fit into one buffer.
 pub(in crate::ingress_nginx) fn allows_long_headers(options: &Options) -> bool {
     let sizes = [FIRST, LARGE].into_iter().filter_map(|key| size(options.setting(key)?.rsplit(' ').next()?));
     sizes.map(|size| size.bytes).any(|bytes| bytes > MAX_TEXT as u64)
 }
 
-/// Sets the parameters.
+/// Sets the parameters for the timeouts and limits of client connections.
 pub(super) fn add(keys: &mut Keys<'_>, to: &mut PosternParametersSpec) {
     let data_plane = to.data_plane.get_or_insert_default();
     let timeouts = data_plane.timeouts.get_or_insert_default();

@@ -1,4 +1,4 @@
-//! Reads keys of the ConfigMap, and records what becomes of each.
+//! Reads keys of the ConfigMap, and records a verdict about each.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -26,7 +26,7 @@ impl<'a> Keys<'a> {
         Some(value).filter(|value| !value.is_empty())
     }
 
-    /// Returns what `parse` makes of the value of a key. `expected` describes the values that it takes.
+    /// Parses the value of a key. `expected` describes the valid values, for the verdict about an invalid one.
     pub(super) fn parsed<T>(
         &mut self,
         key: &'static str,
@@ -56,7 +56,7 @@ impl<'a> Keys<'a> {
         self.verdicts.insert(key, Verdict::Changed(what.into()));
     }
 
-    /// Returns what to do if a key is missing and another one looks like it.
+    /// Returns advice if a key is missing and another key looks like a misspelling of it.
     pub(super) fn misspelling_of(&self, key: &str) -> Option<String> {
         let mut others = self.data.keys().filter(|_| !self.data.contains_key(key));
         let other = others.find(|other| is_typo_of(other, key))?;

@@ -1,4 +1,4 @@
-//! Turns the keys of the ConfigMap that hold for a whole installation into the parameters and listener options of its Gateway.
+//! Turns the keys of the ConfigMap that apply to a whole installation into the parameters and listener options of its Gateway.
 
 mod balancing;
 pub(super) mod clients;
@@ -22,9 +22,9 @@ use crate::Verdict;
 pub struct GatewaySettings {
     /// The parameters. Those of the Gateway and of its class take precedence.
     pub parameters: PosternParametersSpec,
-    /// The settings of its HTTPS listeners.
+    /// The settings of the Gateway's HTTPS listeners.
     pub tls: TlsSettings,
-    /// What becomes of the keys that have been read for them.
+    /// The verdicts about the keys that were read for these settings.
     pub verdicts: BTreeMap<&'static str, Verdict>,
 }
 
@@ -37,7 +37,7 @@ impl GatewaySettings {
         connections::drain_seconds(&mut Keys::new(data))
     }
 
-    /// Reads the data of the ConfigMap. The parameters are valid, whatever it has.
+    /// Reads the data of the ConfigMap. The resulting parameters are always valid.
     pub fn new(options: &Options) -> Self {
         let (mut keys, mut parameters) = (Keys::new(&options.config_map), PosternParametersSpec::default());
         headers::add(&mut keys, &mut parameters);

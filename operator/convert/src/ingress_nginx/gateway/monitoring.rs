@@ -12,7 +12,7 @@ use crate::ingress_nginx::snippet::logging::log_format;
 
 /// The port on which ingress-nginx is scraped.
 const METRICS_PORT: i32 = 10_254;
-/// The number of targets that `skipTargets` takes, and the length of each.
+/// The most targets that `skipTargets` accepts, and the maximum length of each.
 const SKIPPED: (usize, usize) = (64, 1024);
 
 /// Adds the parameters of the access log and of the metrics.
@@ -50,7 +50,7 @@ pub(super) fn add(keys: &mut Keys<'_>, to: &mut PosternParametersSpec) {
     to.data_plane.get_or_insert_default().metrics_port = Some(METRICS_PORT);
 }
 
-/// Returns the template of a key. It is empty if the key `off`, or that for all logs, is true.
+/// Returns the log template in `key`. It is empty if `disable-access-log` or the key named by `off` is true.
 fn template(keys: &mut Keys<'_>, key: &'static str, off: &'static str, default: &str) -> String {
     let expected = format!("at most {MAX_TEMPLATE} characters, with a backslash before each single quote");
     let own = keys

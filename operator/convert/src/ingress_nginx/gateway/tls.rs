@@ -10,7 +10,7 @@ use crate::ingress_nginx::snippet::{Level, Reader};
 
 const PROTOCOLS: &str = "ssl-protocols";
 const CIPHERS: &str = "ssl-ciphers";
-/// The default of that key, without its DHE suites. For each kind of key, Postern offers the same ones in the same order.
+/// The default of `ssl-ciphers`, without its DHE suites. For each key type, Postern offers the same suites in the same order.
 const DEFAULT_CIPHERS: &str = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384:\
     ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 const CURVES: &str = "ssl-ecdh-curve";
@@ -21,7 +21,7 @@ const OLD_VERSIONS: [&str; 4] = ["sslv2", "sslv3", "tlsv1", "tlsv1.1"];
 /// What the ConfigMap asks of HTTPS listeners.
 #[derive(Clone, Debug)]
 pub struct TlsSettings {
-    /// The version, if there is only one.
+    /// The TLS version, if only one is allowed.
     only: Option<TlsVersion>,
     /// The suites of TLS 1.2, in the syntax of OpenSSL.
     ciphers: Option<String>,
@@ -34,7 +34,7 @@ impl TlsSettings {
     pub(super) fn of_config_map(keys: &mut Keys<'_>) -> Self {
         let has_http2 = Self::read(keys).has_http2;
         let all = Self::read(&mut Keys::new(&of_all_hosts(keys.data)));
-        // Spelled out, the default would make `diff` and `replay` report a change that no client can see.
+        // Drop a list that equals the default, or `diff` and `replay` would report a change that no client can see.
         Self { has_http2, ciphers: all.ciphers.filter(|list| !is_default(list)), ..all }
     }
 
@@ -60,7 +60,7 @@ impl TlsSettings {
         Self { only, ciphers: list.map(|list| ciphers(keys, list)), groups, has_http2 }
     }
 
-    /// Adds what the `tls.options` of a listener do not say themselves.
+    /// Adds these settings to the `tls.options` of a listener, except for the options that it already has.
     pub fn add_to(&self, options: &mut BTreeMap<String, String>) {
         let only = self.only.filter(|_| !options.contains_key(MIN_VERSION));
         let lacks_tls13 = only == Some(TlsVersion::Tls12);
@@ -81,7 +81,7 @@ impl TlsSettings {
     }
 }
 
-/// Returns the values that the keys for versions and algorithms have in a server without annotations.
+/// Returns the values of the TLS version and algorithm keys for a server without annotations.
 fn of_all_hosts(data: &BTreeMap<String, String>) -> BTreeMap<String, String> {
     let entry = |key: &str| Some((key.to_owned(), data.get(key)?.trim().to_owned()));
     let mut all = BTreeMap::from_iter([PROTOCOLS, CIPHERS, CURVES].into_iter().filter_map(entry));
@@ -117,7 +117,7 @@ fn only_version(keys: &mut Keys<'_>) -> Option<TlsVersion> {
     }
 }
 
-/// Returns the entries of `ssl-ciphers` that count. In nginx, the list has no effect on TLS 1.3.
+/// Returns the entries of `ssl-ciphers` without TLS 1.3 suites, on which the list has no effect in nginx.
 fn ciphers(keys: &mut Keys<'_>, list: &str) -> String {
     let entries = Vec::from_iter(
         list.split([':', ',', ' ']).filter(|entry| !entry.is_empty() && !entry.contains("TLS_")),

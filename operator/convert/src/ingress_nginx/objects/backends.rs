@@ -1,4 +1,4 @@
-//! Makes the XBackends, and the policies of backends. Annotations set those for a location, but a policy holds for all users of a port.
+//! Makes the XBackends and the policies of backends. Annotations apply to one location, but a policy to all users of a port.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use crate::ingress_nginx::source::Source;
 /// A port of a Service, or an XBackend.
 type Target = (ObjectKey, Option<u16>);
 
-/// What the locations have asked of each backend.
+/// The settings that locations need for each backend.
 #[derive(Default)]
 pub(super) struct Backends(BTreeMap<Target, Wanted>);
 
@@ -28,8 +28,8 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Fails with the difference if a later location cannot get its protocol and TLS. Only with the switch can a filter undo
-    /// the TLS of a policy.
+    /// Fails with the difference if a later location cannot get its protocol and TLS. Only in drop-in mode can a filter undo the
+    /// TLS of a policy.
     fn check(
         &self,
         settings: &Map<String, Value>,
@@ -48,7 +48,7 @@ impl Wanted {
         }
     }
 
-    /// Takes the settings of a location that are still open. Returns the names of those that it does not get.
+    /// Adds those settings of a location that no earlier location has set. Returns the names of the settings that conflict.
     fn merge(
         &mut self,
         settings: &Map<String, Value>,
@@ -71,7 +71,7 @@ impl Wanted {
         lost
     }
 
-    /// Gives other routes to the port the strongest TLS that any location asks for. The locations themselves have filters.
+    /// Raises the port's policy to the strongest TLS that any location asks for, for other routes. The locations use filters.
     fn strengthen(&mut self, settings: &Map<String, Value>, verification: Option<&Value>) {
         if settings.contains_key("tls") && !self.settings.contains_key("tls") {
             self.settings.remove("protocol");
@@ -85,7 +85,8 @@ impl Wanted {
 }
 
 impl Objects<'_> {
-    /// Adds what a location needs. Returns what changes because another location has asked first. Fails with what to do.
+    /// Adds the objects that a location needs. Returns the differences that arise because another location configured a backend
+    /// first. The error tells the user what to do.
     pub(super) fn add_needs(&mut self, source: &Source<'_>, needs: &[Need]) -> Result<Vec<String>, String> {
         needs.iter().try_for_each(|need| self.check_need(need))?;
         let mut changes = Vec::new();

@@ -1,5 +1,5 @@
-//! Makes the Gateways and ListenerSets. Each host has listeners of its own, which keep requests for paths that it lacks from the routes
-//! of all other hosts.
+//! Makes the Gateways and ListenerSets. Each host gets its own listeners, so that requests for paths that it lacks cannot reach
+//! the routes of a wildcard or catch-all host.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ const MAX_LISTENERS: usize = 64;
 
 type Annotations = BTreeMap<String, String>;
 
-/// The objects that have listeners.
+/// The Gateways and ListenerSets of the result.
 #[derive(Default)]
 pub(super) struct Sets {
     all: Vec<Set>,
@@ -32,9 +32,9 @@ pub(super) struct Sets {
 struct Set {
     kind: Kind,
     key: ObjectKey,
-    /// The Gateway, which may be the object itself.
+    /// The Gateway: the object itself, or the parent of a ListenerSet.
     gateway: ObjectKey,
-    /// Those of cert-manager, which applies them to all listeners of the object.
+    /// The annotations for cert-manager, which applies them to all listeners of the object.
     annotations: Annotations,
     listeners: Vec<Value>,
 }
@@ -62,7 +62,7 @@ impl Objects<'_> {
         }
     }
 
-    /// Adds one listener in a namespace, and returns what its routes refer to.
+    /// Adds one listener in a namespace, and returns the parentRef for its routes.
     pub(super) fn add_listener(&mut self, namespace: &str, listener: Value) -> Value {
         let index = self.set_for(namespace, Annotations::new());
         let parent = self.sets.all[index].reference(listener["name"].as_str().unwrap_or_default(), namespace);
@@ -70,7 +70,7 @@ impl Objects<'_> {
         parent
     }
 
-    /// Returns what a route in a namespace refers to for the listener `http` or `https` of a host.
+    /// Returns the parentRef with which a route in `namespace` attaches to the `http` or `https` listener of a host.
     pub(super) fn parent(&self, server: &Server<'_>, listener: &str, namespace: &str) -> Value {
         match (&self.options.target, self.sets.of_hosts.get(&server.host)) {
             (Target::Live { gateway, .. }, _) => {
@@ -135,7 +135,8 @@ impl Objects<'_> {
         }
     }
 
-    /// Returns the position of an object in a namespace that has these annotations, and room for the listeners of a host.
+    /// Returns the index of a Gateway or ListenerSet in `namespace` with these annotations and room for a host. Adds one if
+    /// needed.
     fn set_for(&mut self, namespace: &str, annotations: Annotations) -> usize {
         let is_here = |set: &Set| set.key.namespace == namespace;
         let fits = |set: &Set| {
@@ -189,7 +190,8 @@ impl Objects<'_> {
             https["tls"]["certificateRefs"][0]["namespace"] = secret.namespace.as_str().into();
             self.grant(kind, namespace, Kind::Secret, &secret);
         }
-        // Data planes present the first certificate that is valid for the host. cert-manager would add the host to all of them.
+        // Data planes present the first certificate that is valid for the host. With cert-manager, list only one: it would add
+        // the host to all.
         if let Some(all) =
             https["tls"]["certificateRefs"].as_array_mut().filter(|_| issuance(server).is_empty())
         {
@@ -213,7 +215,7 @@ impl Objects<'_> {
         vec![http, https]
     }
 
-    /// external-dns reads the target of its records on the Gateway, so all hosts of a Gateway get the same one.
+    /// Copies external-dns's `target` annotation to the Gateway, where external-dns reads it. All hosts of a Gateway share it.
     fn add_dns_target(&mut self, server: &Server<'_>, index: usize, report: &mut Report) {
         let (source, gateway) = (server.source(), self.sets.all[index].gateway.clone());
         let own: Annotations =
@@ -235,7 +237,7 @@ impl Objects<'_> {
 }
 
 impl Set {
-    /// Returns what a route in a namespace refers to for one of its listeners.
+    /// Returns the parentRef with which a route in `namespace` attaches to one of these listeners.
     fn reference(&self, listener: &str, namespace: &str) -> Value {
         let mut parent = json!({ "name": self.key.name, "sectionName": listener });
         if self.kind != Kind::Gateway {

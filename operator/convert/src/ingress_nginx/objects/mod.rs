@@ -44,9 +44,9 @@ const ORDER: [Kind; 14] = [
 /// An object of the result.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Converted {
-    /// The Ingress that it was made for; `None` for one that serves several, such as a Gateway.
+    /// The Ingress that the object was made for; `None` for an object that serves several, such as a Gateway.
     pub ingress: Option<ObjectKey>,
-    /// What its reader should know, such as why a rule responds with 500. Each can have any characters, also line breaks.
+    /// Comments for the user, such as why a rule responds with 500. They can contain any characters, including line breaks.
     pub comments: Vec<String>,
     /// The object.
     pub value: Value,
@@ -68,20 +68,20 @@ pub fn backends_of(object: &Value) -> impl Iterator<Item = ObjectKey> {
     })
 }
 
-/// The objects, to which hosts are added.
+/// The objects of the result so far.
 pub(super) struct Objects<'a> {
     options: &'a Options,
     all: Vec<Converted>,
     /// The kinds and names that are taken.
     names: BTreeSet<ObjectRef>,
-    /// The Ingresses whose annotations a route has got.
+    /// The Ingresses whose annotations have already been copied to a route.
     annotated: BTreeSet<ObjectKey>,
     /// The position in `all` of the filters and policies that more rules can use, by Ingress, kind and `spec`.
     shared: BTreeMap<(ObjectKey, &'static str, String), usize>,
     located: Vec<origins::Located>,
     sets: Sets,
     backends: Backends,
-    /// Objects with their kinds, each with the kinds and namespaces that refer to it from elsewhere.
+    /// The ReferenceGrants to create: each referenced object and its kind, with the namespaces and kinds that refer to it.
     grants: BTreeMap<(ObjectKey, Kind), BTreeSet<(String, Kind)>>,
 }
 
@@ -134,7 +134,7 @@ impl<'a> Objects<'a> {
         self.all.len() - 1
     }
 
-    /// Lets objects of a kind in a namespace refer to an object, if that is in another one.
+    /// Records a ReferenceGrant from a kind in `namespace` to an object, if the object is in another namespace.
     fn grant(&mut self, from: Kind, namespace: &str, kind: Kind, to: &ObjectKey) {
         if to.namespace != namespace {
             self.grants.entry((to.clone(), kind)).or_default().insert((namespace.into(), from));

@@ -21,7 +21,7 @@ pub(in crate::ingress_nginx) fn section(name: &str, server: &Server<'_>) -> Stri
     short(&name, MAX_NAME)
 }
 
-/// Returns the name of an object of an Ingress that is no route.
+/// Returns the name for a filter, policy or XBackend that is made from an Ingress.
 pub(in crate::ingress_nginx) fn own_name(options: &Options, ingress: &ObjectKey, suffix: &str) -> String {
     if !options.mode.writes_manifests {
         ConvertedObject::Setting(suffix).name(&ingress.name)
@@ -51,7 +51,8 @@ impl Objects<'_> {
         self.free_name(kind, &ingress.namespace, &name)
     }
 
-    /// Returns a name that no other object of a kind has: that of `web.a` for `example` would be that of `web` for `a.example`.
+    /// Returns a name that no other object of the kind has. Ingress `web.a` with host `example` and `web` with `a.example`
+    /// collide.
     pub(super) fn free_name(&mut self, kind: Kind, namespace: &str, wanted: &str) -> ObjectKey {
         let (longest, separator) =
             if !self.options.mode.writes_manifests { (usize::MAX, ':') } else { (MAX_NAME, '-') };

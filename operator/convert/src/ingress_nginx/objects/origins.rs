@@ -41,7 +41,8 @@ impl Objects<'_> {
         })
     }
 
-    /// A rule without the matches of a location, such as the redirect for a missing slash, counts for the nearest one of its Ingress.
+    /// Returns the Ingress path that a rule is logged under. A rule without a location's matches, such as the redirect for a
+    /// missing slash, gets the nearest path of its Ingress.
     fn path_of(&self, server: &Server<'_>, rule: &Rule<'_>) -> Option<&IngressPath> {
         let own = || self.located.iter().filter(|located| located.ingress == rule.source.key);
         let has_match = |located: &&Located| rule.paths.iter().any(|path| located.matches.contains(path));

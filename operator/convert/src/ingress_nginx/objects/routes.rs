@@ -23,16 +23,16 @@ const MAX_RULES: usize = 16;
 /// The most targets of a policy.
 const MAX_TARGETS: usize = 16;
 
-/// Ends the name of the default backend's policy. No Ingress shares that policy, so that their own keep the released names.
+/// The name suffix of the default backend's policy. No Ingress shares that policy, so the names of theirs stay as released.
 const DEFAULT_BACKEND: &str = "default-backend";
 
 /// The fields of a `spec`. They are copied only for a new object.
 type Fields<'a> = Vec<(&'a String, &'a Value)>;
 
 impl Objects<'_> {
-    /// Checks that the API server and translation would accept the objects of a location, and adds what it needs.
+    /// Checks that the API server and translation would accept the objects of a location, and adds those that it needs.
     ///
-    /// Returns what changes because its backends are shared with other locations. Fails with what to do.
+    /// Returns the differences that arise from sharing backends with other locations. The error tells the user what to do.
     pub(in crate::ingress_nginx) fn admit<'r>(
         &mut self,
         source: &Source<'_>,
@@ -139,7 +139,8 @@ impl Objects<'_> {
                 None => routes.push(vec![rule]),
             }
         }
-        // The route with backends gets the name without a number. Rules with the same matches stay in their order.
+        // Sort routes with backends first, so that they get the name without a number. Rules with the same matches keep their
+        // order.
         routes.sort_by_key(|route| {
             (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty()))
         });
@@ -204,7 +205,8 @@ impl Objects<'_> {
         }
     }
 
-    /// Returns the name of a filter or a policy of an Ingress, and adds it unless it exists. A policy gets the route as a target.
+    /// Returns the name of an Ingress's filter or policy, and adds the object unless it exists. A policy gets the route as a
+    /// target.
     fn share(
         &mut self,
         ingress: &ObjectKey,
@@ -234,10 +236,10 @@ impl Objects<'_> {
     }
 }
 
-/// Returns the kind, the end of the name and the `spec` of each policy.
+/// Returns the kind, the name suffix and the `spec` of each policy.
 ///
-/// A data plane of the previous release serves a route without a TrafficPolicy that it refuses (design/operator.md). So the body
-/// limit of a served Ingress shares no policy with settings that can get new fields.
+/// A data plane of the previous release drops a TrafficPolicy that it cannot read, and still serves the route
+/// (design/operator.md). So the body limit of a served Ingress is in a separate policy from the settings that can get new fields.
 fn policies<'p>(
     policies: &'p Policies,
     options: &Options,
@@ -263,7 +265,7 @@ fn to_spec(fields: Fields<'_>) -> Value {
     fields.into_iter().map(|(name, value)| (name, value.clone())).collect()
 }
 
-/// Returns all that [`policies`] makes its objects of, without copying it.
+/// Returns all settings that [`policies`] makes its objects from, without copying them.
 fn settings(policies: &Policies) -> impl Iterator<Item = (&str, &Value)> {
     let Policies { traffic, default_backend, access, limits } = policies;
     let maps = [traffic, default_backend].into_iter().flat_map(|spec| {
@@ -291,7 +293,7 @@ fn path_parts(path: &PathMatch) -> (&'static str, &str) {
 /// Returns a rule. `host` is a header match that all of its matches get.
 fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<&Value>) -> Value {
     let mut condition = json!({});
-    // A condition of a snippet on the host includes that of the wildcard.
+    // A snippet's condition on the host already includes the wildcard's condition.
     let host = host.filter(|_| action.headers.iter().all(|header| header["name"] != "host"));
     if !action.parameters.is_empty() {
         condition["queryParams"] = action.parameters.clone().into();

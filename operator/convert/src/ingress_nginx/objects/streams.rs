@@ -14,7 +14,7 @@ use super::Objects;
 use crate::ingress_nginx::report::Report;
 use crate::ingress_nginx::{Cluster, Verdict};
 
-/// The most entries of one such ConfigMap that are served.
+/// The most entries of a TCP or UDP ConfigMap that are served.
 const MAX_STREAMS: usize = 1000;
 
 /// An entry `PORT: NAMESPACE/SERVICE:PORT[:PROXY[:PROXY]]`.
@@ -30,12 +30,12 @@ pub struct Stream {
     pub target: u16,
     /// Whether connections begin with a header of the PROXY protocol.
     pub expects_proxy_header: bool,
-    /// What takes the place of a Service that names a host outside the cluster.
+    /// The XBackend that replaces the Service, if that is an ExternalName for a host outside the cluster.
     pub external: Option<XBackendSpec>,
 }
 
 impl Stream {
-    /// Returns the reference to its Service, or to the XBackend of this name that was made of `external`.
+    /// Returns the reference to the entry's Service, or to the XBackend `x_backend` that was made from `external`.
     pub fn backend(&self, x_backend: Option<String>) -> ObjectReference {
         let Some(name) = x_backend else {
             return ObjectReference {
@@ -55,13 +55,13 @@ impl Stream {
         }
     }
 
-    /// Returns a name for its listener and its route, such as `tcp-5432`.
+    /// Returns a name for the entry's listener and route, such as `tcp-5432`.
     pub fn name(&self) -> String {
         format!("{}-{}", self.protocol.as_str().to_ascii_lowercase(), self.port)
     }
 }
 
-/// Returns the entries of a ConfigMap, each as its subject for verdicts with the service or with what to do.
+/// Returns the entries of a ConfigMap, each as the subject for its verdict and the stream, or advice if the entry is invalid.
 pub fn streams(
     map: &ObjectKey,
     protocol: PortProtocol,
@@ -114,7 +114,7 @@ impl Objects<'_> {
     }
 }
 
-/// Reads an entry. Fails with what to do.
+/// Reads an entry. The error tells the user what to do.
 fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -> Result<Stream, String> {
     // With leading zeros, two keys could name one port.
     let port =
@@ -142,7 +142,7 @@ fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -
         format!("add Service {service} with that port to the input, or use the port's number")
     })?;
     let app_protocol = found.and_then(|port| port.app_protocol.as_deref()).unwrap_or_default();
-    // Without our header, the backend would believe one that the client sends.
+    // If Postern sent no PROXY protocol header, the backend would trust one that the client sends.
     if sends_proxy_header && !app_protocol.starts_with("postern.dev/proxy-") {
         return Err(format!("set `appProtocol: postern.dev/proxy-v1` on port {target} of Service {service}"));
     }
@@ -156,7 +156,7 @@ fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -
     Ok(Stream { protocol, port, service, target, expects_proxy_header, external })
 }
 
-/// Returns the XBackend for a port of an ExternalName Service. Translation itself follows one that names a Service.
+/// Returns the XBackend for a port of an ExternalName Service. If it names another Service, translation follows that instead.
 fn external(service: &ServiceSpec, port: Option<&ServicePort>, number: u16) -> Option<XBackendSpec> {
     let host =
         service.external_name.as_deref().filter(|_| service.type_.as_deref() == Some("ExternalName"))?;

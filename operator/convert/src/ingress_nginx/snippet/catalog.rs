@@ -1,10 +1,11 @@
-//! The directives of nginx that are not converted and keep nobody out. Any directive that is neither here nor converted may be a guard.
+//! The nginx directives that are not converted and refuse no request. A directive that is neither here nor converted may be a
+//! guard.
 
 use postern_api::nearest::is_typo_of;
 
 use super::Level;
 
-/// They tune nginx, or only configure another directive.
+/// Directives that tune nginx, or that only configure another directive.
 const HARMLESS: &str = "access_log aio aio_write brotli_buffers brotli_comp_level brotli_min_length brotli_static brotli_types \
     brotli_window charset_types chunked_transfer_encoding client_body_buffer_size client_body_in_file_only \
     client_body_in_single_buffer client_body_temp_path client_header_buffer_size connection_pool_size directio directio_alignment \
@@ -28,34 +29,34 @@ const HARMLESS: &str = "access_log aio aio_write brotli_buffers brotli_comp_leve
     fastcgi_keep_conn proxy_cache_max_range_offset ssl_dhparam ssl_session_ticket_key ssl_stapling_file ssl_stapling_responder \
     uwsgi_buffer_size uwsgi_buffering uwsgi_buffers uwsgi_connect_timeout uwsgi_read_timeout uwsgi_send_timeout";
 
-/// With `off`, they ask for what Postern does anyway.
+/// Directives that, with the value `off`, ask for what Postern does anyway.
 const HARMLESS_IF_OFF: &str = "autoindex charset gunzip modsecurity opentelemetry opentracing port_in_redirect proxy_cache \
     proxy_force_ranges proxy_ignore_client_abort proxy_redirect proxy_ssl_verify grpc_ssl_verify proxy_store \
     server_name_in_redirect server_tokens ssi ssl_early_data ssl_stapling ssl_verify_client auth_basic auth_request";
 
-/// The same with `on`.
+/// Directives that, with the value `on`, ask for what Postern does anyway.
 const HARMLESS_IF_ON: &str =
     "absolute_redirect http2 merge_slashes proxy_pass_request_body proxy_pass_request_headers";
 
-/// ingress-nginx writes them into every location, so that those of a server have no effect.
+/// Directives that ingress-nginx writes into every location, so that they have no effect at the level of a server.
 const OVERRIDDEN: &str = "client_max_body_size grpc_connect_timeout grpc_read_timeout grpc_send_timeout grpc_set_header \
     port_in_redirect proxy_connect_timeout proxy_cookie_domain proxy_cookie_path proxy_next_upstream proxy_next_upstream_timeout \
     proxy_next_upstream_tries proxy_read_timeout proxy_redirect proxy_send_timeout proxy_set_header";
 
-/// They declare something in an `http-snippet`, which has an effect only where another directive uses it.
+/// Directives that declare something in an `http-snippet`, which has an effect only where another directive uses it.
 const DECLARATIONS: &str = "charset_map fastcgi_cache_path geo geoip2 geoip_city geoip_country js_import js_path limit_conn_zone \
     limit_req_zone log_format lua_package_cpath lua_package_path lua_shared_dict lua_ssl_trusted_certificate lua_ssl_verify_depth \
     map map_hash_bucket_size map_hash_max_size proxy_cache_path server_names_hash_bucket_size server_names_hash_max_size \
     split_clients types upstream variables_hash_bucket_size variables_hash_max_size";
 
-/// They set up the processes of nginx in a `main-snippet`.
+/// Directives that set up the processes of nginx in a `main-snippet`.
 const OF_PROCESSES: &str = "env error_log load_module lock_file pcre_jit thread_pool timer_resolution worker_cpu_affinity \
     worker_priority worker_processes worker_rlimit_core worker_rlimit_nofile worker_shutdown_timeout working_directory";
 
-/// They choose the name in a backend's certificate, and so are guards where that is verified.
+/// Directives that choose the expected name in a backend's certificate. They are guards if that certificate is verified.
 const OF_BACKEND_NAMES: &str = "grpc_ssl_name grpc_ssl_server_name proxy_ssl_name proxy_ssl_server_name";
 
-/// Paths are served without them, and the text says what applies instead.
+/// Directives that are left out although that changes requests, each group with a text that says what applies instead.
 const CHANGED: [(&str, &str); 13] = [
     (
         "client_body_timeout client_header_timeout large_client_header_buffers send_timeout ignore_invalid_headers \
@@ -100,22 +101,22 @@ const CHANGED: [(&str, &str); 13] = [
 const TLS_COMMANDS: &str = "cipherstring ciphersuites curves ecdhparameters groups numtickets options recordpadding \
     signaturealgorithms";
 
-/// The directives that keep clients out. After a forgotten semicolon, one of them would pass for an argument.
+/// The directives that refuse requests. After a forgotten semicolon, such a directive would be parsed as an argument.
 const GUARDS: &str = "allow auth_basic auth_request deny internal limit_conn limit_req return rewrite";
 
-/// What leaving a directive out does.
+/// The effect of leaving a directive out.
 pub(super) enum Effect {
     Nothing,
     /// The text says what applies instead.
     Changed(&'static str),
 }
 
-/// Returns whether a list with spaces has a name.
+/// Returns whether a space-separated list contains a name.
 pub(super) fn lists(list: &str, name: &str) -> bool {
     list.split_ascii_whitespace().any(|known| known == name)
 }
 
-/// Returns what leaving a directive out does; `None` if it may be a guard.
+/// Returns the effect of leaving a directive out; `None` if it may be a guard.
 pub(super) fn effect(
     name: &str,
     arguments: &[&str],
@@ -154,7 +155,7 @@ pub(super) fn swallows_guard(arguments: &[&str]) -> bool {
     arguments.iter().any(|argument| lists(GUARDS, argument))
 }
 
-/// Returns the directive without any effect on access that an unknown name was probably meant to be.
+/// Returns the harmless directive of which an unknown name is probably a misspelling.
 pub(super) fn misspelled(name: &str) -> Option<&'static str> {
     let mut known = ["add_header", "more_set_headers"].into_iter().chain(HARMLESS.split_ascii_whitespace());
     known.find(|known| known.len() >= 8 && is_typo_of(name, known)).filter(|known| *known != name)

@@ -2,17 +2,18 @@
 
 use super::{Block, Snippet, Step};
 
-/// What becomes of such a snippet.
+/// The verdict about a forbidden snippet.
 const IGNORED: &str = "it is ignored except where it refuses requests, because the ConfigMap does not set `allow-snippet-annotations`";
 
-/// Adds only the refusals of a forbidden snippet to that of the ConfigMap; `None` if it has a guard that could also admit requests.
+/// Adds only the refusals of a forbidden snippet to the ConfigMap's snippet; `None` if it has a guard that could also admit
+/// requests.
 pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &Snippet) -> Option<Snippet> {
     if !forbidden.addresses.is_empty() {
         return None;
     }
     let mut blocks = Vec::new();
     for block in &forbidden.blocks {
-        // It has no backend, so its addresses admit nobody.
+        // The block has no backend, so its `allow` rules admit no client to one.
         let Snippet { addresses, obstacles, .. } = block.snippet.clone();
         let snippet =
             Snippet { steps: refusals(&block.snippet)?, addresses, obstacles, ..Snippet::default() };
@@ -26,7 +27,7 @@ pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &
     Some(allowed)
 }
 
-/// Returns the steps that refuse requests; `None` if they may depend on others.
+/// Returns the steps that refuse requests; `None` if they may depend on other steps.
 fn refusals(snippet: &Snippet) -> Option<Vec<Step>> {
     if !snippet.all_steps().any(|step| matches!(step, Step::Internal | Step::Return { status: 400.., .. })) {
         return Some(Vec::new());

@@ -1,4 +1,4 @@
-//! Judges the settings that may keep clients out by their values: global snippets, ModSecurity and `limit-rate`.
+//! Judges the settings whose value decides whether they refuse requests: global snippets, ModSecurity and `limit-rate`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,7 @@ const OF_FIREWALL: [&str; 5] = [
 const KNOWN_RULES: [&str; 2] =
     ["/etc/nginx/modsecurity/modsecurity.conf", "/etc/nginx/owasp-modsecurity-crs/"];
 
-/// The variables that ingress-nginx gives a value, and snippets may change.
+/// The variables that ingress-nginx's template sets, and that snippets may change.
 const OF_TEMPLATE: &str =
     "connection_upgrade ingress_name location_path namespace req_id service_name service_port";
 
@@ -30,7 +30,7 @@ fn setting<'d>(data: &'d Data, key: &str) -> &'d str {
     data.get(key).map_or("", |value| value.trim())
 }
 
-/// Returns the verdict about a key of the ConfigMap; `None` if its name decides.
+/// Returns the verdict about a key of the ConfigMap; `None` if the verdict does not depend on its value.
 pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<Verdict> {
     let data = &options.config_map;
     let level = match key {
@@ -39,7 +39,7 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
         "limit-rate" | "limit-rate-after" if means_no(setting(data, "proxy-buffering")) => {
             return Some(Verdict::Unneeded("nginx ignores it without `proxy-buffering`".into()));
         }
-        // The verdicts of the Ingresses cover those that turn it on themselves.
+        // An Ingress that turns ModSecurity on itself gets its own verdict.
         CORE_RULES if means_no(setting(data, "enable-modsecurity")) => {
             return Some(Verdict::Unneeded("ModSecurity is not turned on".into()));
         }
@@ -55,7 +55,7 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
     })
 }
 
-/// Returns the verdict about an annotation or a key that keeps nobody from an Ingress with these annotations; `None` for any other.
+/// Returns the verdict about a ModSecurity setting if it blocks no request of an Ingress with these annotations, and else `None`.
 pub(in crate::ingress_nginx) fn of_setting(
     name: &str,
     value: &str,
@@ -97,7 +97,8 @@ fn of_firewall(annotations: &Annotations<'_>, options: &Options) -> Option<Verdi
     })
 }
 
-/// Returns whether rules turn the engine on, or read others that might. A single quote leads out of them into nginx's configuration.
+/// Returns whether ModSecurity rules turn the engine on, or include others that might. A single quote can end the rules and
+/// inject nginx directives.
 fn may_block(rules: &str) -> bool {
     let leaves_rules = rules.split('\'').skip(1).any(|rest| rest.trim_start().starts_with(';'));
     let lines: Vec<&str> = rules.lines().filter(|line| !line.trim_start().starts_with('#')).collect();
@@ -126,12 +127,12 @@ pub(in crate::ingress_nginx) fn computed_variables(options: &Options) -> BTreeSe
         .collect()
 }
 
-/// Adds what a server inherits from the `http-snippet`, whose obstacles are those of its key.
+/// Adds what a server inherits from the `http-snippet`. Its unsupported directives are reported with the ConfigMap key, not here.
 pub(in crate::ingress_nginx) fn inherit(mut server: Snippet, options: &Options) -> Result<Snippet, String> {
     let read = |text: &str| Reader::new(&options.waived).read_convertible(&[text], Level::Http).ok();
     let Some(http) = options.setting("http-snippet").and_then(read) else { return Ok(server) };
     if server.addresses.is_empty() && !http.addresses.is_empty() {
-        // ingress-nginx writes these at the same level, after the snippet.
+        // ingress-nginx writes `block-cidrs` at the same level, after the snippet.
         let blocked = networks(options.setting("block-cidrs").unwrap_or_default())?;
         server.addresses =
             http.addresses.into_iter().chain(blocked.into_iter().map(|network| (network, false))).collect();

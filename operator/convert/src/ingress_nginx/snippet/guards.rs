@@ -1,4 +1,4 @@
-//! Tells whether a snippet that is not applied at all could have kept somebody out.
+//! Determines whether a snippet that is not applied at all could have refused requests.
 
 use super::Level;
 use super::catalog::{effect, lists, misspelled, swallows_guard};
@@ -12,7 +12,7 @@ const OF_RESPONSES: &str =
 const OF_MESSAGES: &str = "auth_request_set grpc_set_header more_clear_headers more_set_input_headers proxy_hide_header \
     proxy_set_header set";
 
-/// Returns whether a snippet may be a guard. A header of requests may be one, because it replaces what a client sends.
+/// Returns whether a snippet may be a guard. Setting a request header counts, because it replaces what a client sends.
 pub(in crate::ingress_nginx) fn may_guard(text: &str) -> bool {
     has_more_than("", text, |all| all)
 }
@@ -36,7 +36,7 @@ fn without_locations(all: Vec<Directive>) -> Vec<Directive> {
     opened.collect()
 }
 
-/// Returns whether `select` finds a directive in a snippet that is neither harmless nor in a list.
+/// Returns whether a snippet has a directive that is neither harmless nor in `list`, among those that `select` returns.
 fn has_more_than(list: &str, text: &str, select: fn(Vec<Directive>) -> Vec<Directive>) -> bool {
     let is_known = |words: &[&str]| {
         let [name, arguments @ ..] = words else { return true };

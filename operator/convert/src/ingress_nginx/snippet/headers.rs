@@ -11,11 +11,11 @@ const SUCCESSES: [u16; 10] = [200, 201, 204, 206, 301, 302, 303, 304, 307, 308];
 pub(in crate::ingress_nginx) struct Header {
     pub(in crate::ingress_nginx) name: String,
     pub(in crate::ingress_nginx) value: String,
-    /// The statuses of the responses that get it; all if this is empty.
+    /// The statuses of the responses that get the header; empty for all.
     pub(in crate::ingress_nginx) statuses: Vec<u16>,
 }
 
-/// Returns a header; `None` for a pattern.
+/// Returns a header; `None` if the name has a wildcard.
 fn header(name: &str, value: &str, statuses: &[u16]) -> Option<Header> {
     (!name.contains('*')).then(|| Header {
         name: name.into(),
@@ -24,7 +24,7 @@ fn header(name: &str, value: &str, statuses: &[u16]) -> Option<Header> {
     })
 }
 
-/// Adds a directive; `None` unless it is one for headers that is converted.
+/// Adds a header directive to the snippet; `None` if the directive is not a convertible one for headers.
 pub(super) fn add(snippet: &mut Snippet, name: &str, arguments: &[&str], is_grpc: bool) -> Option<()> {
     match (name, arguments) {
         ("add_header", [name, value]) => snippet.added_headers.push(header(name, value, &SUCCESSES)?),
@@ -32,7 +32,7 @@ pub(super) fn add(snippet: &mut Snippet, name: &str, arguments: &[&str], is_grpc
         ("proxy_hide_header" | "grpc_hide_header", [name]) => {
             snippet.hidden_headers.push((*name).into());
         }
-        // A location uses one of the two modules, and ignores the directives of the other.
+        // A location uses either the proxy or the gRPC module, and ignores the directives of the other.
         ("proxy_set_header" | "grpc_set_header", [_, _]) if name.starts_with("grpc") != is_grpc => {}
         ("proxy_set_header" | "grpc_set_header", [name, value]) => {
             snippet.request_headers.push(header(name, value, &[])?);

@@ -1,4 +1,4 @@
-//! What snippets ask for. Each directive is converted, left out because it keeps nobody out, or an obstacle.
+//! The content of parsed snippets. Each directive is converted, is left out because it refuses no request, or is an obstacle.
 
 mod catalog;
 pub(super) mod forbidden;
@@ -32,13 +32,13 @@ pub(super) enum Level {
     Server,
     /// `configuration-snippet` and `auth-snippet`
     Location,
-    /// A `location` in one of those
+    /// A `location` block in a server or configuration snippet
     Block,
     /// A named `location`, to which only `error_page` leads
     Named,
 }
 
-/// What a snippet asks for. Texts still have the variables of nginx.
+/// The parsed directives of a snippet. Texts still have the variables of nginx.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Snippet {
     /// The directives of the rewrite module, in order.
@@ -73,7 +73,7 @@ pub(super) struct Snippet {
     pub(super) tls: BTreeMap<String, String>,
     /// `real_ip_header`
     pub(super) address_header: Option<String>,
-    /// Whether it has `set_real_ip_from` or `real_ip_recursive off`.
+    /// Whether the snippet has `set_real_ip_from` or `real_ip_recursive off`.
     pub(super) has_own_proxies: bool,
     /// `error_page`
     pub(super) error_pages: Vec<ErrorPage>,
@@ -89,9 +89,9 @@ pub(super) struct Snippet {
     pub(super) taken_hosts: Vec<String>,
     /// What differs because directives are left out.
     pub(super) changes: Vec<String>,
-    /// What to do about misspelled directives that would keep nobody out. They close only the Ingress that has them.
+    /// Advice about misspelled directives that would refuse no request. They close only the Ingress that has them.
     pub(super) typos: Vec<String>,
-    /// The directives that may be guards and are not converted. Only a block has some: they close its own paths.
+    /// The unconverted directives that may be guards. Only a `location` block keeps any, and they close only that block's paths.
     pub(super) obstacles: Vec<String>,
 }
 
@@ -116,11 +116,11 @@ pub(super) struct ErrorPage {
     pub(super) target: String,
 }
 
-/// The obstacles that a message names.
+/// The most obstacles that a message lists.
 const LISTED_OBSTACLES: usize = 16;
 
 impl Snippet {
-    /// Returns what to do about its obstacles, if it has any.
+    /// Returns advice about the snippet's obstacles, if it has any.
     pub(super) fn fix(&self) -> Option<String> {
         let mut list = self.obstacles[..self.obstacles.len().min(LISTED_OBSTACLES)].join(", ");
         if self.obstacles.len() > LISTED_OBSTACLES {
@@ -132,7 +132,7 @@ impl Snippet {
         })
     }
 
-    /// Returns whether its steps have to be followed for each kind of request, instead of becoming the filters of one rule.
+    /// Returns whether the steps must be simulated for each kind of request, instead of becoming the filters of one rule.
     pub(super) fn is_script(&self, level: Level) -> bool {
         self.steps.iter().enumerate().any(|(index, step)| match step {
             Step::Return { .. } => false,
@@ -144,7 +144,7 @@ impl Snippet {
         })
     }
 
-    /// Returns its steps and those in its `if`s.
+    /// Returns the snippet's steps, including those inside an `if`.
     pub(super) fn all_steps(&self) -> impl Iterator<Item = &Step> {
         self.steps.iter().flat_map(|step| {
             let inner: &[Step] = if let Step::If { body, .. } = step { &body.steps } else { &[] };

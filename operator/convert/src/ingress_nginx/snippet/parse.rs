@@ -11,7 +11,7 @@ const MAX_DEPTH: usize = 8;
 pub(super) struct Directive {
     pub(super) name: String,
     pub(super) arguments: Vec<String>,
-    /// The directives between its braces, if it has those instead of a semicolon.
+    /// The directives between the braces, if the directive has a block instead of a semicolon.
     pub(super) block: Option<Vec<Directive>>,
 }
 

@@ -11,12 +11,12 @@ use crate::ingress_nginx::annotations::{Annotations, everywhere, network, size, 
 /// The longest snippet, in bytes.
 const MAX_SNIPPET_BYTES: usize = 64 << 10;
 
-/// The converted directives that nginx allows in the `if` of a server, and the further ones in that of a location.
+/// The converted directives that nginx allows in any `if`, and the further ones that it allows in the `if` of a location.
 const IN_ANY_IF: &str = "break return rewrite set";
 const IN_IF_OF_LOCATION: &str = "add_header error_page expires gzip more_clear_headers more_clear_input_headers \
     more_set_headers more_set_input_headers";
 
-/// What the meaning of directives depends on.
+/// Reads snippets, with the context on which the meaning of their directives depends.
 #[derive(Clone, Copy)]
 pub(in crate::ingress_nginx) struct Reader<'a> {
     waived: &'a BTreeSet<String>,
@@ -38,7 +38,7 @@ impl<'a> Reader<'a> {
         Self { is_grpc: protocol.starts_with("GRPC"), verifies_backends, ..self }
     }
 
-    /// Reads texts as one snippet. Fails with what to do about all of its obstacles.
+    /// Reads texts as one snippet. The error has advice about all obstacles.
     pub(in crate::ingress_nginx) fn read(self, texts: &[&str], level: Level) -> Result<Snippet, String> {
         let mut snippet = self.read_convertible(texts, level)?;
         if !snippet.obstacles.is_empty() {
@@ -47,7 +47,8 @@ impl<'a> Reader<'a> {
         snippet.fix().map_or(Ok(snippet), Err)
     }
 
-    /// Does the same, but fails only for invalid syntax. Each text has to be complete, so that it cannot swallow a directive of the next.
+    /// Like `read`, but fails only for invalid syntax. Each text is parsed alone, so that it cannot swallow a directive of the
+    /// next.
     pub(in crate::ingress_nginx) fn read_convertible(
         self,
         texts: &[&str],
@@ -88,7 +89,8 @@ impl<'a> Reader<'a> {
     }
 
     fn leave_out(self, snippet: &mut Snippet, name: &str, arguments: &[&str], has_block: bool, level: Level) {
-        // The block of another directive follows a forgotten semicolon, and a declaration could replace a variable of ingress-nginx.
+        // A block may belong to the next directive after a forgotten semicolon, and a declaration may replace an ingress-nginx
+        // variable.
         let declared = arguments.last().filter(|last| last.starts_with('$'));
         let is_sound = !has_block
             || (catalog::is_declaration(name)
@@ -160,7 +162,7 @@ impl<'a> Reader<'a> {
         Some(())
     }
 
-    /// Does the same for a directive with a block.
+    /// Adds a directive with a block; `None` unless it is converted.
     fn add_block(
         self,
         snippet: &mut Snippet,
@@ -189,7 +191,7 @@ impl<'a> Reader<'a> {
                     && inherits_nothing
                     && nested.iter().all(is_below)
                 {
-                    // The outer location decides whether expressions are asked.
+                    // A nested block takes the outer location's modifier, which decides whether nginx tries regular expressions.
                     let lifted = |block: Block| {
                         if block.modifier == "=" {
                             block
@@ -233,7 +235,7 @@ fn restricts_tls(name: &str, arguments: &[&str]) -> bool {
     }
 }
 
-/// Notes a `server` of an `http-snippet`. On the ports of Ingresses, it precedes their servers of the same name.
+/// Records a `server` block of an `http-snippet`. On the ports of Ingresses, it precedes their servers of the same name.
 fn separate_server(snippet: &mut Snippet, block: &[Directive]) {
     let all = |name: &'static str| block.iter().filter(move |directive| directive.name == name);
     let addresses = all("listen").filter_map(|listen| listen.arguments.first());

@@ -19,7 +19,7 @@ pub(in crate::ingress_nginx) enum Step {
     Rewrite { pattern: String, target: String, flag: Flag },
     /// Gives a variable a value.
     Set { name: String, value: String },
-    /// Takes the steps of a block if a condition holds. The last such block of a location also adds its other directives.
+    /// Runs the steps of a block if a condition holds. The last matching block of a location also applies its other directives.
     If { condition: Condition, body: Box<Snippet> },
     /// Skips all later steps.
     Break,
@@ -27,14 +27,14 @@ pub(in crate::ingress_nginx) enum Step {
     Internal,
 }
 
-/// What follows a rewrite.
+/// The flag of a `rewrite`, which decides what nginx does next.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Flag {
-    /// The later steps, and then the search for a location.
+    /// Run the later steps, and then search for a location.
     None,
-    /// The search for a location.
+    /// Search for a location at once.
     Last,
-    /// The backend of this location.
+    /// Stay in this location, and use its backend.
     Break,
 }
 
@@ -47,17 +47,17 @@ pub(in crate::ingress_nginx) struct Condition {
     pub(in crate::ingress_nginx) is_negated: bool,
 }
 
-/// What a condition asks of a value.
+/// The test that a condition applies to a value.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Test {
-    /// It is neither empty nor `0`.
+    /// The value is neither empty nor `0`.
     IsSet,
     Equals(String),
-    /// This expression is found in it.
+    /// This regular expression matches somewhere in the value.
     Matches(String),
 }
 
-/// Returns whether nginx takes a target for the URL of a redirect.
+/// Returns whether nginx treats a target as the URL of a redirect.
 pub(in crate::ingress_nginx) fn is_url(text: &str) -> bool {
     ["http://", "https://", "$scheme"].iter().any(|start| text.starts_with(start))
 }

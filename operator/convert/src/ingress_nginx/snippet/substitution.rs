@@ -3,7 +3,7 @@
 use super::catalog::swallows_guard;
 use crate::ingress_nginx::annotations::switch;
 
-/// The directives of one level. Each is inherited by itself.
+/// The `sub_filter` directives of one level. Each is inherited separately.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Substitution {
     /// `sub_filter`: texts with their replacements.

@@ -9,7 +9,7 @@ use crate::ingress_nginx::behavior::Draft;
 use crate::ingress_nginx::behavior::traffic::duration;
 use crate::ingress_nginx::behavior::variables::literal;
 
-/// The default of ingress-nginx.
+/// ingress-nginx's default for `auth-cache-duration`.
 const DEFAULT_LIFETIMES: &str = "200 202 401 5m";
 
 /// Returns `authRequest.cache` for the setting `name`. Without a cache, the service is asked about every request.
@@ -19,7 +19,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(
     key: &str,
     lifetimes: Option<&str>,
 ) -> Option<Value> {
-    // The header that the user's name is read from is always part of the key.
+    // Replace `$remote_user` by the `Authorization` header that it is read from, which is always part of the key.
     let key = draft
         .template(&key.replace("$remote_user", "$http_authorization"))
         .map_err(|fix| draft.change(name, format!("the responses of the service are not cached: {fix}")))
@@ -27,7 +27,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(
     let parse =
         |list: &str| items(list).map(lifetime).collect::<Option<Vec<_>>>().filter(|all| !all.is_empty());
     let lifetimes = lifetimes.and_then(parse).or_else(|| parse(DEFAULT_LIFETIMES))?;
-    // Each location has its own responses.
+    // The key includes the location, so that locations share no cached responses.
     let kind = if draft.location.is_exact { "=" } else { "" };
     Some(to_value(&AuthCacheSettings {
         key: format!("{kind}{} {key}", literal(&draft.location.path)),

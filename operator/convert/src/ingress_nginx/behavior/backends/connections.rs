@@ -1,7 +1,7 @@
 //! Converts how a location connects to its backends: the protocol, TLS, the address and the balancing.
 //!
-//! The first location that uses a port gives it its protocol and TLS as policies, on which other routes may rely. A location
-//! that needs something else has a filter on its backendRef. With the switch, the policies have the strongest TLS of all locations.
+//! The first location that uses a Service port sets its protocol and TLS in policies, on which other routes may rely. A location
+//! with other needs gets a filter on its backendRef. In drop-in mode, the policies have the strongest TLS of all locations.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ use crate::ingress_nginx::servers::{Location, Server};
 use crate::ingress_nginx::source::Source;
 use crate::ingress_nginx::{Cluster, Verdict};
 
-/// What a location asks of all its backends.
+/// The connection settings that a location uses for all of its backends.
 pub(super) struct Connection {
     /// The protocol and TLS.
     pub(super) of_filter: BackendFilterSettings,
@@ -45,7 +45,7 @@ impl Protocol {
     }
 }
 
-/// Marks the Ingresses that use a port which an earlier one uses with another protocol, or may verify differently.
+/// Marks each Ingress that shares a Service port with an earlier Ingress whose protocol or TLS verification may differ.
 pub(in crate::ingress_nginx) fn mark_shared_ports(
     servers: &[Server<'_>],
     cluster: &dyn Cluster,
@@ -76,7 +76,7 @@ pub(in crate::ingress_nginx) fn mark_shared_ports(
         if is_uniform && !(may_verify && all[0].0.has_tls && all.len() > 1) {
             continue;
         }
-        // With the switch, a later Ingress can change the TLS of the port, so the first one needs a filter, too.
+        // In drop-in mode, a later Ingress can change the TLS of the port, so the first one needs a filter, too.
         let others = all.iter().filter(|(protocol, _)| separates_backends || *protocol != all[0].0);
         others.for_each(|(_, source)| source.shares_port.set(true));
     }
@@ -100,7 +100,7 @@ impl Connection {
         Self { of_filter, of_policy: policy_settings(draft) }
     }
 
-    /// Returns the backendRef for a backend of `source`, and asks for the objects with its settings.
+    /// Returns the backendRef for a backend of `source`, and adds the policies that it needs to the draft.
     pub(super) fn reference(
         &self,
         draft: &mut Draft<'_>,
@@ -117,11 +117,12 @@ impl Connection {
             session_persistence: (!has_sessions).then_some(false),
             ..self.of_filter.clone()
         };
-        // An Ingress that is served as it is has no say about the Services of other namespaces.
+        // A served Ingress must not configure the Services of other namespaces.
         let is_foreign =
             !draft.options.mode.configures_foreign_services && target.namespace != draft.namespace();
         let has_secret = filter.tls.as_ref().is_some_and(|tls| tls.secret_ref.is_some());
-        // The other users of a Service behind an ExternalName may be converted apart from this Ingress.
+        // Other Ingresses that use the Service behind an ExternalName may be converted separately, so assume that the port is
+        // shared.
         let is_indirect =
             draft.options.mode.replaces_nginx && port.is_some() && !source.names_backend(&target);
         let shares_port =
@@ -195,7 +196,7 @@ fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, 
 
 fn policy_settings(draft: &mut Draft<'_>) -> Map<String, Value> {
     let mut settings = Map::new();
-    // The default of ingress-nginx is ours too, so a ConfigMap that spells it out needs no policy for each Service.
+    // ingress-nginx's default of 5 s is also Postern's, so a ConfigMap that states it needs no policy for each Service.
     let is_own = draft.location.source.annotations.get("proxy-connect-timeout").is_some();
     let is_needed = |seconds: &u32| *seconds > 0 && (is_own || *seconds != 5);
     if let Some(seconds) = draft.number("proxy-connect-timeout").filter(is_needed) {
@@ -237,7 +238,7 @@ fn algorithm(draft: &mut Draft<'_>) -> Option<&'static str> {
         "load-balance",
         "pods are preferred for having few requests in flight, not for their latency",
     );
-    // Otherwise, it is the default.
+    // `LeastRequest` is the default, so it is written only in drop-in mode.
     draft.options.mode.copies_details.then_some("LeastRequest")
 }
 
@@ -253,7 +254,7 @@ fn subset_size(draft: &mut Draft<'_>) -> Option<u32> {
     Some(size.min(MAX_SUBSET))
 }
 
-/// Returns the Ingress whose `proxy-ssl-*` annotations apply. Without a Secret they are ignored, and those of the host apply.
+/// Returns the Ingress whose `proxy-ssl-*` annotations apply. An Ingress without `proxy-ssl-secret` inherits them from its host.
 fn tls_source<'a>(draft: &mut Draft<'a>) -> Option<&'a Source<'a>> {
     let (own, server) = (draft.location.source, draft.server);
     let has_secret = |source: &Source<'_>| source.annotations.get("proxy-ssl-secret").is_some();
@@ -269,7 +270,7 @@ fn tls_source<'a>(draft: &mut Draft<'a>) -> Option<&'a Source<'a>> {
             .map(|location| location.source)
             .filter(|source| is_inherited && has_secret(source))
     };
-    // A client certificate is an identity, which no other namespace gets by sharing a host.
+    // A client certificate is an identity, so an Ingress must not inherit it from another namespace by sharing a host.
     let found = others()
         .filter(|source| source.key.namespace == own.key.namespace)
         .min_by_key(|source| !verifies(source));
@@ -285,7 +286,7 @@ fn tls_source<'a>(draft: &mut Draft<'a>) -> Option<&'a Source<'a>> {
     found
 }
 
-/// Converts the family of `proxy-ssl-secret`.
+/// Converts `proxy-ssl-secret` and the related `proxy-ssl-*` annotations.
 fn tls(draft: &mut Draft<'_>) -> BackendFilterTls {
     let Some(source) = tls_source(draft) else { return BackendFilterTls::default() };
     let origin = |name: &'static str| Origin { source, name };

@@ -69,7 +69,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         Vec::from_iter(weighted)
     };
     for (header, is_canary) in canary.iter().flat_map(|(wanted, _)| &wanted.conditions) {
-        // Data planes refuse the requests of a rule that reads such a header.
+        // Data planes refuse the requests of a rule that matches on a header which only the authorization service may set.
         let name = crate::json::text(&header["name"]);
         if let Some((source, _)) = location.canary.filter(|_| external::withholds(draft, name)) {
             let what = format!(
@@ -100,14 +100,14 @@ pub(super) fn balancing(draft: &mut Draft<'_>) -> Option<Value> {
     (balancing != BalancingSettings::default()).then(|| to_value(&balancing))
 }
 
-/// Returns a canary with its backendRef. One that cannot be served leaves all requests to the main Service.
+/// Returns a canary with its backendRef, or `None` if the canary cannot be served. The main Service then gets all requests.
 fn canary<'a>(
     draft: &mut Draft<'_>,
     connection: &Connection,
     source: &'a Source<'a>,
     backend: &IngressServiceBackend,
 ) -> Option<(&'a Canary, Value)> {
-    // One with a mistake has no shares at all.
+    // A canary with an invalid annotation has both weights set to 0.
     let wanted = source.canary.as_ref().filter(|wanted| wanted.weight + wanted.rest > 0)?;
     if connection.of_filter.tls.is_none() && source.annotations.wants_backend_tls() {
         let what = "the canary gets no requests, because it would get them in cleartext like the main Ingress: give both the \
@@ -133,7 +133,7 @@ fn stand_in(draft: &mut Draft<'_>, connection: &Connection) -> Option<Value> {
         .map_err(|fix| draft.change("default-backend", format!("it is not used: {fix}")))
         .ok()?
         .reference;
-    // A filter, because the same Service gets the requests for error pages in cleartext. No session may stay with it.
+    // Use a filter, because this Service gets requests for error pages in cleartext. No session may stick to it.
     let session_persistence = draft.session.is_some().then_some(false);
     add_backend_filter(
         draft,
@@ -147,12 +147,12 @@ fn stand_in(draft: &mut Draft<'_>, connection: &Connection) -> Option<Value> {
 }
 
 /// Removes `X-Accel-Redirect`, whose value is often a signed or an internal URL. A proxy in front of an existing Gateway may rely
-/// on the other headers of that family.
+/// on the other `X-Accel-*` headers.
 fn hide_control_headers(draft: &mut Draft<'_>) {
     if !draft.options.has_defaults {
         return;
     }
-    // The TrafficPolicy of a served Ingress removes the others.
+    // For a served Ingress, the TrafficPolicy removes the other `X-Accel-*` headers.
     let hidden = if draft.options.mode.copies_details && draft.options.mode.writes_manifests {
         &FOR_NGINX[..]
     } else {
@@ -176,7 +176,7 @@ fn add_backend_filter(draft: &mut Draft<'_>, reference: &mut Value, settings: &B
     }
 }
 
-/// Gives a backendRef an HTTPFilter. Its name follows from its content, since connections are kept under that name.
+/// Adds an HTTPFilter to a backendRef. The name is a hash of the content, because pooled connections are kept under that name.
 fn add_filter(draft: &mut Draft<'_>, reference: &mut Value, suffix: &str, spec: Value) {
     let digest = String::from(Digest::of(spec.to_string().as_bytes()));
     let name = own_name(draft.options, &draft.location.source.key, &format!("{suffix}-{}", &digest[..10]));
@@ -187,12 +187,12 @@ fn add_filter(draft: &mut Draft<'_>, reference: &mut Value, suffix: &str, spec: 
     draft.needs.push(Need::Filter { name, spec });
 }
 
-/// Returns a type of the API as part of an object.
+/// Serializes an API type to JSON.
 fn to_value(settings: &impl Serialize) -> Value {
     serde_json::to_value(settings).unwrap_or_default()
 }
 
-/// Adds the mirror. Clients get the same responses without it, so it never makes a path respond with 500.
+/// Adds the mirror filter. Clients get the same responses without a mirror, so an unsupported one never causes a 500.
 fn mirror(draft: &mut Draft<'_>) {
     let Some(text) = draft.get("mirror-target") else { return };
     let backend = Url::parse(text).and_then(|url| match url.target {
@@ -213,7 +213,7 @@ fn mirror(draft: &mut Draft<'_>) {
     if draft.get("mirror-request-body") == Some("off") {
         draft.change("mirror-request-body", "mirrored requests have the body");
     }
-    // It comes first, because nginx mirrors the path that the client sent.
+    // The filter comes first, because nginx mirrors the path that the client sent.
     let filter = json!({ "type": "RequestMirror", "requestMirror": { "backendRef": backend } });
     draft.filters.insert(0, Filter::Standard(filter));
 }

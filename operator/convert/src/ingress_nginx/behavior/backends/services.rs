@@ -1,4 +1,4 @@
-//! Finds where the backend of an Ingress leads, also through ExternalName Services.
+//! Resolves the backend of an Ingress, also through ExternalName Services.
 
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::api::networking::v1::{IngressServiceBackend, ServiceBackendPort};
@@ -15,7 +15,7 @@ use crate::ingress_nginx::{Cluster, Verdict};
 /// The most ExternalName Services that are followed from one to the next.
 const MAX_LINKS: usize = 4;
 
-/// The end of the way.
+/// What a backend finally resolves to: a Service, or a host outside the cluster.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) enum Place {
     Service(ObjectKey),
@@ -30,7 +30,7 @@ pub(super) fn numbered(name: &str, port: u16) -> IngressServiceBackend {
     }
 }
 
-/// Returns where a backend of an Ingress leads. Fails with what to do.
+/// Returns where a backend of an Ingress leads. The error tells the user what to do.
 pub(in crate::ingress_nginx::behavior) fn destination(
     draft: &mut Draft<'_>,
     source: &Source<'_>,
@@ -61,7 +61,7 @@ pub(in crate::ingress_nginx::behavior) fn destination(
     }
 }
 
-/// Returns a destination without endpoints for a named port that is not found. Only a served Ingress follows when it appears.
+/// Returns a destination without endpoints for a named port that is not found. Only a served Ingress picks the port up later.
 fn without_port(draft: &mut Draft<'_>, key: ObjectKey) -> Result<Destination, String> {
     let fix = format!("the port does not exist: use one of the ports of Service {}", key.name);
     let port = match (draft.cluster.service(&key), draft.options.mode.writes_manifests) {
@@ -83,7 +83,7 @@ fn without_port(draft: &mut Draft<'_>, key: ObjectKey) -> Result<Destination, St
     Ok(urls::service(draft, Kind::HttpRoute, key, port))
 }
 
-/// Returns the place and the port that a backend leads to; `None` if the port has no number.
+/// Returns the Service or host and the port that a backend resolves to; `None` if the port has no number.
 pub(super) fn follow(
     cluster: &dyn Cluster,
     source: &Source<'_>,
@@ -93,10 +93,10 @@ pub(super) fn follow(
     let mut spec = cluster.service(&key);
     let port = number(spec.as_ref(), backend.port.as_ref()?)?;
     for _ in 0..MAX_LINKS {
-        // An alias of another namespace needs a ReferenceGrant itself, so translation follows that.
+        // An ExternalName Service in another namespace needs a ReferenceGrant itself, so it is left to translation to follow.
         let alias = spec.as_ref().filter(|_| key.namespace == source.key.namespace);
         let Some(host) = alias.and_then(external_name).map(str::to_ascii_lowercase) else { break };
-        // Like the search domains of a pod, which do not apply to a name with a final dot.
+        // Resolve short names as a pod's DNS search domains would. They do not apply to a name with a final dot.
         let (named, is_certain) = match *Vec::from_iter(host.split('.')) {
             [name, namespace, "svc", ..] => (Some(ObjectKey::new(namespace, name)), true),
             [name, namespace] => (Some(ObjectKey::new(namespace, name)), false),
@@ -116,10 +116,10 @@ fn external_name(spec: &ServiceSpec) -> Option<&str> {
     (spec.type_.as_deref() == Some("ExternalName")).then(|| spec.external_name.as_deref().unwrap_or_default())
 }
 
-/// Returns the port to refer to. That of an ExternalName Service is its target port.
+/// Returns the port number for the backendRef. For an ExternalName Service, that is the `targetPort`.
 fn number(spec: Option<&ServiceSpec>, port: &ServiceBackendPort) -> Option<u16> {
     let wanted = port.number.map(|number| number.to_string()).or_else(|| port.name.clone())?;
-    // ingress-nginx also knows a port by what it leads to in the pods.
+    // ingress-nginx also finds a port by its `targetPort`.
     let is_wanted = |port: &&ServicePort| {
         let target = port.target_port.as_ref().map(|target| match target {
             IntOrString::Int(number) => number.to_string(),

@@ -9,7 +9,7 @@ use crate::ingress_nginx::annotations::boolean;
 use crate::ingress_nginx::behavior::Draft;
 use crate::ingress_nginx::behavior::traffic::duration;
 
-/// Returns `sessionPersistence`, and adds to `balancing` what that cannot say.
+/// Returns `sessionPersistence`, and adds the settings that it cannot express to `balancing`.
 pub(super) fn read(draft: &mut Draft<'_>, balancing: &mut BalancingSettings) -> Option<Value> {
     draft.parsed("affinity", |kind| (kind == "cookie").then_some(()))?;
     if draft.get("affinity-mode").is_some() {

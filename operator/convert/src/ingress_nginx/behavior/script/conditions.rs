@@ -1,4 +1,4 @@
-//! Divides requests by a condition: into those that a match can name, and the rest.
+//! Splits requests by a snippet's condition: into those that an HTTPRoute match can select, and the rest.
 
 use postern_api::types::HTTP_METHODS;
 use postern_compare::Overlap;
@@ -9,19 +9,19 @@ use crate::ingress_nginx::behavior::variables;
 use crate::ingress_nginx::paths;
 use crate::ingress_nginx::snippet::{Condition, Snippet, Step, Test};
 
-/// Requests, each with whether the condition holds for them. The last entry stands for all that are left. Fails with the reason.
+/// Subsets of requests, each with whether the condition holds. The last entry has all remaining requests. An error is a reason.
 type Forks<'a> = Result<Vec<(Way<'a>, bool)>, String>;
 
-/// The longest expressions for paths, which leaves room for putting them in order, and for other values.
+/// The maximum lengths of regular expressions in matches. The limit for paths leaves room for the text that orders them.
 const LONGEST_PATH: usize = 700;
 pub(super) const LONGEST_HEADER: usize = 4096;
 const LONGEST_PARAMETER: usize = 1024;
-/// The headers or parameters of a case. A match has 16, and canaries, proxies and wildcards need some.
+/// The most header and query conditions of a case. A match allows 16, and canaries, proxies and wildcard hosts need some.
 const VALUES_OF_CASE: usize = 12;
 
 const TOO_COMPLEX: &str = "its expression cannot be combined with the path or with an earlier condition";
 
-/// What a match can ask for.
+/// The part of a request that a match tests.
 #[derive(Clone, Copy, Debug)]
 enum Subject<'s> {
     Path,
@@ -44,7 +44,7 @@ impl<'a> Walk<'a, '_> {
         if pattern.is_some_and(|pattern| pattern.contains("(?x") || pattern.contains("(?ix")) {
             return Err("its expression has the flag `x`".into());
         }
-        // An encoded character would pass for the allowed ones that spell it.
+        // A percent-encoded character could pass the check, because the pattern allows the characters of its escape.
         let may_allow_escape = ["%", "[^", r"\S", r"\W", r"\D"]
             .iter()
             .any(|sign| pattern.is_some_and(|text| text.replace("[^/]", "").contains(sign)));
@@ -61,7 +61,7 @@ impl<'a> Walk<'a, '_> {
             way.captures = Captures::Unknown;
         }
         let forks = match variables::only_name(&subject) {
-            // The API server would reject the route, and later rules would get its requests.
+            // With an invalid name, the API server would reject the route, and later rules would get its requests.
             Some(name) if !is_valid_name(name) => Err("the name of its variable is not valid".into()),
             Some(name) => self.on_variable(way, name, &whole, pattern),
             None if subject.contains('$') => {
@@ -79,7 +79,7 @@ impl<'a> Walk<'a, '_> {
         self.on_path(way, &paths::searched(pattern)?, Some(pattern))
     }
 
-    /// Returns a text with the host, if that is the same for all requests.
+    /// Replaces variables such as `$host` in a text, if the host is the same for all requests.
     fn with_host(&self, text: &str) -> String {
         let host = &self.server.host;
         let is_host = |name: &str| {
@@ -214,7 +214,8 @@ impl<'a> Walk<'a, '_> {
         Ok(forks)
     }
 
-    /// For nginx, a missing value is empty, while a match needs it to be there.
+    /// Splits requests by a header or query parameter. nginx treats a missing value as empty, while a match requires it to be
+    /// present.
     fn on_value(&mut self, way: Way<'a>, subject: Subject<'_>, whole: &str) -> Forks<'a> {
         if !self.holds(whole, "")? {
             return self.narrow(way, subject, whole);
@@ -228,9 +229,9 @@ impl<'a> Walk<'a, '_> {
         Ok(forks)
     }
 
-    /// nginx reads the first cookie of a name, in any case of letters, and also after a comma.
+    /// Splits requests by a cookie. nginx reads the first cookie of a name, case-insensitively, and also after a comma.
     fn on_cookie(&mut self, mut way: Way<'a>, name: &str, whole: &str) -> Forks<'a> {
-        // After the bare name, nginx skips the next cookie.
+        // If the name appears without `=`, nginx skips the next cookie.
         let bare =
             ("cookie".to_owned(), visible(&format!("(?:.*[;,])? *(?i:{}) *[;,].*", paths::quoted(name))));
         if self.has_refusal && !way.case.denied_headers.contains(&bare) {
@@ -271,7 +272,7 @@ impl<'a> Walk<'a, '_> {
         let overlap = match known {
             _ if way.excluded.contains(&key) || whole.is_empty() => Overlap::Nothing,
             Some(known) => match self.combiner.intersect(known, whole) {
-                // Every path matches this.
+                // Every path matches `/.*`, so the intersection is the new expression.
                 Overlap::Unknown | Overlap::Part(_) if known == "/.*" && matches!(subject, Subject::Path) => {
                     Overlap::Part(whole.into())
                 }
@@ -309,7 +310,7 @@ fn is_valid_name(variable: &str) -> bool {
         && variable.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-/// Returns an expression in visible ASCII, which is all that a match may have.
+/// Escapes all bytes of an expression that are not visible ASCII, which is all that a match may contain.
 fn visible(expression: &str) -> String {
     let (mut result, mut is_escaped) = (String::new(), false);
     for byte in expression.bytes() {

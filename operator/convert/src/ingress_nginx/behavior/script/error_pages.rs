@@ -1,4 +1,4 @@
-//! Converts `error_page`. It keeps nobody out, so a page that cannot be converted only leaves the original response.
+//! Converts `error_page`. A page refuses no request, so if it cannot be converted, the client just gets the original response.
 
 use postern_api::kinds::Kind;
 use postern_api::types::{
@@ -15,11 +15,11 @@ use crate::ingress_nginx::behavior::{Draft, external, steps, variables};
 use crate::ingress_nginx::snippet::{ErrorPage, Snippet, Step, is_url};
 
 const REDIRECTS: [u16; 5] = [301, 302, 303, 307, 308];
-/// The statuses that the CRD allows in one rule, and the rules in one policy.
+/// The CRD's limits on the statuses in one rule, and on the rules in one policy.
 const STATUSES_OF_RULE: usize = 32;
 const RULES_OF_POLICY: usize = 32;
 
-/// Returns the pages that apply. A location inherits none if its annotations give it one.
+/// Returns the `error_page`s that apply. A location does not inherit the server's if its annotations give it a page.
 fn pages<'a>(draft: &Draft<'a>, scope: &Scope<'a>) -> Option<(Origin<'a>, &'a [ErrorPage])> {
     let (origin, pages) =
         scope.innermost(|snippet| Some(&snippet.error_pages[..]).filter(|pages| !pages.is_empty()))?;
@@ -28,14 +28,14 @@ fn pages<'a>(draft: &Draft<'a>, scope: &Scope<'a>) -> Option<(Origin<'a>, &'a [E
     (origin.name != "server-snippet" || !has_own).then_some((origin, pages))
 }
 
-/// Returns the `location` of a snippet that a page names.
+/// Returns the `location` of a snippet that an `error_page` refers to.
 fn block<'a>(draft: &Draft<'a>, page: &ErrorPage) -> Option<&'a Snippet> {
     let server = draft.server.snippet().as_ref().ok()?;
     let block = server.named.iter().chain(&server.blocks).find(|block| block.path == page.target)?;
     Some(&block.snippet).filter(|snippet| snippet.obstacles.is_empty() && snippet.addresses.is_empty())
 }
 
-/// Returns what a page responds with if it needs no backend: the status unless it stays, a URL or a body, and the body's type.
+/// Returns the response of a page that needs no backend: the new status if any, a URL or a body, and the body's type.
 fn fixed<'a>(draft: &Draft<'a>, page: &'a ErrorPage) -> Option<(Option<u16>, &'a str, &'a str)> {
     if !page.target.starts_with(['/', '@']) {
         return Some((
@@ -56,7 +56,7 @@ fn fixed<'a>(draft: &Draft<'a>, page: &'a ErrorPage) -> Option<(Option<u16>, &'a
     ))
 }
 
-/// Returns the step that takes the place of `return STATUS`, with the type of its body.
+/// Returns the step that replaces `return STATUS` if an `error_page` handles that status, with the type of its body.
 pub(in crate::ingress_nginx::behavior) fn for_return<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -74,7 +74,7 @@ pub(in crate::ingress_nginx::behavior) fn for_return<'a>(
     Some((Step::Return { status: new_status.unwrap_or(status), text: text.into() }, content_type))
 }
 
-/// Adds the pages to those of the annotations and the ConfigMap.
+/// Adds the `error_page`s of snippets to the error pages from annotations and the ConfigMap.
 pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope: &Scope<'a>) {
     let asked = scope.innermost(|snippet| snippet.intercepts_errors);
     let pages = pages(draft, scope);
@@ -129,7 +129,7 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     }
 }
 
-/// Makes a redirect the sign-in page, unless there is one already. Returns whether there is one now.
+/// Uses an `error_page` that redirects as the sign-in page, unless there is one already. Returns whether there is one now.
 fn add_sign_in<'a>(draft: &mut Draft<'a>, origin: Origin<'a>, page: &'a ErrorPage) -> bool {
     if external::peek(draft, external::SIGN_IN).is_some() || draft.of_service.sign_in.is_some() {
         return true;
@@ -180,7 +180,7 @@ fn is_target(text: &str) -> bool {
     text.parse::<http::Uri>().is_ok()
 }
 
-/// Returns the Service that has a page, if nginx asks it in cleartext and without any check.
+/// Returns the Service that serves a page, if nginx calls it in cleartext and without any check.
 fn service(draft: &mut Draft<'_>, page: &ErrorPage) -> Option<ErrorPageService> {
     let own_path = if page.target.starts_with('/') { page.target.as_str() } else { "/" };
     let (key, port, path) = if page.target.starts_with("@custom_upstream-default-backend_") {

@@ -1,4 +1,4 @@
-//! Converts `if (..) { return 200; }` in an `auth-snippet`, which admits requests without asking the service.
+//! Converts `if (..) { return 200; }` in an `auth-snippet`, which admits requests without calling the authorization service.
 
 use postern_api::types::{ExemptionSettings, ValueCondition, ValueConditionType};
 use postern_compare::RegexCombiner;
@@ -48,7 +48,8 @@ pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<Exempti
     Some(exemption)
 }
 
-/// Adds the exemptions to the policy with the service. Unless any one check is enough, the others get a policy without them.
+/// Adds the exemptions to the policy with `external`. Without `satisfy: any`, the other checks stay in a policy without
+/// exemptions.
 pub(in crate::ingress_nginx::behavior) fn apply(draft: &mut Draft<'_>) {
     if draft.of_service.exemptions.is_empty() {
         return;

@@ -1,4 +1,4 @@
-//! Judges the conditions on values that a match does not see as nginx does. Such a condition must not decide a guard.
+//! Reports conditions on values that an HTTPRoute match sees differently than nginx. Such a condition must not decide a guard.
 
 use postern_compare::Overlap;
 
@@ -8,27 +8,27 @@ use crate::ingress_nginx::behavior::{headers, variables};
 use crate::ingress_nginx::paths;
 use crate::ingress_nginx::snippet::{Condition, Snippet, Step, Test};
 
-/// The beginnings of the headers that Postern takes only from trusted proxies.
+/// The prefixes of the headers that Postern accepts only from trusted proxies.
 const OF_PROXIES: &str = "cf-connecting-ip client-cert client-ip fastly-client-ip forwarded front-end-https ssl-client- \
     true-client-ip x-amzn-mtls- x-arr-clientcert x-client-cert x-client-ip x-cluster-client-ip x-forwarded x-original- x-real-ip \
     x-rewrite-url x-scheme x-ssl-client- x-url-scheme";
 
-/// Returns whether a header, in lower case, is one of those.
+/// Returns whether a header, given in lower case, is accepted only from trusted proxies.
 pub(super) fn is_of_proxies(header: &str) -> bool {
     OF_PROXIES.split_ascii_whitespace().any(|start| header.starts_with(start))
 }
 
-/// The signs of a path that has one normalized spelling, besides letters and digits.
+/// The characters, besides letters and digits, that have only one spelling in a normalized path.
 const PLAIN: &str = "/_-.";
 
-/// Returns whether a text has only letters, digits and these signs, and no segment that normalization removes.
+/// Returns whether a text has only letters, digits and these characters, and no segment that normalization removes.
 fn has_only(signs: &str, text: &str) -> bool {
     !text.contains("//")
         && !text.contains("..")
         && text.chars().all(|sign| sign.is_ascii_alphanumeric() || signs.contains(sign))
 }
 
-/// Returns whether an `if` only responds with success to one path, as for a health check. No request gets past it that way.
+/// Returns whether an `if` only responds with success to one path, as for a health check. Evading such an `if` gains nothing.
 fn is_fixed_page(condition: &Condition, body: &Snippet) -> bool {
     let is_of_path = |path: &str| has_only(PLAIN, path) && path.split('/').all(|segment| segment != ".");
     matches!(&body.steps[..], [Step::Return { status: 200..300, .. }])
@@ -37,7 +37,8 @@ fn is_fixed_page(condition: &Condition, body: &Snippet) -> bool {
 }
 
 impl<'a> Walk<'a, '_> {
-    /// Reports how the condition of an `if` differs. Fails with the reason if a request could get past its block that way.
+    /// Reports how the condition of an `if` differs from nginx's. Fails with the reason if a request could evade a guard that
+    /// way.
     pub(super) fn check_exactness(
         &mut self,
         way: &mut Way<'a>,
@@ -46,7 +47,7 @@ impl<'a> Walk<'a, '_> {
     ) -> Result<(), String> {
         let other = if let Test::Equals(text) = &condition.test { text.as_str() } else { "" };
         let both = way.case.variables.fill(&format!("{} {other}", condition.subject)).to_ascii_lowercase();
-        // Only the last block that holds changes headers, so even an empty one can undo an earlier one.
+        // Only the last matching `if` changes headers, so even an empty block can undo an earlier one.
         let may_guard = !body.steps.is_empty()
             || way.case.branch.into_iter().chain([body]).any(|block| !block.input_headers.is_empty());
         // If the block responds, no harm comes from a condition that holds for more requests than in nginx.
@@ -113,7 +114,7 @@ impl<'a> Walk<'a, '_> {
         Ok(())
     }
 
-    /// Returns whether an `if` only says that the paths with a fixed beginning have moved, and not to HTTPS on this host.
+    /// Returns whether an `if` only redirects the paths with a fixed prefix, and is not a redirect to HTTPS on this host.
     fn is_move(&mut self, condition: &Condition, body: &Snippet) -> bool {
         let [Step::Return { status: 300..400, text: target } | Step::Redirect { target, .. }] =
             &body.steps[..]

@@ -1,7 +1,7 @@
-//! Converts the snippets that treat the requests of one location differently: `if`, `set`, and rewrites that lead elsewhere.
+//! Converts the snippets that treat the requests of one location differently: `if`, `set`, and rewrites to other locations.
 //!
-//! `walk` follows their steps at conversion, and forks wherever the outcome depends on the request. Each way through them is a
-//! [`Case`], which becomes rules of its own. A case names only the conditions that hold, and precedes those in which they fail.
+//! `walk` simulates the directives at conversion, and forks wherever the outcome depends on the request. Each branch is a
+//! [`Case`], which gets its own rules. A case lists only the conditions that hold, and precedes the cases in which they fail.
 
 mod conditions;
 pub(super) mod error_pages;
@@ -26,27 +26,27 @@ use crate::ingress_nginx::snippet::{Snippet, Step};
 use crate::ingress_nginx::{Verdict, paths};
 use crate::json::text;
 
-/// What requests have besides their path. Values are expressions for the whole text.
+/// The conditions of a case other than the path. Each value is a regular expression for the whole header or parameter.
 #[derive(Clone, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Requests {
-    /// Any method if this is empty.
+    /// The methods; empty for any method.
     methods: Vec<&'static str>,
     headers: BTreeMap<String, String>,
     parameters: BTreeMap<String, String>,
     pub(in crate::ingress_nginx) needs_tls: bool,
 }
 
-/// Some requests of a location, with what the steps of snippets do to them.
+/// A subset of a location's requests, with what the directives of snippets do to them.
 #[derive(Clone, Default)]
 pub(in crate::ingress_nginx) struct Case<'a> {
     pub(in crate::ingress_nginx) requests: Requests,
-    /// Whether it is not simply what its location does with all remaining requests.
+    /// Whether the case differs from the location's default handling of all remaining requests.
     pub(in crate::ingress_nginx) is_special: bool,
     /// The rewrites that apply, and then the response if there is one.
     pub(super) steps: Vec<(Origin<'a>, Step)>,
-    /// The expression for the path whose groups the response can use, in place of the location's.
+    /// The regular expression for the path whose captures the response can use, instead of the location's expression.
     pub(super) pattern: Option<String>,
-    /// Whether the steps of annotations are skipped, which come after the snippet.
+    /// Whether the rewrites and redirects of annotations, which come after the snippet, are skipped.
     pub(super) is_ended: bool,
     /// Whether the response comes before nginx has chosen a location.
     pub(super) is_early: bool,
@@ -54,16 +54,16 @@ pub(in crate::ingress_nginx) struct Case<'a> {
     variables: Variables,
     /// The last `if` of the location that holds.
     pub(super) branch: Option<&'a Snippet>,
-    /// The methods of earlier cases that may be refused. nginx rejects them in lower case, which a backend might accept.
+    /// The methods that earlier cases may refuse. nginx rejects their lower-case spelling, which a backend might accept.
     denied_methods: Vec<&'static str>,
-    /// The same for headers with their expressions, which a client could hide from a match with `_` or `Connection`.
+    /// The headers and expressions that earlier cases may refuse. A client could hide one from a match with `_` or `Connection`.
     denied_headers: Vec<(String, String)>,
-    /// Whether paths with `%0A` are refused, which `.` matches only while it is encoded.
+    /// Whether paths with `%0A` are refused. `.` matches the encoded line feed here, but not the decoded one in nginx.
     denies_line_feeds: bool,
 }
 
 impl Case<'_> {
-    /// Returns whether one of its steps is changed or not converted.
+    /// Returns whether a step of the case is changed or not converted.
     pub(in crate::ingress_nginx) fn has_verdicts(&self) -> bool {
         !self.verdicts.is_empty()
     }
@@ -85,7 +85,8 @@ impl Requests {
             let methods =
                 self.methods.iter().filter(|method| action.method.is_none_or(|own| own == **method));
             for method in methods.copied().map(Some).chain(self.methods.is_empty().then_some(action.method)) {
-                // The rule for preflight requests no longer precedes the others by its method.
+                // Once all rules name a method, the preflight rule no longer wins by its method, so drop the rules that it would
+                // cover.
                 let takes_it = |earlier: &Action| {
                     earlier.method == method
                         && earlier.headers.iter().all(|header| action.headers.contains(header))
@@ -98,7 +99,8 @@ impl Requests {
         limited
     }
 
-    /// Adds the conditions, but for a forwarded scheme that earlier actions take. Their rules would otherwise tie with this one.
+    /// Adds the conditions, excluding an `X-Forwarded-Proto` that earlier actions match. Their rules would otherwise tie with
+    /// this one.
     fn without_scheme(&self, action: Action, scheme: &str) -> Option<Action> {
         let (mut rest, mut combiner) = (self.clone(), RegexCombiner::default());
         let Some(wanted) = rest.headers.get_mut("x-forwarded-proto") else { return self.with_values(action) };
@@ -128,7 +130,7 @@ impl Requests {
                 let own =
                     if own["type"] == "RegularExpression" { value.to_owned() } else { paths::quoted(value) };
                 match RegexCombiner::default().intersect(&wanted, &own) {
-                    // The later actions have all guards of the location.
+                    // Dropping this action is safe, because the later actions have all guards of the location.
                     Overlap::Nothing | Overlap::Unknown => return None,
                     Overlap::Everything => {}
                     Overlap::Part(both) => {
@@ -148,7 +150,7 @@ fn condition(name: &str, expression: &str) -> Value {
     to_value(&ValueCondition { r#type: kind, name: name.into(), value: expression.into() })
 }
 
-/// The types of the API have only texts as keys, so this cannot fail.
+/// Serializes an API type to JSON. These types have only strings as keys, so this cannot fail.
 fn to_value(settings: &impl Serialize) -> Value {
     serde_json::to_value(settings).unwrap_or_default()
 }

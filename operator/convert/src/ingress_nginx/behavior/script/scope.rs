@@ -20,26 +20,26 @@ use crate::ingress_nginx::snippet::{Header, Snippet};
 const REPLACED: &str = "host proxy x-forwarded-for x-forwarded-host x-forwarded-port x-forwarded-proto x-forwarded-scheme \
     x-real-ip x-scheme";
 
-/// The snippets around a request, from the outermost on.
+/// The snippets that apply to a request, the outermost first.
 pub(in crate::ingress_nginx::behavior) type Levels<'a> = [(Origin<'a>, Option<&'a Snippet>)];
 
-/// What snippets ask of an authorization service.
+/// The settings that snippets add for the authorization service.
 #[derive(Default)]
 pub(in crate::ingress_nginx::behavior) struct OfService<'a> {
     /// The variables of `auth_request_set`.
     variables: Variables,
-    /// The headers of its response that variables read. They reach the templates as headers of the request.
+    /// The service's response headers that variables read. Templates see them as headers of the request.
     pub(in crate::ingress_nginx::behavior) read_headers: Vec<String>,
-    /// The request headers that are changed before it is asked.
+    /// The request headers that are changed before the service is called.
     pub(in crate::ingress_nginx::behavior) input_headers: Vec<(Origin<'a>, Header)>,
-    /// The requests that it is not asked about.
+    /// The requests for which the service is not called.
     pub(in crate::ingress_nginx::behavior) exemptions: Vec<ExemptionSettings>,
     /// The sign-in page that an `error_page` names.
     pub(in crate::ingress_nginx::behavior) sign_in: Option<(Origin<'a>, String)>,
 }
 
 impl OfService<'_> {
-    /// Returns a text with the values of `auth_request_set`, and notes the headers that they read.
+    /// Replaces the variables of `auth_request_set` in a text, and records the response headers that they read.
     pub(in crate::ingress_nginx::behavior) fn fill(&mut self, text: &str) -> String {
         let Self { variables: known, read_headers, .. } = self;
         variables::replaced(text, |name| {
@@ -62,16 +62,16 @@ impl OfService<'_> {
 
 /// The directives of a case.
 pub(in crate::ingress_nginx::behavior) struct Scope<'a> {
-    /// The snippets as they were written, with the `if` that holds.
+    /// The snippets as they were written, including the block of the `if` that matches.
     levels: Vec<(Origin<'a>, &'a Snippet)>,
-    /// Their headers, with the values of variables.
+    /// The header directives of those snippets, with variables replaced by their values.
     filled: Vec<(Origin<'a>, Snippet)>,
-    /// The response headers that read the authorization service's, and so are set by a filter, each with whether it is appended.
+    /// The response headers that use the authorization service's response and so need a filter, each with whether it is appended.
     late: Vec<(Origin<'a>, Header, bool)>,
 }
 
 impl<'a> Scope<'a> {
-    /// Reads the snippets of a location. With `is_of_ingress`, its annotations apply.
+    /// Reads the snippets of a location. With `is_of_ingress`, the annotations of its Ingress apply too.
     pub(in crate::ingress_nginx::behavior) fn new(
         draft: &mut Draft<'a>,
         levels: &Levels<'a>,
@@ -98,7 +98,8 @@ impl<'a> Scope<'a> {
         for (index, (_, snippet)) in all.iter().enumerate() {
             for (name, value) in snippet.iter().flat_map(|snippet| &snippet.auth_variables) {
                 draft.variables.declare(name);
-                // Those of the server are not inherited, because ingress-nginx writes one into the location.
+                // The server's `auth_request_set` is not inherited, because ingress-nginx writes that directive into the
+                // location.
                 if has_service && index > 0 {
                     draft.of_service.variables.set(name, draft.variables.fill(value));
                 }
@@ -169,7 +170,7 @@ impl<'a> Scope<'a> {
         let own = self.filled.iter().flat_map(|(_, snippet)| &snippet.request_headers);
         let (read, mut request_headers) = (draft.of_service.read_headers.clone(), Vec::new());
         for name in &read {
-            // A policy removes these from a client's request only once the service has allowed it.
+            // A policy removes these headers from a client's request only if the authorization service has allowed the request.
             let is_credential = ["authorization", "cookie"].contains(&name.as_str());
             if is_credential && draft.peek("satisfy") == Some("any") {
                 let fix = format!(
@@ -207,7 +208,8 @@ impl<'a> Scope<'a> {
         add_filter(draft, &settings);
     }
 
-    /// Reports that the client's address is the Gateway's matter, which closes a location whose checks may depend on it.
+    /// Reports that a snippet's realip directives are not applied, and closes a location whose checks may need the client's
+    /// address.
     pub(in crate::ingress_nginx::behavior) fn check_client_address(&self, draft: &mut Draft<'a>) {
         let options = draft.options;
         let has_protocol = options.is_on("use-proxy-protocol", false);
@@ -240,7 +242,7 @@ impl<'a> Scope<'a> {
         );
     }
 
-    /// Changes the compression that the ConfigMap asks for.
+    /// Applies the `gzip` directives of snippets on top of the ConfigMap's compression settings.
     pub(in crate::ingress_nginx::behavior) fn add_compression(&self, draft: &mut Draft<'a>) {
         let is_on = self.innermost(|snippet| snippet.compresses).map(|(_, is_on)| is_on);
         if is_on == Some(true) {
@@ -271,7 +273,7 @@ fn add_filter(draft: &mut Draft<'_>, settings: &SetHeadersSettings) {
     }
 }
 
-/// Adds the filter for the input headers of a location that has no annotations.
+/// Adds the filter for `more_set_input_headers` in a location that has no annotations.
 pub(in crate::ingress_nginx::behavior) fn add_input_headers(draft: &mut Draft<'_>) {
     let headers = draft.of_service.input_headers.clone();
     let request = headers
@@ -299,7 +301,7 @@ pub(in crate::ingress_nginx::behavior) fn check_input_headers(draft: &mut Draft<
     }
 }
 
-/// Adds the policy that keeps out other spellings of the methods and headers that earlier cases take.
+/// Adds a policy that denies other spellings of the methods and headers that earlier cases match.
 pub(in crate::ingress_nginx::behavior) fn deny_other_spellings(draft: &mut Draft<'_>) {
     let Some(case) = &draft.case else { return };
     let rule = |methods: Vec<String>, headers: Vec<HeaderSettings>| AuthorizationRuleSettings {

@@ -15,7 +15,7 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     let Some((origin, texts)) = scope.innermost(|snippet| snippet.substitution.texts.as_deref()) else {
         return;
     };
-    // It keeps nobody out, so it closes no Ingress but its own.
+    // `sub_filter` refuses no request, so an unsupported one closes only the Ingress that has it.
     let is_foreign =
         origin.source.annotations.has(origin.name) && origin.source.key != draft.location.source.key;
     let verdict = match filter(draft, scope, texts) {
@@ -29,7 +29,7 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     draft.judge_at(origin, verdict);
 }
 
-/// Returns the `spec` of the filter. Fails with what to do.
+/// Returns the `spec` of the filter. The error tells the user what to do.
 fn filter(draft: &Draft<'_>, scope: &Scope<'_>, texts: &[(String, String)]) -> Result<Value, String> {
     let constant = |text: &str| {
         let host = |name: &str| draft.value("server_name").filter(|_| name == "host");

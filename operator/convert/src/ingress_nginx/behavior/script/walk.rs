@@ -1,4 +1,5 @@
-//! Follows the steps of snippets as nginx does: those of the server, then those of each location that a request reaches.
+//! Simulates the rewrite directives of snippets in nginx's order: those of the server, then those of each location that a request
+//! reaches.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +18,7 @@ use crate::ingress_nginx::{Options, Verdict, paths};
 const MAX_CASES: usize = 64;
 /// The most steps that are followed for a host.
 const MAX_FOLLOWED_STEPS: usize = 16_384;
-/// nginx responds with 500 after so many searches for a location.
+/// nginx responds with 500 after this many searches for a location.
 const SEARCHES_OF_NGINX: usize = 10;
 
 /// The conversion of one host.
@@ -28,17 +29,17 @@ pub(super) struct Walk<'a, 'w> {
     /// Whether a step of the host may keep requests from a backend, so that any condition may be part of a guard.
     pub(super) has_refusal: bool,
     entries: &'w [Entry<'a>],
-    /// The variables that have a value of `map` or `geo` until `set` gives them another.
+    /// The variables whose value comes from `map` or `geo`, until `set` overwrites it.
     computed: BTreeSet<String>,
     steps_left: usize,
 }
 
-/// The path that steps see.
+/// The current path (`$uri`), after the rewrites so far.
 #[derive(Clone, PartialEq)]
 pub(super) enum Path {
     Requested,
     Fixed(String),
-    /// It has parts of the requested one, and matches this expression.
+    /// The path contains captured parts of the requested path, and matches this expression.
     Rewritten(String),
 }
 
@@ -55,20 +56,20 @@ pub(super) enum Captures {
     Unknown,
 }
 
-/// Some requests on their way through the steps.
+/// One branch of the simulation: a subset of requests, and how far it has got through the steps.
 #[derive(Clone)]
 pub(super) struct Way<'a> {
     pub(super) case: Case<'a>,
-    /// The expression for their requested paths.
+    /// The regular expression for the paths that these requests ask for.
     pub(super) requested: String,
     pub(super) path: Path,
     pub(super) captures: Captures,
-    /// The conditions whose requests earlier cases take: a subject with an expression.
+    /// The conditions whose requests already belong to earlier cases, each as a subject and an expression.
     pub(super) excluded: Vec<(String, String)>,
     pub(super) origin: Origin<'a>,
     /// The steps that are left in the current `if`, and after it.
     left: [&'a [Step]; 2],
-    /// The index of their location.
+    /// The index of the current location in `entries`.
     place: usize,
     is_in_location: bool,
     /// Whether the path has changed since that location was chosen.
@@ -77,7 +78,7 @@ pub(super) struct Way<'a> {
     is_done: bool,
 }
 
-/// Returns whether the locations of a host may get several cases, whose order only expressions can give.
+/// Returns whether a host's locations may be split into several cases. Only regular expression matches can order those.
 pub(in crate::ingress_nginx) fn may_divide(server: &Server<'_>) -> bool {
     let forks = |snippet: &Snippet| snippet.steps.iter().any(|step| !matches!(step, Step::Set { .. }));
     let of_server = server.snippet().iter().any(|snippet| {
@@ -100,7 +101,7 @@ fn has_script(location: &Location<'_>) -> bool {
     })
 }
 
-/// Replaces each location that has a script with its cases, in order. With `follows_server`, any steps of the server are one.
+/// Replaces each location that has a script by its cases, in order. With `follows_server`, any server step counts as a script.
 pub(in crate::ingress_nginx) fn divide<'a>(
     server: &'a Server<'a>,
     options: &Options,
@@ -224,7 +225,7 @@ impl<'a> Walk<'a, '_> {
         done.into_iter().enumerate().map(entry).collect()
     }
 
-    /// Takes one step, and returns the ways on from there, in the order in which they have to be asked.
+    /// Executes one step, and returns the resulting branches in the order in which their rules must be tried.
     fn advance(&mut self, mut way: Way<'a>) -> Vec<Way<'a>> {
         let Some(step) = way.left.iter_mut().find_map(|steps| steps.split_off_first()) else {
             self.end_steps(&mut way);
@@ -250,7 +251,7 @@ impl<'a> Walk<'a, '_> {
                 };
                 return forks.into_iter().map(take).collect();
             }
-            // A second pass could only make paths that the first one can make, so it leads to no other guard.
+            // A second pass of the same `rewrite` could only produce paths that the first can, so it leads to no other guard.
             Err(_) if way.case.steps.last().is_some_and(|(_, last)| last == step) => {
                 way.change("a `rewrite` is applied once, even if its result matches it again");
             }
@@ -264,12 +265,12 @@ impl<'a> Walk<'a, '_> {
         vec![way]
     }
 
-    /// Goes on after the last step of a server or a location.
+    /// Continues after the last step of a server or a location.
     fn end_steps(&mut self, way: &mut Way<'a>) {
         let entries = self.entries;
         let entry = &entries[way.place];
         if way.is_in_location && way.has_moved && !way.case.is_ended && entry.block.is_none() {
-            // The steps of annotations follow, and end the request here if they apply.
+            // The rewrite or redirect of the annotations comes next, and keeps the request in this location if it applies.
             if fixed_redirect(&entry.location.source.annotations).is_some() {
                 way.has_moved = false;
             } else if entry.location.target().is_some() {
@@ -325,7 +326,7 @@ impl<'a> Walk<'a, '_> {
         None
     }
 
-    /// Returns whether matches take a rewritten path; `None` if that depends on the request.
+    /// Returns whether any of the matches accepts a rewritten path; `None` if that depends on the request.
     fn takes(&mut self, path: &Path, matches: &[PathMatch]) -> Option<bool> {
         let path = match path {
             Path::Requested => return None,
@@ -357,7 +358,7 @@ impl<'a> Way<'a> {
         snippet.auth_variables.iter().for_each(|(name, _)| self.case.variables.declare(name));
     }
 
-    /// Reports what differs for these requests.
+    /// Reports a difference from nginx for the requests of this branch.
     pub(super) fn change(&mut self, what: impl Into<String>) {
         let verdict = Verdict::Changed(what.into());
         if self.case.verdicts.iter().all(|(_, known)| *known != verdict) {
@@ -376,7 +377,7 @@ impl<'a> Way<'a> {
         self.refuse(fix.into());
     }
 
-    /// Takes a step whose condition or pattern holds.
+    /// Executes a step whose condition or pattern holds.
     pub(super) fn take(&mut self, step: &'a Step) {
         match step {
             Step::If { body, .. } => {
@@ -384,7 +385,7 @@ impl<'a> Way<'a> {
                 self.case.branch = self.is_in_location.then_some(&**body);
             }
             Step::Set { name, value } => {
-                // Later expressions and rewrites change these, while the variable keeps its value.
+                // Later expressions and rewrites change the captures, while the variable keeps its value.
                 let value = variables::without_captures(&self.resolve(value));
                 self.case.variables.set(name, value);
             }
@@ -413,7 +414,7 @@ impl<'a> Way<'a> {
     }
 
     fn rewrite(&mut self, pattern: &str, target: &str, flag: Flag) {
-        // The filter sees the result of earlier ones, so it can read captures that are not known here.
+        // The filter sees the result of earlier rewrites, so it can use captures that are not known here.
         let target = if matches!(self.path, Path::Fixed(_)) {
             self.resolve(target)
         } else {
@@ -445,7 +446,7 @@ impl<'a> Way<'a> {
         self.has_moved &= flag == Flag::Last || !self.is_in_location;
     }
 
-    /// Ends the way with a status.
+    /// Ends the branch with a response of this status.
     pub(super) fn respond_with(&mut self, status: u16) {
         self.respond(Step::Return { status, text: String::new() });
     }
@@ -455,7 +456,7 @@ impl<'a> Way<'a> {
         (self.case.is_ended, self.case.is_early, self.is_done) = (true, !self.is_in_location, true);
     }
 
-    /// Returns a text with the values that are known here.
+    /// Replaces the variables, captures and `$uri` in a text by the values that are known at this step.
     fn resolve(&self, text: &str) -> String {
         let text = self.case.variables.fill(text);
         let text = match &self.captures {
