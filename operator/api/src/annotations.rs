@@ -25,8 +25,7 @@ const CONTROLLERS: [&str; 14] = [
     "zalando.org",
 ];
 
-/// Words that suggest a guard in another controller's annotation. Middlewares, plugins and filters count, since any may be a
-/// login.
+/// Words that suggest a guard in another controller's annotation. Any middleware, plugin or filter may be a login.
 const GUARDS: [&str; 20] = [
     "allow-list",
     "allowed_",

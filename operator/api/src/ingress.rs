@@ -1,4 +1,5 @@
-//! Reads the fields of Ingresses and IngressClasses, for both serving and converting them. Annotations of ingress-nginx are not read here.
+//! Reads the fields of Ingresses and IngressClasses, for both serving and converting them. Annotations of ingress-nginx are not
+//! read here.
 
 use std::cmp::Reverse;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The Kubernetes objects that Postern reads: their types, the table of their kinds, their relations, and the loader of manifests.
+//! The Kubernetes objects that Postern reads: their types, the table of kinds, their relations, and the loader of manifests.
 //!
 //! The crate is pure, like translation: it has no clock, file, client or channel.
 

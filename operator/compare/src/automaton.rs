@@ -114,7 +114,7 @@ impl Automaton {
         Ok(automaton)
     }
 
-    /// Returns the state after a text; `None` if nothing in the domain begins with it.
+    /// Returns the state after a text; `None` if no value of the domain begins with that text.
     pub(crate) fn after(&self, text: &str) -> Option<StateID> {
         text.bytes().try_fold(self.start, |state, byte| self.next(state, byte))
     }
@@ -150,7 +150,7 @@ impl Automaton {
         let mut possible: BTreeSet<Vec<usize>> = BTreeSet::new();
         let mut at = 0;
         while let Some(&(state, ..)) = steps.get(at) {
-            // An empty text is a poor example.
+            // Skip the start state at first, because an empty text is a poor example.
             if at > 0 {
                 self.matching(state).into_iter().for_each(|it| _ = shortest.entry(it).or_insert(at));
             }

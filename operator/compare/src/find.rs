@@ -153,8 +153,8 @@ fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candid
     all
 }
 
-/// Returns whether a match precedes another only because its route has no age, as in files. The routes of Ingresses are ordered by
-/// name on purpose, and conflicts between Ingresses are settled before.
+/// Returns whether a match precedes another only because its route has no age, as in files. The routes of Ingresses are ordered
+/// by name on purpose, and conflicts between Ingresses are settled before.
 fn may_swap(winner: &Candidate<()>, loser: &Candidate<()>) -> bool {
     let rank = winner.rank();
     rank.created == 0

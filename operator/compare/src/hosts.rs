@@ -65,7 +65,7 @@ impl<'a> Hostnames<'a> {
         let is_free = |host: &String| {
             !exact.contains(host.as_str()) && !wildcards.iter().any(|(_, suffix)| host.ends_with(suffix))
         };
-        // No wildcard matches a single label.
+        // The fallback is a single label, which no wildcard matches.
         let mut others = ["other.example", "other.test"].map(String::from).into_iter().chain(labels());
         let all = others.find(is_free).map(|sample| class("*".into(), sample));
         let below = wildcards.iter().filter_map(|(_, suffix)| {

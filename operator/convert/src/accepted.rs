@@ -26,8 +26,7 @@ pub struct Check<'a> {
     pub exempts_converted: bool,
 }
 
-/// A value serialized with a number in place of each plain name. Equal names get equal numbers, since lists may have to be
-/// unique.
+/// A value serialized with a number for each plain name. Equal names get equal numbers, since lists may have to be unique.
 struct Outline<'a> {
     text: Vec<u8>,
     names: Vec<&'a str>,

@@ -22,7 +22,7 @@ pub const REPLACES: &str = "postern.dev/replaces";
 pub struct Target {
     /// The kind.
     pub kind: Kind,
-    /// Its namespace and name.
+    /// The object's namespace and name.
     pub key: ObjectKey,
     /// The name of a listener, rule or port.
     pub section: Option<String>,
@@ -105,7 +105,7 @@ impl<'a> Index<'a> {
         self.by_kind.values().flatten().copied()
     }
 
-    /// Returns what a policy names in `targetRef` and `targetRefs`, even if it does not exist, and what its `targetSelectors` select.
+    /// Returns the objects in a policy's `targetRef` and `targetRefs`, even missing ones, and those its `targetSelectors` select.
     pub fn targets(&self, policy: &Foreign) -> Vec<Target> {
         let spec = &policy.value["spec"];
         let references = spec.get("targetRef").into_iter().chain(one_or_more(&spec["targetRefs"]));

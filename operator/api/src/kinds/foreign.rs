@@ -17,7 +17,7 @@ pub struct Foreign {
     pub group: String,
     /// As in `kind:`
     pub kind: String,
-    /// Its namespace and name.
+    /// The object's namespace and name.
     pub key: ObjectKey,
     /// The object's file and line, if it comes from a file.
     pub origin: Option<Origin>,

@@ -49,8 +49,7 @@ impl ObjectSet {
         !self.gateways.contains_key(key) && !self.invalid.contains_key(&(Kind::Gateway, key.clone()))
     }
 
-    /// Returns why an object is missing, as the predicate of a sentence. Returns `otherwise` if the object is not recorded as
-    /// invalid.
+    /// Returns why an object is missing, as the predicate of a sentence, or `otherwise` unless it is recorded as invalid.
     pub fn why_missing(&self, kind: Kind, key: &ObjectKey, otherwise: &str) -> String {
         match self.invalid.get(&(kind, key.clone())) {
             None => otherwise.into(),

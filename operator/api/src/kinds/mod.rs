@@ -40,8 +40,8 @@ macro_rules! objects {
         #[derive(Clone, Debug, Default)]
         pub struct ObjectSet {
             $($(#[doc = concat!("Every `", $kind, "`")] pub $field: Objects<types::$type>,)+)+
-            /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set has a
-            /// valid object of that name.
+            /// The objects that were left out because they are invalid, by kind and name. An entry has no meaning while the set
+            /// has a valid object of that name.
             pub invalid: SharedMap<ObjectRef, Invalid>,
             /// The objects that may configure another implementation.
             pub foreign: ForeignObjects,
@@ -144,14 +144,14 @@ macro_rules! objects {
                 }
             }
 
-            /// Its kind.
+            /// The object's kind.
             pub fn kind(&self) -> Kind {
                 match self {
                     $($(Self::$type(_) => Kind::$type,)+)+
                 }
             }
 
-            /// Its namespace and name.
+            /// The object's namespace and name.
             pub fn key(&self) -> ObjectKey {
                 key(self.metadata())
             }
@@ -169,7 +169,7 @@ macro_rules! objects {
                 }
             }
 
-            /// Its metadata.
+            /// The object's metadata.
             pub fn metadata(&self) -> &ObjectMeta {
                 match self {
                     $($(Self::$type(object) => &object.metadata,)+)+
@@ -181,8 +181,7 @@ macro_rules! objects {
 kinds!(objects);
 
 impl AnyObject {
-    /// Reads an object like [`Self::parse`], but drops a status that cannot be parsed, because controllers write it, not the
-    /// user.
+    /// Like [`Self::parse`], but drops a status that cannot be parsed, because controllers write it, not the user.
     pub(crate) fn parse_without_bad_status(
         kind: Kind,
         value: &mut serde_json::Value,

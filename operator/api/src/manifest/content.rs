@@ -1,5 +1,4 @@
-//! Distinguishes broken manifests of our kinds from the other files of a repository, and finds routes that only other tools can
-//! render.
+//! Tells broken manifests of our kinds apart from other files, and finds routes that only other tools can render.
 
 use super::foreign::ENVOY_GATEWAY;
 use super::tree::{Content, Node};
@@ -29,8 +28,8 @@ fn value(after_name: &str) -> &str {
     text.split(|c: char| !c.is_ascii_alphanumeric() && !"./-".contains(c)).next().unwrap_or_default()
 }
 
-/// Returns whether a text, valid or not, has one of our kinds at the top of a document. Nothing in such a file is skipped: a stray
-/// `---` makes a second document of the rest of an object.
+/// Returns whether a text, valid or not, has one of our kinds at the top of a document. Nothing in such a file is skipped: a
+/// stray `---` makes a second document of the rest of an object.
 pub(super) fn declares_known_kind(text: &str) -> bool {
     text.lines().any(|line| {
         line.strip_prefix("kind:").is_some_and(|rest| is_known_kind(value(rest)))

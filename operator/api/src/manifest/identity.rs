@@ -80,7 +80,7 @@ pub(super) fn identify(node: &Node, reads_ingresses: bool) -> Result<Identity, F
     Ok(Identity::Known(meant))
 }
 
-/// Returns the kind that an invalid document was meant to have; `None` if that cannot be told.
+/// Returns the kind that an invalid document was meant to have; `None` if that cannot be determined.
 pub(super) fn meant_kind(node: &Node) -> Option<Kind> {
     let [kind] = kind_fields(node)[..] else { return None };
     // References have a kind too, and a stray `---` can make a document of one.

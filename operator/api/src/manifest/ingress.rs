@@ -1,7 +1,7 @@
-//! Finds the mistakes that the types of Ingress and IngressClass let pass: an old version, unknown fields, and a misspelled `Exact`.
+//! Finds the mistakes that the types of Ingress and IngressClass allow: an old version, unknown fields, a misspelled `Exact`.
 //!
-//! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login. In a class,
-//! `parameter:` would move Ingresses to another Gateway.
+//! Unknown fields of other built-in kinds are dropped. In an Ingress, `annotation:` for `annotations:` would drop a login. In a
+//! class, `parameter:` would move Ingresses to another Gateway.
 
 use super::schema::metadata::FIELD_NAMES;
 use super::tree::{Finding, Node, push_index, push_key};

@@ -198,7 +198,7 @@ impl<'a> Loading<'a> {
     /// Makes everything that the rejected documents could have protected fail closed, and returns the result.
     fn finish(self) -> Loaded {
         let Self { mut loaded, rejected, ignored, skipped, .. } = self;
-        // Of two definitions the last one counts, as with `kubectl apply`.
+        // If an object is defined twice, the last definition counts, as with `kubectl apply`.
         loaded.objects.foreign = loaded.foreign.iter().cloned().map(Foreign::into_entry).collect();
         let effects = scope::decide(
             &mut loaded.objects,
@@ -279,8 +279,7 @@ impl<'a> Loading<'a> {
                 Ok(node) => {
                     let may_continue = neighbors.may_continue(&node);
                     self.document(name, node, placement, is_lenient);
-                    // A `---` that is placed too early puts the end of one object at the start of the next document, which has
-                    // another kind.
+                    // A `---` that comes too early puts the end of one object before the next object, which has another kind.
                     if may_continue && (neighbors.follows_error() || self.rejected.len() > rejected) {
                         self.rejected.insert(rejected, Rejected::at(Origin::new(name.clone(), line)));
                     }

@@ -17,7 +17,7 @@ use crate::unread::{empty, invalid_guarded_hosts, misplaced_data};
 pub(super) enum Validated {
     Valid(AnyObject),
     Invalid {
-        /// Such as `HTTPRoute shop/app`, as far as it is known.
+        /// A label such as `HTTPRoute shop/app`, with the parts that are known.
         label: Option<String>,
         /// The kind and the name by which other objects would refer to this one, if it has both.
         name: Option<ObjectRef>,
@@ -90,7 +90,7 @@ pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Va
     }
 }
 
-/// Returns the kind and the name of a Secret or ConfigMap that SOPS has encrypted. Its ciphertext is public, and must not become a key.
+/// Returns the kind and name of a Secret or ConfigMap that SOPS has encrypted. Its public ciphertext must not become a key.
 pub(super) fn encrypted(node: &Node, namespace: &str) -> Option<ObjectRef> {
     let has_data =
         node.text("apiVersion") == Some("v1") && matches!(node.text("kind"), Some("Secret" | "ConfigMap"));

@@ -31,8 +31,7 @@ impl Rejected {
         let mut rejected = Self::at(place);
         let Some(kind) = identity::meant_kind(&node) else { return rejected };
         let unread = &mut rejected.unread;
-        // Validation stops at a wrong kind or a repeated key, and further errors may make it uncertain what the object applies
-        // to.
+        // Validation stops at a wrong kind or a repeated key, and further errors may hide what the object applies to.
         let further = object::all_findings(&mut node, kind, namespace);
         unread.mistakes = findings.iter().chain(&further).map(|finding| mistake(&node, finding)).collect();
         // Controllers write the status, so it says nothing about what the author meant.

@@ -158,7 +158,7 @@ pub enum Skip {
 pub struct Duplicate {
     /// The kind.
     pub kind: Kind,
-    /// Its name.
+    /// The object's namespace and name.
     pub key: ObjectKey,
     /// The definition that counts: the later one.
     pub kept: Origin,

@@ -95,7 +95,7 @@ impl Node {
         }
     }
 
-    /// Returns the number of its keys and values. A long text counts as several, by the memory that it takes.
+    /// Returns the number of the node's keys and values. A long text counts as several, by the memory that it takes.
     pub(super) fn size(&self) -> usize {
         1 + match &self.content {
             Content::Text(text) => text.len() / size_of::<Entry>(),

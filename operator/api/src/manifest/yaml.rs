@@ -275,7 +275,7 @@ impl TreeBuilder {
         }
     }
 
-    /// Returns the finished objects of a long list as a list of their own, so that the dump of a cluster is never in memory at once.
+    /// Returns the finished objects of a long list as a separate list, so that a cluster's dump is never in memory at once.
     fn take_objects(&mut self) -> Node {
         (self.values, self.earlier_values) = (0, 0);
         let objects = match self.open.last_mut() {
@@ -283,8 +283,7 @@ impl TreeBuilder {
             _ => Content::Null,
         };
         let Open { at, kind, .. } = &self.open[0];
-        // The items of an `HTTPRouteList` get their kind from the list. kubectl prints `kind: List` last, but its items have
-        // kinds.
+        // Items get their kind from an `HTTPRouteList`. kubectl prints `kind: List` last, but its items have kinds.
         if let OpenKind::Map { entries, .. } = kind {
             let fields = entries.iter().filter(|it| ["apiVersion", "kind"].contains(&it.key.as_str()));
             let mut list = Node::new(*at, Content::Map(fields.cloned().collect()));

@@ -33,8 +33,7 @@ pub struct Relations {
     pub parents: Vec<Reference>,
     /// The objects that the spec refers to.
     pub references: Vec<Reference>,
-    /// The objects that are referred to only by ingress-nginx's conventions: in an Ingress's annotations or a ConfigMap's
-    /// entries.
+    /// The objects referred to only by ingress-nginx's conventions: in an Ingress's annotations or a ConfigMap's entries.
     pub annotated: Vec<Reference>,
     /// The objects in a policy's `targetRefs`.
     pub targets: Vec<Reference>,

@@ -15,7 +15,7 @@ pub(crate) fn restricts_bodies(policy: &TrafficPolicySpec) -> bool {
         .any(|size| size.rounded_up() != Some(0))
 }
 
-/// Returns the settings of a TrafficPolicy that protect: its limit on bodies, and its exemption from a cache. `None` if it has neither.
+/// Returns the protecting settings of a TrafficPolicy: its body limit and its exemption from a cache. `None` if it has neither.
 pub fn protecting_part(policy: &TrafficPolicySpec) -> Option<TrafficPolicySpec> {
     let request_body = policy.request_body.clone().filter(|limit| limit.max.rounded_up() != Some(0));
     let cache = policy.cache.clone().filter(is_off);

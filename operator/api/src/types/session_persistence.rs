@@ -57,7 +57,7 @@ pub struct CookieConfig {
 open_enum! {
     /// How long clients keep a cookie.
     CookieLifetimeType {
-        /// Until its `Max-Age`
+        /// Until the cookie's `Max-Age` has passed
         Permanent = "Permanent",
         /// Until the browser is closed
         Session = "Session",

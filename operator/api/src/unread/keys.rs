@@ -13,8 +13,7 @@ const RULE_KEYS: [&str; 6] = ["backendRefs", "filters", "matches", "retry", "ses
 pub struct Keys {
     /// The keys, and the values of `kind` and `type`.
     names: BTreeSet<String>,
-    /// The kinds of the objects in the text: each `kind` next to `apiVersion` or before `metadata`, unlike the `kind` of a
-    /// reference.
+    /// The kinds of the text's objects: each `kind` next to `apiVersion` or before `metadata`, unlike that of a reference.
     declared: BTreeSet<String>,
     /// The [`RULE_KEYS`] and redirects of the rule that is being read.
     rule: BTreeSet<String>,
@@ -30,7 +29,7 @@ struct Key {
 }
 
 impl Keys {
-    /// Collects the keys of lines that need not be valid YAML. The first word of a line counts too, since it may have lost its colon.
+    /// Collects the keys of lines that need not be valid YAML. A line's first word counts too, since it may have lost its colon.
     pub(crate) fn of_lines(lines: &[&str]) -> Self {
         let (mut keys, mut begins_item) = (Self::default(), false);
         for line in lines.iter().filter(|line| !line.trim_start().starts_with('#')) {

@@ -49,7 +49,7 @@ pub fn is_made_up(name: &str) -> bool {
 pub struct NotUnderstood {
     /// The field, and what is wrong with it.
     pub error: WrongShape,
-    /// The object that takes its place; `None` if it can be left out safely.
+    /// The stand-in for the object; `None` if the object can be left out safely.
     pub stand_in: Option<AnyObject>,
 }
 
@@ -226,8 +226,7 @@ impl Unread {
         parse(&Value::from_iter(readable)).unwrap_or_default()
     }
 
-    /// Returns the unknown fields that mark a stand-in. Translation refuses any unknown field, and finds the message with
-    /// [`cause`].
+    /// Returns the unknown field that marks a stand-in. Translation refuses it, and finds the message with [`cause`].
     fn marker(&self) -> UnknownFields {
         [(UNREADABLE.to_owned(), self.why.as_str().into())].into()
     }

@@ -159,8 +159,7 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a GatewayClass may set the source of client addresses for guards. In files, Gateways also run without a
-    /// class.
+    /// Returns whether a GatewayClass may set the source of client addresses for guards. In files, Gateways run without it too.
     fn needs_class(&self, class: &Unread) -> bool {
         let ObjectSet { gateways, ingresses, parameters, invalid, .. } = self.objects;
         let controller = class.value["spec"]["controllerName"]

@@ -1,6 +1,6 @@
 //! Decides what becomes of the documents in files that are not understood.
 //!
-//! An API server vouches for the kind, namespace and name of an object. In a file, an error can hide any of those.
+//! An API server guarantees the kind, namespace and name of an object. In a file, an error can hide any of those.
 
 use postern_config::ObjectKey;
 

@@ -105,7 +105,7 @@ impl<'c> Place<'c> {
             if !branch.pass(&reference.filters, exits) {
                 continue;
             }
-            // A copy is sent only once the request has passed all filters, also those after the mirror.
+            // A mirror gets its copy only once the request has passed all filters, including those after the mirror.
             for filter in self.filters().chain(&reference.filters) {
                 if let Filter::RequestMirror(mirror) = filter
                     && mirror.numerator > 0

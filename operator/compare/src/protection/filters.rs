@@ -28,8 +28,7 @@ impl FilterChecks {
         Self(all)
     }
 
-    /// Returns the filters that some requests no longer pass in a `newer` version. A new backend must keep the filters of all old
-    /// backends.
+    /// Returns the filters that some requests no longer pass in `newer`. A new backend needs the filters of all old backends.
     pub fn lost_in(&self, newer: &Self, is_same: fn(&Filter, &Filter) -> bool) -> Vec<&Filter> {
         let mut lost = Vec::new();
         for new in &newer.0 {

@@ -198,8 +198,7 @@ fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &
         && chooses_by_order(config, listener, route, rule)
 }
 
-/// Returns whether failover or a session can choose among a rule's backendRefs. Their order then matters, as do those of weight
-/// 0.
+/// Returns whether failover or a session can choose among a rule's backendRefs. Then their order and weight 0 matter.
 pub fn chooses_by_order(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
     let policies = config.traffic_levels(listener, Some((route, rule.index))).flatten();
     let mut balancing = policies.filter_map(|name| config.traffic_policies.get(name)?.balancing.as_ref());

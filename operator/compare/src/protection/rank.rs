@@ -90,15 +90,15 @@ impl Protection {
     }
 }
 
-/// Returns whether a policy keeps any client out, even while its service fails. `csrf` does not count, because it protects
-/// browsers and not the backend.
+/// Returns whether a policy refuses any client, even while its authorization service fails. `csrf` does not count, because it
+/// protects browsers and not the backend.
 pub fn can_refuse(policy: &AccessPolicy) -> bool {
     Protection::of_policy(policy) > Protection::Open
         || policy.addresses.as_ref().is_some_and(|lists| !lists.deny.is_empty())
         || policy.authorization.as_ref().is_some_and(|rules| !rules.deny.is_empty())
 }
 
-/// Returns whether a rule holds for its paths and methods, whoever the client is.
+/// Returns whether an authorization rule matches every client, so that only its paths and methods limit it.
 pub fn is_for_everybody(rule: &AuthorizationRule) -> bool {
     rule.claims.is_empty()
         && rule.headers.is_empty()

@@ -129,8 +129,7 @@ fn rule<'a>(fields: &mut Fields<'a>, path: &str, methods: &[Value]) -> Rule<'a> 
     Rule { allows, networks, request }
 }
 
-/// Converts conditions on request headers. Envoy checks them after adding its own headers, but an AccessPolicy checks them
-/// before.
+/// Converts conditions on request headers. Envoy checks them after adding its own headers, and an AccessPolicy before that.
 fn headers(fields: &mut Fields<'_>, path: &str, methods: &[Value]) -> Vec<Value> {
     let methods = methods.iter().filter_map(Value::as_object).flat_map(|method| method.values());
     let writers = methods.flat_map(|method| items(&method["claimsToHeaders"]).iter().chain([method]));

@@ -61,7 +61,7 @@ pub struct Context<'a> {
 impl<'a> Context<'a> {
     /// Starts a conversion.
     pub fn new(index: Index<'a>, sources: impl Iterator<Item = &'a Foreign>) -> Self {
-        // Of two definitions the last one counts, as with `kubectl apply`.
+        // If an object is defined twice, the last definition counts, as with `kubectl apply`.
         let sources = BTreeMap::from_iter(sources.map(|it| ((&it.kind, &it.key), it)));
         Self {
             sources: sources.into_values().map(|it| (it, index.targets(it))).collect(),
@@ -210,8 +210,8 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Adds an object to the output, reports what the API server would reject in it, and returns its name. The name gets a number if
-    /// another object has it.
+    /// Adds an object to the output, reports what the API server would reject in it, and returns its name. The name gets a number
+    /// if another object has it.
     pub fn write(&mut self, fields: &mut Fields<'_>, mut value: Value) -> String {
         let name = self.reserve(&mut value);
         if let Some(fix) = invalid(&value) {
@@ -255,8 +255,7 @@ impl<'a> Context<'a> {
         }))
     }
 
-    /// Marks a guard as replaced on its targets, if its conversion wrote no new object. The guard would otherwise close the
-    /// targets.
+    /// Marks a guard as replaced on its targets if its conversion wrote no object. The guard would otherwise close them.
     pub fn replace_remaining_guards(&mut self) {
         for (source, targets) in
             self.sources.clone().into_iter().filter(|(source, _)| policies::is_guard(source))

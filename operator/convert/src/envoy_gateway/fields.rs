@@ -1,6 +1,6 @@
 //! Reads the `spec` of an object of Envoy Gateway, and records a verdict for each field that is read.
 //!
-//! A field that nothing reads, or whose value has an unexpected type, is not supported. So no field is lost without a report.
+//! A field that nothing reads, or whose value has an unexpected type, is reported as unsupported. So no field is lost silently.
 
 use std::collections::BTreeMap;
 

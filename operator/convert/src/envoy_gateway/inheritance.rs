@@ -43,8 +43,7 @@ pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) 
     }
 }
 
-/// Returns the policies that this one may replace. A route that is not in the input, such as a Helm chart's, can have any
-/// Gateway.
+/// Returns the policies that `policy` may replace. A route outside the input, such as a Helm chart's, can have any Gateway.
 fn above<'a>(context: &Context<'a>, policy: &Foreign) -> Vec<&'a Foreign> {
     let mut above = context.above(policy);
     let mut routes =

@@ -60,8 +60,8 @@ pub struct Options<'a> {
     pub trusted_proxies: &'a [Network],
 }
 
-/// Converts `sources`, the objects of Envoy Gateway, and moves the Gateways among `objects` to a class of Postern. Never fails: what
-/// cannot be converted is a finding.
+/// Converts `sources`, the objects of Envoy Gateway, and moves the Gateways among `objects` to a class of Postern. Never fails:
+/// what cannot be converted is a finding.
 pub fn convert(objects: &ObjectSet, sources: &[Foreign], options: &Options<'_>) -> Conversion {
     let mut context = Context::new(Index::new(objects), sources.iter());
     context.trusted_proxies = options.trusted_proxies.iter().map(ToString::to_string).collect();

@@ -143,8 +143,7 @@ fn cors(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
     for list in ["allowHeaders", "exposeHeaders"] {
         let Some(Value::Array(names)) = cors.get_mut(list) else { continue };
-        // Drop entries with a partial wildcard. They match nothing in browsers, and in a filter they would make the rule fail
-        // closed.
+        // Drop entries with a partial wildcard. They match nothing in browsers, and in a filter they would close the rule.
         names.retain(|name| {
             let pattern = name
                 .as_str()

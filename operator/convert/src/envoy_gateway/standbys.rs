@@ -1,5 +1,4 @@
-//! Converts references to Backends with `fallback`. Such a standby belongs to a rule in Envoy Gateway, but to a backend in
-//! Postern.
+//! Converts references to Backends with `fallback`. A standby belongs to a rule in Envoy Gateway, and to a backend in Postern.
 
 use std::collections::BTreeMap;
 

@@ -222,8 +222,7 @@ fn is_usual_tls(tls: &Value) -> bool {
     })
 }
 
-/// Returns the Gateways that a policy selects by the labels of their pods, or that it covers because their class is of the same
-/// vendor.
+/// Returns the Gateways that a policy selects by pod labels, or that it covers because their class is of the same vendor.
 fn implicit_targets(Foreign { group, kind, key, value, .. }: &Foreign, objects: &ObjectSet) -> Vec<Target> {
     let of_vendor = |vendor: &str| -> Vec<Target> {
         let gateways = objects.gateways.iter().filter(|(_, gateway)| {

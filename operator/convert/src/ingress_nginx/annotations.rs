@@ -83,8 +83,7 @@ pub fn is_set(ingress: &Ingress, name: &str) -> bool {
     annotation(ingress, name).and_then(boolean).unwrap_or(false)
 }
 
-/// Returns the most intermediate CAs that a value of `auth-tls-verify-depth` allows. As in ingress-nginx, 0 and invalid values
-/// mean 1.
+/// Returns the most intermediate CAs that `auth-tls-verify-depth` allows. As in ingress-nginx, 0 and invalid values mean 1.
 pub fn verify_depth(value: Option<&str>) -> u8 {
     let depth = value.and_then(|text| text.parse::<u64>().ok()).unwrap_or(1);
     u8::try_from(depth.max(1)).unwrap_or(u8::MAX)

@@ -1,4 +1,4 @@
-//! The capabilities of each mode: converted or served, with or without drop-in. Other code checks these, and never the mode.
+//! The capabilities of each mode in which Ingresses are used. Conversion and translation check these, and never the mode.
 
 /// What a mode lets conversion and translation do.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
@@ -16,8 +16,8 @@ pub struct Capabilities {
     pub configures_gateway: bool,
     /// Whether the controller's arguments and files are known, so that what they forbid, allow or turn on counts.
     pub knows_controller: bool,
-    /// Whether missing objects, mistakes and needless settings have the effect that they have in ingress-nginx, unless a guard may
-    /// depend on them.
+    /// Whether missing objects, mistakes and needless settings have the effect that they have in ingress-nginx, unless a guard
+    /// may depend on them.
     pub tolerates_like_nginx: bool,
     /// Whether each Ingress gets its own protocol and TLS on a shared port, whatever the others ask for.
     pub separates_backends: bool,
@@ -31,12 +31,12 @@ pub struct Capabilities {
 }
 
 impl Capabilities {
-    /// Returns the capabilities of a conversion into manifests, with or without drop-in mode.
+    /// Returns the capabilities of a conversion into manifests, with or without the drop-in switch.
     pub const fn of_manifests(is_drop_in: bool) -> Self {
         Self::new(false, is_drop_in)
     }
 
-    /// Returns the capabilities for Ingresses that are served directly, with or without drop-in mode.
+    /// Returns the capabilities for Ingresses that are served directly, with or without the drop-in switch.
     pub const fn of_served(is_drop_in: bool) -> Self {
         Self::new(true, is_drop_in)
     }

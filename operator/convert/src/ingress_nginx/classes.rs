@@ -1,7 +1,7 @@
 //! Groups Ingresses by class, and converts each class separately.
 //!
-//! A class stands for one installation of ingress-nginx with its own address. One Gateway for all classes would publish the hosts of
-//! an internal class, so that happens only with `--gateway`.
+//! A class stands for one installation of ingress-nginx with its own address. One Gateway for all classes would publish the hosts
+//! of an internal class, so that happens only with `--gateway`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

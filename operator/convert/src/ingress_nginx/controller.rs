@@ -33,7 +33,7 @@ pub(super) const DEFAULTS: [&str; 22] = [
     "whitelist-source-range",
 ];
 
-/// The key with which a user confirms that the Gateway takes the addresses of clients from `X-Forwarded-For`. ingress-nginx ignores it.
+/// The key that confirms that the Gateway takes the addresses of clients from `X-Forwarded-For`. ingress-nginx ignores it.
 pub(super) const PROXIES_TRUSTED: &str = "postern-trusts-proxies";
 
 const FORCE_HTTPS: &str = "force-ssl-redirect";

@@ -83,7 +83,7 @@ fn is_protective(annotations: &Annotations<'_>, name: &str, value: &str) -> bool
     }
 }
 
-/// Returns whether an annotation may be a protection of another Ingress controller, with or without drop-in mode.
+/// Returns whether an annotation may be a protection of another Ingress controller, with or without the drop-in switch.
 pub fn is_foreign_guard(name: &str, value: &str) -> bool {
     others::place(name, value) == Some(Place::OtherGuard)
         || others::protection_under_any_prefix(name, value).is_some()

@@ -85,7 +85,7 @@ impl Hosts<'_, '_> {
         let mut rules = Rules::default();
         if let Some(location) = &server.start {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
-            // The verdicts about the headers are given for the locations, so those of this draft are dropped.
+            // The locations already report the verdicts about the headers, so the verdicts of this draft are dropped.
             let mut early = Draft::new((self.options, self.cluster), server, location, false);
             let policies = behavior::of_early_redirect(&mut early);
             let rule = |filter| Rule {
@@ -139,8 +139,7 @@ impl Hosts<'_, '_> {
         is_open || self.options.passthrough_skips_guards
     }
 
-    /// Returns whether no location of a host has a guard. Simplified matches could send a guarded location's requests to another
-    /// one.
+    /// Returns whether no location of a host has a guard. Simplified matches could route requests past a guarded location.
     fn is_unprotected(&self, server: &Server<'_>) -> bool {
         let has_blocks =
             |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());

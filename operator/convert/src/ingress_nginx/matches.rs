@@ -27,8 +27,7 @@ const MAX_MATCH: usize = 1024;
 /// A location of nginx's configuration, with the matches for its requests.
 #[derive(Clone)]
 pub(super) struct Entry<'a> {
-    /// The location of an Ingress. For a snippet's block, it is the enclosing location, or the host's location for all other
-    /// paths.
+    /// The location of an Ingress. For a snippet's block: the enclosing one, or the host's location for all other paths.
     pub(super) location: &'a Location<'a>,
     /// The `location` block of a snippet, with whether it is nested in the location of an Ingress.
     pub(super) block: Option<(&'a Block, bool)>,
@@ -44,8 +43,7 @@ pub(super) struct Entry<'a> {
     pub(super) adds_slash: bool,
 }
 
-/// Returns the locations of a host in the order in which nginx tries them. `simplifies` turns expressions into prefixes if it
-/// can.
+/// Returns a host's locations in the order in which nginx tries them. `simplifies` turns expressions into prefixes if it can.
 pub(super) fn entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
@@ -147,8 +145,8 @@ impl<'a> Entry<'a> {
         self.case.as_ref().is_some_and(|case| case.is_special)
     }
 
-    /// Marks a snippet's expressions that may match percent escapes differently than nginx, so that data planes decode the path.
-    /// Data planes recognize the expressions of served Ingresses by their route.
+    /// Marks a snippet's expressions that may match percent escapes differently than nginx, so that data planes also decode the
+    /// path. Data planes recognize the expressions of served Ingresses by their route.
     fn ask_for_decoding(&mut self) {
         let is_of_snippet = self.block.is_some() || self.is_special();
         for matched in self.matches.iter_mut().filter(|_| is_of_snippet) {
@@ -186,8 +184,7 @@ impl<'a> Entry<'a> {
                 false => paths::expression(path),
             };
             vec![matched.unwrap_or_else(|fix| {
-                // The requests of an invalid expression are unknown. Taking requests from other Ingresses is justified only for a
-                // guard.
+                // An invalid expression could mean any requests. Only a guard justifies taking them from other Ingresses.
                 let is_shared = server.locations.iter().any(|other| other.source.key != location.source.key);
                 if options.mode.tolerates_like_nginx && is_shared && !location.source.is_guarded() {
                     obstacle = Some(format!(
@@ -239,8 +236,7 @@ impl<'a> Entry<'a> {
     fn of_block(location: &'a Location<'a>, block: &'a Block, is_nested: bool) -> Self {
         let (path, mut obstacle) = (block.path.as_str(), None);
         let matched = match block.modifier.as_str() {
-            // Use an expression: an exact match would also get requests that nginx gives to another location than the enclosing
-            // one.
+            // An exact match would also get requests that nginx gives to another location than the enclosing one.
             "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
             "=" => fields::literal(path, true),
             "~" | "~*" => {
@@ -274,8 +270,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Refuses a `^~` block with a longer prefix below it. `^~` precedes all expressions, but only where no longer prefix
-    /// matches.
+    /// Refuses a `^~` block with a longer prefix below it. `^~` precedes expressions only where no longer prefix matches.
     fn unless_covering(mut self, server: &Server<'_>) -> Self {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
         let blocks = server.snippet().iter().flat_map(|it| &it.blocks);

@@ -101,8 +101,7 @@ pub fn preference(key: &ObjectKey, ingress: &Ingress) -> impl Ord + use<> {
     (ingress.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
 }
 
-/// Returns each host with its Ingress, given Ingresses oldest first. A host's first entry decides its client certificate
-/// settings.
+/// Returns each host with its Ingress, given Ingresses oldest first. A host's first entry decides on client certificates.
 ///
 /// ingress-nginx skips a rule with a host and without `http`, so such a rule must not override the others. The rule still counts
 /// if no other asks for certificates, because its author expects the host to be protected.

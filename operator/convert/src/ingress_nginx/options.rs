@@ -59,7 +59,7 @@ pub struct Options {
     pub target: Target,
     /// The data of the controller's ConfigMap, without the keys that are waived.
     pub config_map: BTreeMap<String, String>,
-    /// Whether that ConfigMap was given. Otherwise, `config_map` is empty because nothing is known about it.
+    /// Whether the controller's ConfigMap was given. Otherwise, `config_map` is empty because nothing is known about it.
     pub knows_config_map: bool,
     /// The Secret of the controller's `--default-ssl-certificate`.
     pub default_certificate: Option<ObjectKey>,
@@ -75,7 +75,7 @@ pub struct Options {
     pub has_defaults: bool,
     /// Whether a TrafficPolicy of the Gateway or of one of its listeners has `retry`.
     pub inherits_retry: bool,
-    /// The capabilities that follow from the target and from drop-in mode.
+    /// The capabilities that follow from the target and from the drop-in switch.
     pub mode: Capabilities,
     /// The ConfigMap keys and snippet directives that the administrator has waived. They are left out and reported as changed.
     pub waived: BTreeSet<String>,
@@ -89,8 +89,7 @@ pub struct Options {
     pub allows_external_names: bool,
     /// The default of `annotations-risk-level` in the controller's release, if that is known to forbid anything.
     pub risk_level: Option<String>,
-    /// Whether `use-forwarded-headers` also sets the client's address with `use-proxy-protocol`. Older releases ignore the header
-    /// then.
+    /// Whether `use-forwarded-headers` sets the client's address even with `use-proxy-protocol`, unlike in older releases.
     pub reads_header_after_proxy_protocol: bool,
     /// Whether the controller's pods have files of their own for ModSecurity, which may make it block requests.
     pub has_modsecurity_files: bool,
@@ -186,8 +185,7 @@ impl Options {
         self.setting(key).and_then(boolean).unwrap_or(default)
     }
 
-    /// Returns whether a location is in one of the ConfigMap's lists of exemptions, which by default have the path of ACME
-    /// challenges.
+    /// Returns whether a location is in one of the ConfigMap's lists of exemptions, which default to ACME challenges.
     pub(super) fn exempts(&self, key: &str, path: &str) -> bool {
         let list = self.config_map.get(key).map_or("/.well-known/acme-challenge", String::as_str);
         super::annotations::items(list).any(|prefix| path.starts_with(prefix))

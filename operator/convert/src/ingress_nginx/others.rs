@@ -16,9 +16,9 @@ pub(super) enum Place {
     DnsOfRoutes,
     /// On the routes. No known controller acts on the annotation.
     Routes,
-    /// Nowhere: it is a tool's note about the Ingress itself.
+    /// Nowhere: the annotation is a tool's note about the Ingress itself.
     Bookkeeping,
-    /// Nowhere: it is for another Ingress controller.
+    /// Nowhere: the annotation is for another Ingress controller.
     OtherController,
     /// Nowhere, but the annotation is a guard of another Ingress controller.
     OtherGuard,

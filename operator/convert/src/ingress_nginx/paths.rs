@@ -8,8 +8,7 @@ use postern_config::{PathMatch, PathModifier};
 /// The endings of expressions that match everything below a prefix, each with the group that captures that remainder.
 const TAILS: [(&str, &str); 3] = [("(/|$)(.*)", "$2"), ("/?(.*)", "$1"), ("/(.*)", "$1")];
 
-/// Returns the simplest match that approximates a regular expression path: a prefix if possible. The error tells the user what to
-/// do.
+/// Returns the simplest match that approximates a path's expression, ideally a prefix. The error tells the user what to do.
 pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
     prefix(path).map_or_else(|| expression(path), |(prefix, _)| Ok(PathMatch::PathPrefix(prefix.into())))
 }
@@ -127,7 +126,7 @@ pub(super) fn without_lookahead(pattern: &str) -> String {
     }
 }
 
-/// Fails with the reason if an expression of nginx cannot be used for paths. nginx matches the decoded path, and Postern the encoded one.
+/// Fails with the reason if an nginx expression cannot be used for paths, which nginx matches decoded and Postern encoded.
 pub(super) fn check(expression: &str) -> Result<(), String> {
     if expression.contains(|char: char| !char.is_ascii_graphic())
         || [r"\s", r"\x"].iter().any(|it| expression.contains(it))

@@ -59,7 +59,7 @@ pub(super) struct Actions {
 }
 
 impl Actions {
-    /// Returns the actions of a complete draft. With `trusts_proxies`, a request that a proxy in front got by HTTPS is not redirected.
+    /// Returns the actions of a complete draft. With `trusts_proxies`, a request that reached a proxy by HTTPS is not redirected.
     pub(super) fn new(draft: &Draft<'_>, trusts_proxies: bool) -> Self {
         let all = Self::of_all_requests(draft, trusts_proxies);
         let Some(Case { requests, .. }) = &draft.case else { return all };

@@ -144,7 +144,7 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         server.has_expressions = own.clone().any(|it| it.uses_regex() || it.target().is_some());
         let starts = own.filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
-        // Each host has a location for all other paths. Among expressions, it precedes an exact one for `/`.
+        // Each host has a location for all other paths. On a host with expressions, it precedes an exact location for `/`.
         let has_expressions = server.has_expressions;
         server.locations.retain(|it| !(has_expressions && it.is_exact && it.path == "/"));
         // ingress-nginx compares server names exactly, and terminates TLS for a host without a Service for `/`.
@@ -154,7 +154,7 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         server.passthrough_of =
             server.passthrough_of.filter(|_| options.has_passthrough && is_named && has_root);
     }
-    // A host without paths responds with 404, and keeps its requests from the locations for all hosts.
+    // A host without paths stays: it responds with 404, and so keeps its requests from the catch-all server.
     servers.retain(|server| !server.host.is_empty() || !server.locations.is_empty());
     servers
 }
@@ -253,7 +253,8 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Adds the exact location of each prefix that is its own rewrite-target. ingress-nginx rewrites only what is below the prefix.
+    /// Adds an exact location for each prefix whose `rewrite-target` equals its path. ingress-nginx rewrites only the paths
+    /// below.
     fn add_unrewritten_paths(&mut self) {
         let split =
             self.locations.iter().filter(|prefix| prefix.has_slash_added() && prefix.target().is_some());
@@ -313,8 +314,7 @@ impl<'a> Server<'a> {
         TlsSettings::of_host(own, options)
     }
 
-    /// Returns whether clients can reach the host by HTTPS. A Gateway that serves Ingresses has its own certificate for all
-    /// hosts.
+    /// Returns whether clients can reach the host by HTTPS. A Gateway that serves Ingresses has a certificate for all hosts.
     pub(super) fn serves_https(&self, options: &Options) -> bool {
         !options.mode.writes_manifests || self.passthrough_of.is_some() || self.certificate(options).is_some()
     }
@@ -369,15 +369,13 @@ impl<'a> Location<'a> {
         Some((&*self.source.key.namespace, self.backend?))
     }
 
-    /// Returns the `rewrite-target` if it changes anything. ingress-nginx compares it with the location's path, with any added
-    /// slash.
+    /// Returns the `rewrite-target` if it changes anything. ingress-nginx compares it with the path after adding any slash.
     pub(super) fn target(&self) -> Option<&'a str> {
         let target = self.source.annotations.get("rewrite-target");
         target.filter(|target| *target != self.path || self.has_slash_added())
     }
 
-    /// Returns whether ingress-nginx splits the path into two locations: an exact one, and one with a final slash for the paths
-    /// below.
+    /// Returns whether ingress-nginx splits the path into an exact location and one with a final slash for the paths below.
     pub(super) fn has_slash_added(&self) -> bool {
         let is_rewritten =
             self.source.annotations.get("rewrite-target").is_some_and(|target| target != self.path);
@@ -453,8 +451,7 @@ fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
     }
 }
 
-/// Adds each canary to the paths that it shares with a main Ingress, and, as ingress-nginx does, to all paths of the same
-/// Service.
+/// Adds each canary to the paths that it shares with a main Ingress and, like ingress-nginx, to all paths of that Service.
 fn add_canaries<'a>(servers: &mut BTreeMap<String, Server<'a>>, canaries: &[&'a Source<'a>]) {
     let mut of_services: Vec<(Service<'_>, Canary<'a>)> = Vec::new();
     for source in canaries.iter().copied() {

@@ -1,7 +1,7 @@
 //! The shape of a served Ingress: the Ingress without its names. Thousands of Ingresses may share one shape and one conversion.
 //!
-//! An Ingress has a shape only if the converter cannot branch on the spelling of its names. A conversion that compares a name with
-//! a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
+//! An Ingress has a shape only if the converter cannot branch on the spelling of its names. A conversion that compares a name
+//! with a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
 
 use k8s_openapi::api::networking::v1::Ingress;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;

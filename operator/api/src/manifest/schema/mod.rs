@@ -46,8 +46,8 @@ macro_rules! specs {
             $field:ident: $type:ident = $group:tt $kind:literal $versions:tt $scope:ident $($schema:ident)?,
         )+ })+
     ) => {
-        /// Returns the schema of `spec` for the newest version of a kind of Gateway API or of ours. Each is built when it is first
-        /// needed, since reading all CRDs would take most of the time of a short command.
+        /// Returns the schema of `spec` for the newest version of a kind of Gateway API or of ours. Each is built when it is
+        /// first needed, since reading all CRDs would take most of the time of a short command.
         pub(super) fn spec_of(kind: Kind) -> Option<&'static Schema> {
             match kind {
                 $($($(Kind::$type => {

@@ -1,7 +1,7 @@
 //! `AccessPolicy`: who may use Gateways, listeners, routes and rules.
 //!
-//! All types here refuse unknown fields. A field of a newer API could restrict access, so a policy that has one is invalid, and its
-//! targets refuse all requests.
+//! All types here refuse unknown fields. A field of a newer API could restrict access, so a policy that has one is invalid, and
+//! its targets refuse all requests.
 
 use kube_derive::CustomResource;
 use schemars::JsonSchema;

@@ -10,8 +10,7 @@ fn max_bits(address: std::net::IpAddr) -> u8 {
     if address.is_ipv4() { 32 } else { 128 }
 }
 
-/// Returns whether pods may have an annotation. The AppArmor annotation could turn AppArmor off, which no user of the Gateway API
-/// may decide.
+/// Returns whether pods may have an annotation. No user of the Gateway API may turn AppArmor off, as one annotation can.
 pub fn is_safe_for_pods(annotation: &str) -> bool {
     !annotation.starts_with("container.apparmor.security.beta.kubernetes.io/")
 }

@@ -1,4 +1,4 @@
-//! Moves the deprecated `dataPlane.logLevel` of parameters to `telemetry.logLevel` while they are read, so no other code knows it.
+//! Moves the deprecated `dataPlane.logLevel` to `telemetry.logLevel` while parameters are read, so no other code knows it.
 
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};

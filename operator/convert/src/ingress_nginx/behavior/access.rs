@@ -204,8 +204,8 @@ fn addresses(draft: &mut Draft<'_>, rules: &[(IpNet, bool)]) -> Option<Value> {
     Some(addresses.into())
 }
 
-/// Refuses an address list if ingress-nginx takes the client's address from a header. Without further settings, Postern would compare
-/// the address of the load balancer instead, and could admit everybody.
+/// Refuses an address list if ingress-nginx takes the client's address from a header. Without further settings, Postern would
+/// compare the address of the load balancer instead, and could admit everybody.
 fn check_client_address(draft: &mut Draft<'_>) {
     if let Err(fix) = draft.options.know_client_address() {
         draft.judge_part("addresses", Verdict::Unsupported(fix));

@@ -1,5 +1,4 @@
-//! Converts `auth-tls-secret` and related annotations. The host's listener verifies certificates, and AccessPolicies require
-//! them.
+//! Converts the `auth-tls-*` annotations. The host's listener verifies client certificates, and AccessPolicies require them.
 
 use postern_api::types::{
     AuthenticationMethod, AuthenticationSettings, ClientCaSecret, ClientCertificateSettings,

@@ -83,8 +83,7 @@ pub(in crate::ingress_nginx) struct Draft<'a> {
     pub(super) cluster: &'a dyn Cluster,
     pub(super) server: &'a Server<'a>,
     pub(super) location: &'a Location<'a>,
-    /// Whether the location's regular expression was simplified to a prefix match, so that a standard filter can rewrite the
-    /// path.
+    /// Whether the location's expression was simplified to a prefix match, so that a standard filter can rewrite the path.
     pub(super) is_simplified: bool,
     /// The subset of requests that this draft is for, if snippets treat the location's requests differently.
     pub(in crate::ingress_nginx) case: Option<Case<'a>>,
@@ -213,7 +212,7 @@ impl<'a> Draft<'a> {
         self.judge(name, Verdict::Unsupported(fix.into()));
     }
 
-    /// Like `refuse`, for a mistake that also closes the location in ingress-nginx. In drop-in mode, the status is 503, as there.
+    /// Like `refuse`, for a mistake that also closes the location in ingress-nginx. With the drop-in switch, both send 503.
     pub(super) fn deny(&mut self, name: &'static str, fix: &str) {
         self.is_denied = self.options.mode.tolerates_like_nginx;
         self.refuse(name, if self.is_denied { format!("{DENIED}: {fix}") } else { fix.into() });
@@ -249,8 +248,7 @@ impl<'a> Draft<'a> {
         self.report.add(&self.location.source.key, &subject, verdict);
     }
 
-    /// Returns the `server-snippet` or the `configuration-snippet` of an Ingress, or refuses the annotation if it cannot be
-    /// converted.
+    /// Returns an Ingress's `server-snippet` or `configuration-snippet`, or refuses the annotation if it is not convertible.
     pub(super) fn snippet(&mut self, source: &'a Source<'a>, name: &'static str) -> Option<&'a Snippet> {
         let snippet = if name == "server-snippet" { self.server.snippet() } else { &source.snippet };
         self.judge_at(Origin { source, name }, Verdict::Kept);
@@ -299,8 +297,7 @@ impl<'a> Draft<'a> {
         self.cluster.config_map(key).ok_or_else(|| format!("ConfigMap {key} was not found: {fix}"))
     }
 
-    /// Returns a reference to a Service or a Secret, and adds a ReferenceGrant to the draft if the object is in another
-    /// namespace.
+    /// Returns a reference to a Service or a Secret, and adds a ReferenceGrant if the object is in another namespace.
     pub(super) fn refer(&mut self, from: Kind, kind: Kind, to: &ObjectKey) -> Value {
         let mut reference = serde_json::json!({ "name": to.name });
         if to.namespace != self.namespace() {

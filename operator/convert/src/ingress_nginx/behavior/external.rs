@@ -74,7 +74,7 @@ pub(super) fn settings(draft: &mut Draft<'_>) -> Option<Value> {
         return None;
     }
     let origin = draft.origin(name);
-    // This comes first, because the `auth-snippet` can set variables for the URL.
+    // The headers are read first, because the `auth-snippet` can set variables for the URL.
     let wanted_headers = request_headers(draft, reader);
     let text = draft.variables.fill(text);
     let url = draft.or_refuse(origin, Url::parse(&text))?;
@@ -262,8 +262,7 @@ fn of_snippet(draft: &mut Draft<'_>, name: &'static str, text: &str) -> Result<V
     let snippet = snippet::Reader::new(&draft.options.waived).read(&[text], Level::Location)?;
     let others = snippet.steps.iter().filter(|step| !matches!(step, Step::Set { .. }));
     let exempt: Option<Vec<_>> = others.map(exemptions::of_step).collect();
-    // An exempt request keeps its `Authorization` and `Cookie`, so the client could choose the value of a variable read from
-    // them.
+    // An exempt request keeps its `Authorization` and `Cookie`, so the client could choose a variable that reads them.
     let reads_credential =
         draft.of_service.read_headers.iter().any(|name| name == "authorization" || name == "cookie");
     let exempt = exempt.filter(|all| all.is_empty() || !reads_credential);
@@ -316,7 +315,7 @@ fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
 /// Returns the template for a sign-in page. The same requests are refused without the page, so a failure never closes a path.
 fn page(draft: &mut Draft<'_>, origin: Origin<'_>, url: &str) -> Option<String> {
     let start = if url.starts_with('/') { "$scheme://$host" } else { "" };
-    // Only the client gets this target back, so it need not be normalized.
+    // This target is only sent back to the client, so it need not be normalized.
     let url = draft.variables.fill(&format!("{start}{url}")).replace("$uri$is_args$args", "$request_uri");
     if let Ok(template) = draft.template(&url) {
         return Some(template);

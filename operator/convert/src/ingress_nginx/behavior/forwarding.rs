@@ -41,7 +41,7 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
         copy("X-Forwarded-Host", "host")
     });
     // A host that demands HTTPS and has no certificate is reached only through a proxy that terminates TLS. Without a ConfigMap
-    // or drop-in mode, only the Gateway's `trustedProxies` say whether there is such a proxy.
+    // or the drop-in switch, only the Gateway's `trustedProxies` say whether there is such a proxy.
     if !reads_scheme(options)
         && (options.mode.replaces_nginx || !options.config_map.is_empty())
         && (draft.to_https.is_none() || draft.server.serves_https(options))

@@ -25,7 +25,7 @@ const OF_CONNECTIONS: [&str; 5] =
 /// The response headers that Postern may set before a TrafficPolicy removes them.
 const OF_PROXIES: [&str; 3] = ["location", "set-cookie", "www-authenticate"];
 
-/// The headers of a backend that nginx hides by default, besides `Server` and `X-Accel-Redirect`. Data planes add their own `Date`.
+/// The backend's headers that nginx hides by default, besides `Server` and `X-Accel-Redirect`. Data planes add their own `Date`.
 const HIDDEN: [&str; 6] =
     ["Date", "X-Accel-Buffering", "X-Accel-Charset", "X-Accel-Expires", "X-Accel-Limit-Rate", "X-Pad"];
 
@@ -182,8 +182,7 @@ pub(super) fn value(
         Ok(template) => return Some(template),
         Err(fix) => fix,
     };
-    // Outside of snippets, a backend or an authorization service may decide by geolocation, or by any other variable of the
-    // header.
+    // Outside of snippets, a backend or an authorization service may decide by geolocation or any other variable.
     let is_lenient = origin.name.ends_with("-snippet") && !origin.name.contains("auth-");
     let only_informs = |variable: &str| {
         (is_lenient || !variable.starts_with("geoip"))

@@ -1,7 +1,7 @@
 //! Works out what nginx does with the requests of one location, as filters and settings of policies.
 //!
-//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as kept, and the module replaces that
-//! verdict where the result differs.
+//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as kept, and the module replaces
+//! that verdict where the result differs.
 
 mod access;
 mod backends;
@@ -85,7 +85,7 @@ pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     blocked::apply(draft);
 }
 
-/// Returns the policies of a redirect that nginx sends before it has chosen a location: the headers of the ConfigMap and of the host.
+/// Returns the policies of a redirect that nginx sends before choosing a location: the headers of the ConfigMap and the host.
 pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     let server = draft.server;
     let snippet = server.snippet().as_ref().ok().filter(|_| server.redirects_to.is_none());

@@ -60,8 +60,7 @@ pub(in crate::ingress_nginx) fn standard_redirect(url: &str, status: u16) -> Opt
     Some(redirect)
 }
 
-/// Returns the filter for `return STATUS URL`. `pattern` is the location's regular expression. The error tells the user what to
-/// do.
+/// Returns the filter for `return STATUS URL`, given the location's `pattern`. The error tells the user what to do.
 pub(super) fn fixed(
     draft: &mut Draft<'_>,
     origin: Origin<'_>,

@@ -153,8 +153,7 @@ fn add<'a>(
                 return;
             }
             Step::Redirect { pattern, target, status } => {
-                // `rewrite-target` uses the location's own pattern, so it matches all requests of the rule, as does a pattern in
-                // a case.
+                // `rewrite-target` uses the location's pattern, so it matches all requests of the rule, as those of a case do.
                 let matches_all = origin.name == "rewrite-target" || is_case;
                 let searched = if matches_all { pattern.clone() } else { DecodedMark::append(pattern) };
                 let filter =

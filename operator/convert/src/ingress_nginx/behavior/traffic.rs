@@ -1,5 +1,5 @@
-//! Converts the annotations that become settings of a TrafficPolicy: the body limit, buffering, timeouts, retries, compression and
-//! error pages.
+//! Converts the annotations that become settings of a TrafficPolicy: the body limit, buffering, timeouts, retries, compression
+//! and error pages.
 
 use postern_api::types::UserAgentSettings;
 use serde_json::{Value, json};
@@ -20,7 +20,7 @@ const COMPRESSED_TYPES: &str = "application/atom+xml application/javascript appl
     application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain \
     text/x-component";
 
-/// Adds the settings. With `is_early`, nginx responds before it has chosen a location, and so before it knows a body limit.
+/// Adds the TrafficPolicy settings. With `is_early`, nginx responds before choosing a location, so it knows no body limit.
 pub(super) fn apply(draft: &mut Draft<'_>, is_early: bool) {
     let limit = draft.parsed("proxy-body-size", size).or_else(|| default_limit(draft));
     let is_limited = !(is_early && draft.options.mode.replaces_nginx);

@@ -23,8 +23,7 @@ pub(super) struct Destination {
     pub(super) port: Option<u16>,
 }
 
-/// Returns the backend for a host: the Service that has this name in the cluster, or an XBackend. The error tells the user what
-/// to do.
+/// Returns the backend for a host: the cluster's Service of this name, or an XBackend. The error tells the user what to do.
 ///
 /// `from` is the kind of the referring object, for a ReferenceGrant.
 pub(super) fn destination(

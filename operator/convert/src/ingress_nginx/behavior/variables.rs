@@ -198,8 +198,7 @@ impl Draft<'_> {
         self.expand(text, None)
     }
 
-    /// Returns the template for a text in which `$1` refers to a pattern with `groups` groups. The error tells the user what to
-    /// do.
+    /// Like `template`, but `$1` and so on refer to the captures of a pattern that has `groups` of them.
     pub(super) fn template_with_captures(&self, text: &str, groups: usize) -> Result<String, String> {
         if text.contains('\\') {
             return Err("remove the backslash from the target".into());

@@ -28,8 +28,8 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Fails with the difference if a later location cannot get its protocol and TLS. Only in drop-in mode can a filter undo the
-    /// TLS of a policy.
+    /// Fails with the difference if a later location cannot get its protocol and TLS. Only with the drop-in switch can a filter
+    /// undo the TLS of a policy.
     fn check(
         &self,
         settings: &Map<String, Value>,

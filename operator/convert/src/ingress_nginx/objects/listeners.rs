@@ -135,8 +135,7 @@ impl Objects<'_> {
         }
     }
 
-    /// Returns the index of a Gateway or ListenerSet in `namespace` with these annotations and room for a host. Adds one if
-    /// needed.
+    /// Finds or adds a Gateway or ListenerSet in `namespace` with these annotations and room for a host. Returns its index.
     fn set_for(&mut self, namespace: &str, annotations: Annotations) -> usize {
         let is_here = |set: &Set| set.key.namespace == namespace;
         let fits = |set: &Set| {
@@ -190,8 +189,8 @@ impl Objects<'_> {
             https["tls"]["certificateRefs"][0]["namespace"] = secret.namespace.as_str().into();
             self.grant(kind, namespace, Kind::Secret, &secret);
         }
-        // Data planes present the first certificate that is valid for the host. With cert-manager, list only one: it would add
-        // the host to all.
+        // Data planes present the first certificate that is valid for the host. cert-manager would add the host to all of them,
+        // so with cert-manager only one is listed.
         if let Some(all) =
             https["tls"]["certificateRefs"].as_array_mut().filter(|_| issuance(server).is_empty())
         {

@@ -22,8 +22,8 @@ use super::report::Report;
 use super::{Cluster, Options};
 use crate::json::{items, object};
 
-/// The kinds in the order in which they are applied. A route comes after all that it needs, and a ListenerSet takes its hosts over from
-/// other listeners of a shared Gateway only once their routes exist.
+/// The kinds in the order in which they are applied. A route comes after all that it needs, and a ListenerSet takes its hosts
+/// over from other listeners of a shared Gateway only once their routes exist.
 const ORDER: [Kind; 14] = [
     Kind::Gateway,
     Kind::ReferenceGrant,

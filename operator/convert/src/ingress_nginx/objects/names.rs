@@ -51,8 +51,7 @@ impl Objects<'_> {
         self.free_name(kind, &ingress.namespace, &name)
     }
 
-    /// Returns a name that no other object of the kind has. Ingress `web.a` with host `example` and `web` with `a.example`
-    /// collide.
+    /// Returns a name that is unique for the kind. Ingress `web.a` with host `example` and `web` with `a.example` collide.
     pub(super) fn free_name(&mut self, kind: Kind, namespace: &str, wanted: &str) -> ObjectKey {
         let (longest, separator) =
             if !self.options.mode.writes_manifests { (usize::MAX, ':') } else { (MAX_NAME, '-') };

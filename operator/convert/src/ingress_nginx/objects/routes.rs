@@ -139,8 +139,7 @@ impl Objects<'_> {
                 None => routes.push(vec![rule]),
             }
         }
-        // Sort routes with backends first, so that they get the name without a number. Rules with the same matches keep their
-        // order.
+        // Routes with backends come first, to get the name without a number. Rules with the same matches keep their order.
         routes.sort_by_key(|route| {
             (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty()))
         });
@@ -155,7 +154,7 @@ impl Objects<'_> {
             let name = self.share(&source.key, kind, suffix, spec, Some(&key.name));
             required.extend((kind == Kind::AccessPolicy).then(|| reference(kind, &name)));
         }
-        // In ingress-nginx, a wildcard stands for one label.
+        // In ingress-nginx, a wildcard host matches exactly one DNS label.
         let domain =
             server.host.strip_prefix('*').filter(|_| server.alias_of.is_none() && !self.options.is_portable);
         let host = domain.map(|domain| {
@@ -205,8 +204,7 @@ impl Objects<'_> {
         }
     }
 
-    /// Returns the name of an Ingress's filter or policy, and adds the object unless it exists. A policy gets the route as a
-    /// target.
+    /// Returns the name of an Ingress's filter or policy, which is added if it is new. A policy gets the route as a target.
     fn share(
         &mut self,
         ingress: &ObjectKey,
@@ -238,7 +236,7 @@ impl Objects<'_> {
 
 /// Returns the kind, the name suffix and the `spec` of each policy.
 ///
-/// A data plane of the previous release drops a TrafficPolicy that it cannot read, and still serves the route
+/// A data plane of the previous release refuses a TrafficPolicy with unknown fields, and still serves the route
 /// (design/operator.md). So the body limit of a served Ingress is in a separate policy from the settings that can get new fields.
 fn policies<'p>(
     policies: &'p Policies,

@@ -26,7 +26,7 @@ pub struct Stream {
     pub port: u16,
     /// The backend.
     pub service: ObjectKey,
-    /// The port of that Service.
+    /// The port of the backend's Service.
     pub target: u16,
     /// Whether connections begin with a header of the PROXY protocol.
     pub expects_proxy_header: bool,

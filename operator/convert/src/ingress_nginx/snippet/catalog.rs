@@ -1,5 +1,4 @@
-//! The nginx directives that are not converted and refuse no request. A directive that is neither here nor converted may be a
-//! guard.
+//! The nginx directives that are not converted and refuse no request. Any other unconverted directive may be a guard.
 
 use postern_api::nearest::is_typo_of;
 

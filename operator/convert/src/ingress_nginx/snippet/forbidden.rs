@@ -5,8 +5,7 @@ use super::{Block, Snippet, Step};
 /// The verdict about a forbidden snippet.
 const IGNORED: &str = "it is ignored except where it refuses requests, because the ConfigMap does not set `allow-snippet-annotations`";
 
-/// Adds only the refusals of a forbidden snippet to the ConfigMap's snippet; `None` if it has a guard that could also admit
-/// requests.
+/// Adds only the refusals of a forbidden snippet to the ConfigMap's snippet; `None` if a guard of it could also admit requests.
 pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &Snippet) -> Option<Snippet> {
     if !forbidden.addresses.is_empty() {
         return None;

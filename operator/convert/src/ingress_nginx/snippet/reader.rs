@@ -47,8 +47,7 @@ impl<'a> Reader<'a> {
         snippet.fix().map_or(Ok(snippet), Err)
     }
 
-    /// Like `read`, but fails only for invalid syntax. Each text is parsed alone, so that it cannot swallow a directive of the
-    /// next.
+    /// Like `read`, but fails only for invalid syntax. Each text is parsed alone, so it cannot swallow the next one's start.
     pub(in crate::ingress_nginx) fn read_convertible(
         self,
         texts: &[&str],
@@ -89,8 +88,7 @@ impl<'a> Reader<'a> {
     }
 
     fn leave_out(self, snippet: &mut Snippet, name: &str, arguments: &[&str], has_block: bool, level: Level) {
-        // A block may belong to the next directive after a forgotten semicolon, and a declaration may replace an ingress-nginx
-        // variable.
+        // After a forgotten semicolon, a block may be the next directive's. A declaration may replace an ingress-nginx variable.
         let declared = arguments.last().filter(|last| last.starts_with('$'));
         let is_sound = !has_block
             || (catalog::is_declaration(name)

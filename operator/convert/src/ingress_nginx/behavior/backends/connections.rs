@@ -1,7 +1,8 @@
 //! Converts how a location connects to its backends: the protocol, TLS, the address and the balancing.
 //!
 //! The first location that uses a Service port sets its protocol and TLS in policies, on which other routes may rely. A location
-//! with other needs gets a filter on its backendRef. In drop-in mode, the policies have the strongest TLS of all locations.
+//! with other needs gets a filter on its backendRef. With the drop-in switch, the policies have the strongest TLS of all
+//! locations.
 
 use std::collections::BTreeMap;
 
@@ -76,7 +77,7 @@ pub(in crate::ingress_nginx) fn mark_shared_ports(
         if is_uniform && !(may_verify && all[0].0.has_tls && all.len() > 1) {
             continue;
         }
-        // In drop-in mode, a later Ingress can change the TLS of the port, so the first one needs a filter, too.
+        // With the drop-in switch, a later Ingress can change the TLS of the port, so the first one needs a filter, too.
         let others = all.iter().filter(|(protocol, _)| separates_backends || *protocol != all[0].0);
         others.for_each(|(_, source)| source.shares_port.set(true));
     }
@@ -121,8 +122,7 @@ impl Connection {
         let is_foreign =
             !draft.options.mode.configures_foreign_services && target.namespace != draft.namespace();
         let has_secret = filter.tls.as_ref().is_some_and(|tls| tls.secret_ref.is_some());
-        // Other Ingresses that use the Service behind an ExternalName may be converted separately, so assume that the port is
-        // shared.
+        // Other Ingresses that use the Service behind an ExternalName may be converted separately, so it counts as shared.
         let is_indirect =
             draft.options.mode.replaces_nginx && port.is_some() && !source.names_backend(&target);
         let shares_port =
@@ -207,7 +207,7 @@ fn policy_settings(draft: &mut Draft<'_>) -> Map<String, Value> {
     {
         settings.insert("loadBalancing".into(), Value::from_iter([("algorithm", algorithm)]));
     }
-    // Sessions take precedence over hashing.
+    // Session affinity takes precedence over `upstream-hash-by`.
     if draft.peek("affinity") != Some("cookie")
         && let Some(key) = draft.get("upstream-hash-by")
     {
@@ -238,7 +238,7 @@ fn algorithm(draft: &mut Draft<'_>) -> Option<&'static str> {
         "load-balance",
         "pods are preferred for having few requests in flight, not for their latency",
     );
-    // `LeastRequest` is the default, so it is written only in drop-in mode.
+    // `LeastRequest` is the default, so it is written only with the drop-in switch.
     draft.options.mode.copies_details.then_some("LeastRequest")
 }
 

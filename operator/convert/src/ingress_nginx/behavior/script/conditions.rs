@@ -214,8 +214,7 @@ impl<'a> Walk<'a, '_> {
         Ok(forks)
     }
 
-    /// Splits requests by a header or query parameter. nginx treats a missing value as empty, while a match requires it to be
-    /// present.
+    /// Splits requests by a header or query parameter. nginx treats a missing value as empty, but a match needs it present.
     fn on_value(&mut self, way: Way<'a>, subject: Subject<'_>, whole: &str) -> Forks<'a> {
         if !self.holds(whole, "")? {
             return self.narrow(way, subject, whole);
@@ -259,7 +258,7 @@ impl<'a> Walk<'a, '_> {
         let whole = whole.as_str();
         let key = (format!("{subject:?}"), whole.to_owned());
         let requests = &way.case.requests;
-        // In ingress-nginx, a wildcard stands for one label.
+        // In ingress-nginx, a wildcard host matches exactly one DNS label.
         let domain = self.server.host.strip_prefix('*').filter(|_| self.server.alias_of.is_none());
         let hosts = domain.map(|domain| format!(r"[\w-]+{}", paths::quoted(domain)));
         let (known, longest) = match subject {

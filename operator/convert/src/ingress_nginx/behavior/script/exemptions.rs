@@ -48,8 +48,7 @@ pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<Exempti
     Some(exemption)
 }
 
-/// Adds the exemptions to the policy with `external`. Without `satisfy: any`, the other checks stay in a policy without
-/// exemptions.
+/// Adds the exemptions to the policy with `external`. Without `satisfy: any`, they do not apply to the other checks.
 pub(in crate::ingress_nginx::behavior) fn apply(draft: &mut Draft<'_>) {
     if draft.of_service.exemptions.is_empty() {
         return;

@@ -37,8 +37,7 @@ fn is_fixed_page(condition: &Condition, body: &Snippet) -> bool {
 }
 
 impl<'a> Walk<'a, '_> {
-    /// Reports how the condition of an `if` differs from nginx's. Fails with the reason if a request could evade a guard that
-    /// way.
+    /// Reports how an `if` condition differs from nginx's. Fails with the reason if a request could evade a guard that way.
     pub(super) fn check_exactness(
         &mut self,
         way: &mut Way<'a>,

@@ -85,8 +85,7 @@ impl Requests {
             let methods =
                 self.methods.iter().filter(|method| action.method.is_none_or(|own| own == **method));
             for method in methods.copied().map(Some).chain(self.methods.is_empty().then_some(action.method)) {
-                // Once all rules name a method, the preflight rule no longer wins by its method, so drop the rules that it would
-                // cover.
+                // If all rules name a method, the preflight rule no longer wins by its method, so drop those it covers.
                 let takes_it = |earlier: &Action| {
                     earlier.method == method
                         && earlier.headers.iter().all(|header| action.headers.contains(header))
@@ -99,8 +98,7 @@ impl Requests {
         limited
     }
 
-    /// Adds the conditions, excluding an `X-Forwarded-Proto` that earlier actions match. Their rules would otherwise tie with
-    /// this one.
+    /// Adds the conditions, except an `X-Forwarded-Proto` that earlier actions match, whose rules would tie with this one.
     fn without_scheme(&self, action: Action, scheme: &str) -> Option<Action> {
         let (mut rest, mut combiner) = (self.clone(), RegexCombiner::default());
         let Some(wanted) = rest.headers.get_mut("x-forwarded-proto") else { return self.with_values(action) };

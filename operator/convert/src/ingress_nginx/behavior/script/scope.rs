@@ -98,8 +98,7 @@ impl<'a> Scope<'a> {
         for (index, (_, snippet)) in all.iter().enumerate() {
             for (name, value) in snippet.iter().flat_map(|snippet| &snippet.auth_variables) {
                 draft.variables.declare(name);
-                // The server's `auth_request_set` is not inherited, because ingress-nginx writes that directive into the
-                // location.
+                // The server's `auth_request_set` is not inherited, because ingress-nginx writes one into the location.
                 if has_service && index > 0 {
                     draft.of_service.variables.set(name, draft.variables.fill(value));
                 }
@@ -208,8 +207,7 @@ impl<'a> Scope<'a> {
         add_filter(draft, &settings);
     }
 
-    /// Reports that a snippet's realip directives are not applied, and closes a location whose checks may need the client's
-    /// address.
+    /// Reports that a snippet's realip directives are not applied, and closes a location whose checks may rely on them.
     pub(in crate::ingress_nginx::behavior) fn check_client_address(&self, draft: &mut Draft<'a>) {
         let options = draft.options;
         let has_protocol = options.is_on("use-proxy-protocol", false);

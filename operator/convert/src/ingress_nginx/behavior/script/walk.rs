@@ -1,5 +1,4 @@
-//! Simulates the rewrite directives of snippets in nginx's order: those of the server, then those of each location that a request
-//! reaches.
+//! Simulates the rewrite directives of snippets as nginx runs them: the server's, then those of each location reached.
 
 use std::collections::BTreeSet;
 
@@ -72,7 +71,7 @@ pub(super) struct Way<'a> {
     /// The index of the current location in `entries`.
     place: usize,
     is_in_location: bool,
-    /// Whether the path has changed since that location was chosen.
+    /// Whether the path has changed since the current location was chosen.
     has_moved: bool,
     searches: usize,
     is_done: bool,
