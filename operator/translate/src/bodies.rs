@@ -93,7 +93,7 @@ fn is_media_type(text: &str) -> bool {
             .is_some_and(|(kind, subtype)| is_media_name(kind) && is_media_name(subtype))
 }
 
-/// Returns an entry of a list of media types in lower case. Fails with what to do.
+/// Returns an entry of a list of media types in lower case. Fails with a message that names the fix.
 pub(crate) fn media_range(field: &str, text: &str) -> Result<String, String> {
     let is_valid = match text.split_once('/') {
         Some(("*", "*")) => true,

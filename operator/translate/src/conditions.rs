@@ -1,11 +1,11 @@
-//! Conditions as they stand in a status.
+//! Builds the conditions of statuses.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_api::types::{Condition, ConditionStatus};
 
 use crate::refusal::{Reason, Refusal, names, sentence};
 
-/// The types of conditions that are ours to set and to remove; others on the same object are not.
+/// The condition types that Postern sets and removes. Conditions of other types on the same object are left alone.
 pub const CONDITION_TYPES: &[&str] = &[
     ConditionType::Accepted.as_str(),
     ConditionType::AddressesAssigned.as_str(),
@@ -53,9 +53,9 @@ names! {
     }
 }
 
-/// The message where every reference leads somewhere.
+/// The message of `ResolvedRefs=True`.
 pub(crate) const RESOLVED: &str = "all references are resolved";
-/// What stands between the message of a condition that is True and a warning.
+/// The separator between the message of a True condition and its warning.
 const WARNING: &str = ". Warning: ";
 
 /// Returns the message of a condition `Accepted=True` or `Programmed=True`, followed by a warning if there is one.
@@ -66,13 +66,13 @@ pub(crate) fn with_warning(message: &str, warning: Option<&str>) -> String {
     warning.map_or_else(|| message.into(), |warning| [message, WARNING, warning].concat())
 }
 
-/// The words by which a message of `Programmed` is recognized that names lagging pods. They follow "1 of 2".
+/// The phrase that identifies a `Programmed` message about lagging pods. It follows a count such as "1 of 2".
 pub const LAGGING_PODS: &str = "ready pods have not confirmed the current configuration";
 
-/// The words by which a warning is recognized that a policy decides by an address which is not the client's.
+/// The phrase that identifies the warning that a policy checks an address which is not the client's.
 pub const FOREIGN_ADDRESS: &str = "instead of the client's address";
 
-/// The words by which a warning is recognized that the certificates of a listener are for other hosts.
+/// The phrase that identifies the warning that the certificates of a listener are for other hosts.
 pub const UNCOVERED_HOST: &str = "no certificate of the listener is valid for";
 
 /// Adds a warning to the condition `Accepted`, if that is True.
@@ -109,11 +109,11 @@ pub(crate) struct Conditions {
 }
 
 impl Conditions {
-    /// Conditions that speak of this object.
+    /// Returns an empty list of conditions for the object with this metadata.
     ///
-    /// The API server numbers generations from 1, so an object from a file, which has none, is at its first.
+    /// The API server numbers generations from 1, so an object from a file, which has none, counts as generation 1.
     pub(crate) fn new(metadata: &ObjectMeta) -> Self {
-        // Most are those of routes, which have two.
+        // Most objects are routes, which have two conditions.
         Self { generation: metadata.generation.unwrap_or(1), list: Vec::with_capacity(2) }
     }
 

@@ -1,4 +1,4 @@
-//! What takes the place of ingress-nginx's own flags, and the IngressClasses that become ours by it.
+//! The settings that replace the command-line flags of ingress-nginx, and the IngressClasses that they make ours.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -34,7 +34,7 @@ impl NginxVersion {
 impl FromStr for NginxVersion {
     type Err = &'static str;
 
-    /// Reads `v1.11`, `1.11.8` or `v1.11.8-hardened1`. Fails with what to write.
+    /// Parses `v1.11`, `1.11.8` or `v1.11.8-hardened1`. Fails with a message that names the fix.
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let mut numbers = text.trim_start_matches('v').split(['.', '-']).map(str::parse);
         match (numbers.next(), numbers.next()) {
@@ -53,13 +53,14 @@ impl fmt::Display for NginxVersion {
 /// How the annotations of ingress-nginx are applied.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Annotations {
-    /// Whether Postern stands in for ingress-nginx. The namespaces of Ingresses are then not isolated from each other.
+    /// Whether Postern is a drop-in replacement for ingress-nginx. The namespaces of Ingresses are then not isolated from each
+    /// other.
     pub is_drop_in: bool,
-    /// The keys of the ConfigMap, the directives and the annotations that the administrator does without.
+    /// The ConfigMap keys, directives and annotations that the administrator has allowed Postern to ignore.
     pub waived: BTreeSet<String>,
-    /// The settings of the classes that have none of their own. Its Gateway serves the classes of ingress-nginx.
+    /// The settings of the classes that have none of their own. The Gateway named here serves the classes of ingress-nginx.
     pub common: ClassSettings,
-    /// The whole settings of the other classes, by name.
+    /// The complete settings of each class that has its own, by name.
     pub classes: BTreeMap<String, ClassSettings>,
 }
 
@@ -68,7 +69,7 @@ pub struct Annotations {
 pub struct ClassSettings {
     /// The Gateway that serves the class, whatever the IngressClass says.
     pub gateway: Option<ObjectKey>,
-    /// The ConfigMap with the settings for all of its Ingresses.
+    /// The ConfigMap with the settings for all Ingresses of the class.
     pub config_map: Option<ObjectKey>,
     /// The Service and its port for the requests that no Ingress matches.
     pub default_backend: Option<(ObjectKey, u16)>,
@@ -76,36 +77,36 @@ pub struct ClassSettings {
     pub default_certificate: Option<ObjectKey>,
     /// Whether `ssl-passthrough` is applied, which it is by default.
     pub has_passthrough: Option<bool>,
-    /// Whether it has the Ingresses that name no class. By default, the IngressClass says so.
+    /// Whether the class serves the Ingresses that name no class. By default, the IngressClass's annotation decides.
     pub has_classless: Option<bool>,
-    /// The value of `kubernetes.io/ingress.class` that selects the class, if it is not its name. If empty, no value does.
+    /// The value of `kubernetes.io/ingress.class` that selects the class, if not the class's name. Empty matches nothing.
     pub class_annotation: Option<String>,
     /// Whether Ingresses with a `defaultBackend` are served, which they are by default.
     pub allows_catch_all: Option<bool>,
     /// Whether ExternalName Services can be backends, which they can by default.
     pub allows_external_names: Option<bool>,
-    /// The ConfigMap with its TCP services.
+    /// The ConfigMap with the TCP services.
     pub tcp_services: Option<ObjectKey>,
-    /// The ConfigMap with its UDP services.
+    /// The ConfigMap with the UDP services.
     pub udp_services: Option<ObjectKey>,
-    /// The Service whose addresses its Ingresses get, instead of the Gateway's.
+    /// The Service whose addresses are written into the status of Ingresses, instead of the Gateway's addresses.
     pub publish_service: Option<ObjectKey>,
-    /// The addresses that they get instead of either.
+    /// Fixed addresses for the status of Ingresses. They override both `publish_service` and the Gateway's addresses.
     pub publish_addresses: Vec<String>,
-    /// Whether their statuses are written, which they are by default.
+    /// Whether the statuses of Ingresses are written, which they are by default.
     pub updates_status: Option<bool>,
     /// The path that responds with 200 on unknown hosts, if it is not `/healthz`.
     pub health_check_path: Option<String>,
     /// The version of ingress-nginx, which decides the defaults of its ConfigMap.
     pub version: Option<NginxVersion>,
-    /// The default of `annotations-risk-level`, in place of that of the version.
+    /// The default of `annotations-risk-level`, which overrides the default of `version`.
     pub risk_level: Option<String>,
-    /// Whether its pods have files of their own for ModSecurity, which may make it block requests.
+    /// Whether the pods of ingress-nginx have their own ModSecurity files, whose rules may block requests.
     pub has_modsecurity_files: Option<bool>,
 }
 
 impl ClassSettings {
-    /// Returns the settings, with those of `other` where they say nothing.
+    /// Returns these settings, with the values of `other` for the fields that are unset.
     #[must_use]
     pub fn or(self, other: &Self) -> Self {
         let other = other.clone();
@@ -185,8 +186,8 @@ impl Annotations {
         self.classes.get(name).unwrap_or(&self.common)
     }
 
-    /// Returns IngressClasses as they count: those to which the settings give a Gateway are ours. They need not exist, so that
-    /// Ingresses are still served when the release of ingress-nginx is deleted with its class.
+    /// Returns the effective IngressClasses: a class to which the settings give a Gateway is ours. Such a class need not exist,
+    /// so that Ingresses are still served when the release of ingress-nginx is deleted with its class.
     pub fn adopt(&self, given: &Objects<IngressClass>) -> Objects<IngressClass> {
         let of_nginx = given.iter().filter(|(_, class)| controller(class) == NGINX_CONTROLLER);
         let missing = (!given.contains_key(&ObjectKey::new("", NGINX_CLASS))).then_some(NGINX_CLASS);

@@ -1,4 +1,4 @@
-//! Remarks about objects. One missing Gateway can cause thousands, so they follow changes as statuses do.
+//! Remarks about objects. One missing Gateway can cause thousands, so they are updated incrementally, like statuses.
 
 use crate::kinds::Kind;
 use postern_config::{ObjectKey, SharedMap};
@@ -10,7 +10,7 @@ pub struct Note {
     pub kind: Kind,
     /// The object; cluster-scoped ones have an empty namespace.
     pub object: ObjectKey,
-    /// The fact, then what to do.
+    /// The problem, followed by the fix.
     pub message: String,
 }
 
@@ -29,7 +29,7 @@ impl Notes {
         before.0.changes(&self.0).filter(|change| change.old.is_none()).map(|change| change.key)
     }
 
-    /// Takes back the remarks in `kept`, adds the `new` ones, and leaves those in `kept` for the next time.
+    /// Replaces the remarks in `kept` with the `new` ones, and stores those in `kept` for the next call.
     pub(crate) fn replace(&mut self, kept: &mut Vec<Note>, new: Vec<Note>) {
         if *kept != new {
             self.count(&*kept, -1);
@@ -38,7 +38,7 @@ impl Notes {
         }
     }
 
-    /// Adds remarks where `more` is 1, and takes them back where it is -1.
+    /// Adds remarks where `more` is 1, and removes them where it is -1.
     pub(crate) fn count<'a>(&mut self, notes: impl IntoIterator<Item = &'a Note>, more: i32) {
         for note in notes {
             let count = self.0.get(note).unwrap_or(&0) + more;

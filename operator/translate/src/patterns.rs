@@ -1,7 +1,7 @@
-//! The one check for conditions that match less than they seem to: likely wildcards, and expressions that are written to search.
+//! Finds conditions that match less than they seem to: a `*` meant as a wildcard, or an expression meant to match a substring.
 //!
-//! A condition that selects or admits requests is served as it is written. One that denies or limits would let the requests that it
-//! misses pass, so it is widened to its likely meaning, which includes the literal one.
+//! A condition that selects or admits requests is served as it is written. One that denies or limits would let the requests that
+//! it misses pass, so it is widened to its likely meaning, which includes the literal one.
 
 use postern_api::nearest::is_within;
 use postern_api::types::{AccessPolicySpec, AuthorizationRuleSettings, ClaimMatchType, HTTP_METHODS};
@@ -12,7 +12,7 @@ use postern_config::{
 
 use crate::risks::{Risk, RiskKind};
 
-/// The most risks of one policy.
+/// The most risks that are reported for one policy.
 const FEW: usize = 4;
 
 /// An expression for any text. A decoded path can have line breaks.
@@ -33,7 +33,7 @@ enum Pattern<'a> {
 /// What a condition is for.
 #[derive(Clone, Copy, Eq, PartialEq)]
 enum Purpose {
-    /// It denies or limits, so the requests that it misses pass.
+    /// The condition denies or limits, so the requests that it misses pass.
     Restrict,
     Select,
 }
@@ -43,7 +43,7 @@ type Fields<'a> = Vec<(String, Pattern<'a>)>;
 
 /// How a pattern differs from what it seems to say.
 pub(crate) struct Surprise {
-    /// Continues the name of a field or a rule. It quotes only paths, since other values can be secrets.
+    /// A phrase that follows the name of a field or a rule. It quotes only paths, since other values can be secrets.
     pub(crate) predicate: String,
     pub(crate) hint: &'static str,
 }
@@ -142,9 +142,9 @@ fn with_final_wildcard(expression: &str) -> Option<String> {
     Some(format!("{}(?:{last}{ANY})?", &word[..at]))
 }
 
-/// Returns an expression that finds another one anywhere in a text. The anchors of that one still hold.
+/// Returns an expression that matches any text that contains a match of `expression`, whose anchors still apply.
 fn searching(expression: &str) -> String {
-    // With the flag `x`, a comment would swallow the rest. This line break ends one, and is ignored otherwise.
+    // With the flag `x`, a comment would swallow the rest. This line break ends the comment, and is ignored otherwise.
     let end = if expression.contains('#') { "(?x)\n" } else { "" };
     format!("{ANY}(?:{expression}{end}){ANY}")
 }
@@ -179,12 +179,12 @@ fn is_search(expression: &str, is_path: bool, purpose: Purpose) -> bool {
         (true, false) => !is_end_open,
         (false, _) if is_path && lacks_slash => true,
         (false, true) => !is_path && !is_start_open,
-        // An exact comparison would have needed no expression, except to ignore case.
+        // Plain words suggest a substring search: an exact comparison needs no expression, except to ignore case.
         (false, false) => purpose == Purpose::Restrict && is_words && text == expression,
     }
 }
 
-/// Returns the first surprise in the matches and the filters of a route's rule.
+/// Returns the first misleading pattern in the matches and the filters of a route's rule.
 pub(crate) fn of_rule<'a>(
     matches: &'a [RouteMatch],
     filters: impl Iterator<Item = &'a Filter>,
@@ -325,7 +325,7 @@ impl Widened {
             }
         }
         for (index, (claim, written)) in rule.claims.iter_mut().zip(&written.claims).enumerate() {
-            // Claims have no expressions, and a scope such as `orders:*` needs some way to be named.
+            // Claims have no regular expressions, so `Exact` is the only way to name a scope such as `orders:*` literally.
             if written.r#type != Some(ClaimMatchType::Exact) {
                 self.claim(&format!("{field}.claims[{index}]"), claim);
             }

@@ -1,4 +1,4 @@
-//! Why something that a user wrote is not taken: one of the API's reasons, and a sentence for the author.
+//! The errors of translation: a condition reason of the API, and a sentence for the object's author.
 
 use std::fmt::Display;
 
@@ -83,21 +83,21 @@ names! {
         PartiallyProgrammed,
         /// Another Ingress or a route has the host or the path.
         PathConflict,
-        /// It will be right soon, with nothing to do.
+        /// The object is expected to become ready without any action by the user.
         Pending,
         /// A policy that names the object applies to it.
         PolicyAffected,
         PortUnavailable,
         Programmed,
         ProtocolConflict,
-        /// The namespace has more than is served of it.
+        /// The object exceeds a quota of its namespace.
         QuotaExceeded,
         /// Data planes do not apply the current state of the policy yet.
         Reconciling,
         /// An HTTPFilter, or the key of a ConfigMap or a Secret, cannot be used.
         ReferenceUnresolved,
         RefNotPermitted,
-        /// Data planes of another release do not support it.
+        /// Data planes of another release do not support the object.
         RefusedByDataPlane,
         ResolvedRefs,
         SupportedVersion,
@@ -114,7 +114,7 @@ names! {
 }
 
 impl Reason {
-    /// Returns the refusal for this reason. The message states the fact, then what to do.
+    /// Returns the refusal for this reason. The message states the problem, followed by the fix.
     pub(crate) fn because(self, message: impl Into<String>) -> Refusal {
         Refusal { reason: self, message: sentence(message.into()) }
     }
@@ -133,12 +133,12 @@ impl Reason {
     }
 }
 
-/// Why something that a user wrote is not taken.
+/// Why an object, or a part of one, is not accepted.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct Refusal {
     /// The API's reason.
     pub(crate) reason: Reason,
-    /// The fact, then what to do.
+    /// The problem, followed by the fix.
     pub(crate) message: String,
 }
 
@@ -173,7 +173,7 @@ pub(crate) fn joined(refusals: &[Refusal]) -> Option<Refusal> {
 /// The longest message, in bytes.
 const MAX_MESSAGE: usize = 8_192;
 
-/// Capitalizes a message; names of fields and objects stand in backticks and stay as they are.
+/// Capitalizes a message, unless it starts with a name in backticks, and truncates it to [`MAX_MESSAGE`].
 ///
 /// Names and expressions can be long, and the API server takes no status with a message of more than 32,768 characters.
 pub(crate) fn sentence(text: String) -> String {
@@ -188,7 +188,7 @@ pub(crate) fn sentence(text: String) -> String {
     text
 }
 
-/// Escapes control characters of what users wrote: messages are read on terminals.
+/// Escapes control characters, because messages quote users' text and are read on terminals.
 fn printable(text: &str) -> String {
     let mut printable = String::with_capacity(text.len());
     for c in text.chars() {
@@ -197,7 +197,7 @@ fn printable(text: &str) -> String {
     printable
 }
 
-/// Lists what there is to choose from for a message: `a, b or c`.
+/// Formats alternatives for a message: `a, b or c`.
 pub(crate) fn one_of<T: Display>(choices: impl IntoIterator<Item = T>) -> String {
     let choices: Vec<String> = choices.into_iter().map(|choice| choice.to_string()).collect();
     match choices.split_last() {

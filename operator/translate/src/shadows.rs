@@ -1,7 +1,7 @@
 //! Finds the routes whose requests other routes take, for the condition `postern.dev/Shadowed`.
 //!
-//! It is no stage of translation, so that no configuration waits for it. Only routes with the same hostname on a listener can take
-//! all requests of each other, so each such group is analyzed by itself, and again only when one of its matches changes.
+//! This is not a stage of translation, so that no configuration waits for it. Only routes with the same hostname on a listener
+//! can take all requests of each other, so each such group is analyzed by itself, and again only when one of its matches changes.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -32,12 +32,12 @@ pub type Shadowed = SharedMap<RouteName, Arc<Vec<(ParentReference, String)>>>;
 type Group = (ObjectKey, ListenerName, Option<Hostname>);
 /// The indexes of a rule and of its match, and a hostname of the route.
 type Match = (usize, usize, Option<Hostname>);
-/// Who takes the requests of each shadowed match of a route.
+/// For each shadowed match of a route, a message that names the route which takes its requests.
 type Losses = BTreeMap<Match, String>;
 /// A route under one of its hostnames.
 type Member<'c> = (&'c RouteName, &'c Route, Option<&'c Hostname>);
 
-/// The analysis, which follows translations.
+/// The state of the analysis, which is updated after each translation.
 #[derive(Default)]
 pub struct Shadows {
     plans: SharedMap<ObjectKey, Plan>,
@@ -48,13 +48,13 @@ pub struct Shadows {
     found: BTreeMap<Group, BTreeMap<RouteName, Losses>>,
 }
 
-/// Where a route gets requests.
+/// A listener and hostname on which a route gets requests.
 struct Seat<'c> {
     name: &'c ListenerName,
     listener: &'c Listener,
     /// The hostname of the route.
     own: Option<&'c Hostname>,
-    /// The narrower of that and the listener's.
+    /// The narrower of the route's hostname and the listener's.
     hosts: Option<&'c Hostname>,
 }
 
@@ -69,7 +69,7 @@ impl Shadows {
         ordered.sort_by_key(|(_, round)| Reverse(**round));
         ordered.rotate_right(due.len().min(1));
         let mut sure_turns = 0..2;
-        // Routes often have many listeners in common, and those without a conflict on one have none on the others.
+        // Routes often share many listeners, and a set of routes without a conflict on one listener has none on the others.
         let mut without_losses = BTreeSet::new();
         for (group @ (gateway, listener, hosts), round) in ordered {
             let members = members.remove(&(gateway, listener, hosts.as_ref())).unwrap_or_default();
@@ -182,7 +182,7 @@ impl Seat<'_> {
             && parent.port.is_none_or(|port| port == self.listener.port.number)
     }
 
-    /// Returns whether no more specific listener has all of its hosts.
+    /// Returns whether requests reach this listener, which they do unless a more specific listener takes all of the seat's hosts.
     fn gets_requests(&self, config: &Config) -> bool {
         let own = self.listener.hostname.as_ref();
         let on_port = config.listeners.values().filter(|other| other.port == self.listener.port);
@@ -277,7 +277,7 @@ fn analyze(config: &Config, (_, name, hosts): &Group, members: &[Member<'_>]) ->
     found
 }
 
-/// Says nothing of the winner but its name, since it may be in another namespace.
+/// Describes a shadowed match. Only the name of the winning route is revealed, since it may be in another namespace.
 fn describe(Shadow { loser, request, winner }: &Shadow<'_>, scheme: Scheme) -> String {
     let headers = request
         .headers

@@ -1,4 +1,4 @@
-//! All that translation looks at: the objects, who we are, and what the world answered.
+//! The input of translation: the objects, the controller's settings, and the observed state of the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::str::FromStr;
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 pub use crate::ingress_settings::{Annotations, ClassSettings, NginxVersion};
 
-/// The controller name that we go by.
+/// Postern's default controller name.
 pub const CONTROLLER_NAME: &str = "postern.dev/gateway-controller";
 
 /// Why an object outside of [`Settings::namespaces`] is not there, and what to do.
@@ -26,15 +26,15 @@ pub(crate) const UNWATCHED: (&str, &str) = (
 pub struct Snapshot {
     /// The objects.
     pub objects: ObjectSet,
-    /// The kinds of which no object can be here, whatever its author does.
+    /// The kinds that cannot be read at all, each with the reason.
     pub absent_kinds: BTreeMap<Kind, Absence>,
-    /// Who we are and what we claim.
+    /// The controller's settings.
     pub settings: Settings,
-    /// What the world answered.
+    /// The state that the cluster and the data planes report.
     pub observed: Observed,
     /// Why the Service that finds the pods of an XBackend cannot be made, by XBackend.
     pub obstacles: BTreeMap<ObjectKey, String>,
-    /// What stands in for the response bodies that ConfigMaps no longer have: see [`LastGood`](crate::LastGood).
+    /// The last usable response bodies, for ConfigMap keys that are gone: see [`LastGood`](crate::LastGood).
     pub last_good: LastContents,
 }
 
@@ -87,7 +87,7 @@ impl Settings {
         self.namespaces.is_empty() || namespace.is_empty() || self.namespaces.contains(namespace)
     }
 
-    /// Returns why an object is not read and what to do, as the predicate of a sentence; `None` if its namespace is watched.
+    /// Returns why an object is not read and what to do, as a phrase that follows its name; `None` if its namespace is watched.
     pub(crate) fn why_unwatched(&self, key: &ObjectKey) -> Option<String> {
         (!self.watches(&key.namespace)).then(|| [UNWATCHED.0, UNWATCHED.1].concat())
     }
@@ -97,7 +97,7 @@ impl Settings {
         if let Some(secrets) = self.secrets.as_ref().filter(|_| kind == Kind::Secret) {
             return Some(secrets.iter().filter(|scope| self.watches(&scope.namespace)).cloned().collect());
         }
-        // The kinds of workloads are not in the table.
+        // Workload kinds, such as Deployment, are not in the table of kinds, and are all namespaced.
         let is_namespaced = Kind::find(kind).is_none_or(|kind| kind.scope() == kinds::Scope::Namespaced);
         let scopes =
             self.namespaces.iter().map(|namespace| Scope { namespace: namespace.clone(), name: None });
@@ -109,7 +109,7 @@ impl Settings {
         self.annotations.as_ref().is_some_and(|annotations| annotations.is_drop_in)
     }
 
-    /// Returns what follows from the way in which Ingresses are served.
+    /// Returns the capabilities that the drop-in switch selects.
     pub(crate) fn mode(&self) -> Capabilities {
         Capabilities::of_served(self.is_drop_in())
     }
@@ -145,33 +145,33 @@ impl Settings {
     }
 }
 
-/// What does not come from objects.
+/// The controller's settings: the input of translation that does not come from objects.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Settings {
     /// The controller name in GatewayClasses and in statuses.
     pub controller_name: String,
     /// Which Gateways are ours.
     pub claim: Claim,
-    /// What workloads are made of; `None` makes none.
+    /// The settings for generated workloads; `None` generates no workloads.
     pub infrastructure: Option<Infrastructure>,
-    /// Without `infrastructure`: whether the parameters count that describe a deployment, such as `workers` and `trustedProxies`.
+    /// Without `infrastructure`: whether to apply the parameters that describe a deployment, such as `workers`.
     pub all_parameters: bool,
     /// Without `infrastructure`: whether to warn about what the Services of Gateways would do in a cluster.
     pub predicts_cluster: bool,
-    /// Which fields objects can have.
+    /// The Gateway API release channel of the CRDs, which decides which fields objects can have.
     pub channel: Channel,
     /// The release of the Gateway API that the CRD of each kind is from, such as `v1.7.0`; empty where it names none. `None` without a
     /// cluster.
     pub crds: Option<BTreeMap<Kind, String>>,
-    /// How much of each namespace is served.
+    /// The limits on what each namespace may have served.
     pub quotas: Quotas,
-    /// Who gets the requests for a host.
+    /// The rules for the ownership of hosts.
     pub hosts: Hosts,
     /// The only namespaces whose objects are read; all if it is empty.
     pub namespaces: BTreeSet<String>,
     /// The only Secrets that are read; all if there is no list.
     pub secrets: Option<Vec<Scope>>,
-    /// The Secrets that the user need not create, each with the predicate of a sentence that says why it does not exist.
+    /// The Secrets that the user need not create, each with a phrase that follows its name and says why it does not exist yet.
     pub awaited_secrets: BTreeMap<ObjectKey, String>,
     /// How the annotations of ingress-nginx are applied, where Ingresses are served; `None` applies none.
     pub annotations: Option<Annotations>,
@@ -187,7 +187,7 @@ pub struct Scope {
 }
 
 impl Scope {
-    /// Returns whether an object is among them.
+    /// Returns whether an object is within this scope.
     pub fn covers(&self, key: &ObjectKey) -> bool {
         self.namespace == key.namespace && self.name.as_ref().is_none_or(|name| *name == key.name)
     }
@@ -209,18 +209,18 @@ impl FromStr for Scope {
     }
 }
 
-/// Who gets the requests for a host of a Gateway.
+/// The rules that decide which namespace, and which kind of object, owns a host of a Gateway.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub struct Hosts {
     /// Whether Ingresses are served, too. A host then belongs to Ingresses of one namespace, or to routes.
     pub ingresses: bool,
-    /// Whether a host that belongs to routes does so to those of one namespace.
+    /// Whether the routes for a host must all come from one namespace, which owns the host.
     pub have_owners: bool,
-    /// Whether namespaces share hosts all the same, and those below their wildcards.
+    /// Whether namespaces may share hosts despite ownership, including the hosts below each other's wildcards.
     pub cross_namespace_paths: bool,
 }
 
-/// How much of each namespace is served at most: of its oldest objects, then of the first by name.
+/// The most that is served of each namespace. Objects are admitted by age, then by name.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Quotas {
     /// Routes of all kinds.
@@ -233,12 +233,12 @@ pub struct Quotas {
     pub listeners: usize,
     /// Bytes in the Secrets and ConfigMaps that are referred to. The operator applies this one before translation.
     pub secret_bytes: usize,
-    /// The same for all namespaces together, if there is such a limit.
+    /// The limit on `secret_bytes` for all namespaces together, if there is one.
     pub total_secret_bytes: Option<usize>,
 }
 
 impl Default for Quotas {
-    /// No limits: who has files has nobody to share with.
+    /// No limits, since manifest files have no tenants to protect from each other.
     fn default() -> Self {
         let all = usize::MAX;
         Self {
@@ -252,17 +252,17 @@ impl Default for Quotas {
     }
 }
 
-/// The release channel of the Gateway API's CRDs, which says whether objects can have experimental fields. Files can.
+/// The release channel of the Gateway API's CRDs, which says whether objects can have experimental fields. Files always can.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub enum Channel {
     /// All fields.
     #[default]
     Experimental,
-    /// Those of the standard channel: the API server drops all others.
+    /// Only the fields of the standard channel: the API server drops all others.
     Standard,
 }
 
-/// What workloads are made of.
+/// The settings from which the workloads of Gateways are generated.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Infrastructure {
     /// The image of the data planes.
@@ -294,7 +294,7 @@ pub enum ServiceType {
 }
 
 impl ServiceType {
-    /// As in `spec.type` of a Service.
+    /// Returns the value for `spec.type` of a Service.
     pub fn as_str(self) -> &'static str {
         match self {
             Self::LoadBalancer => "LoadBalancer",
@@ -307,10 +307,10 @@ impl ServiceType {
 /// Which Gateways are ours.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub enum Claim {
-    /// Those whose GatewayClass names our controller.
+    /// The Gateways whose GatewayClass names our controller.
     #[default]
     OurClasses,
-    /// Those, and all whose GatewayClass does not exist: files can leave it out.
+    /// Our Gateways, and also those whose GatewayClass does not exist, since manifest files can leave it out.
     OurAndMissingClasses,
 }
 
@@ -334,10 +334,10 @@ impl Default for Settings {
     }
 }
 
-/// What data planes and the network answered, by Gateway.
+/// The state that data planes and the cluster report, by Gateway.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub enum Observed {
-    /// Nobody was asked: statuses are those of a data plane that serves everything it is given, at 127.0.0.1.
+    /// Nothing was observed: statuses assume a data plane at 127.0.0.1 that serves everything it is given.
     #[default]
     Assumed,
     /// What is known of each Gateway.
@@ -355,25 +355,25 @@ impl Observed {
 /// What is known of one Gateway.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct ObservedGateway {
-    /// Whether its workload exists on the cluster.
+    /// Whether the Gateway's workload exists on the cluster.
     pub has_workload: bool,
-    /// The name of its workload, if that was made for another class than the present one.
+    /// The name of the workload, if it was created for an earlier GatewayClass.
     pub workload_name: Option<String>,
     /// The [limits of listeners](crate::workload::listener_limits) that its workload records, if it has one.
     pub listener_limits: Option<String>,
-    /// Why Kubernetes cannot create pods for it ("pods `a` is forbidden: exceeded quota").
+    /// Why Kubernetes cannot create pods for the Gateway ("pods `a` is forbidden: exceeded quota").
     pub pod_failure: Option<String>,
-    /// Why its load balancer does not serve all of its ports.
+    /// Why the load balancer does not serve all of the Gateway's ports.
     pub load_balancer_failure: Option<String>,
-    /// The addresses that it is reachable at, whatever it asks for.
+    /// The addresses at which the Gateway is reachable regardless of its `spec.addresses`.
     pub addresses: Vec<GatewayStatusAddress>,
-    /// What came of the addresses that it asks for; `None` without a cluster that assigns any.
+    /// The outcome of the Gateway's `spec.addresses`; `None` without a cluster that assigns addresses.
     pub requested: Option<RequestedAddresses>,
     /// The generation of the Gateway that every ready data plane has acknowledged.
     pub acknowledged_generation: Option<i64>,
-    /// The same of its ListenerSets.
+    /// The acknowledged generations of the Gateway's ListenerSets.
     pub acknowledged_listener_sets: Arc<BTreeMap<ObjectKey, i64>>,
-    /// The same of its policies; `None` if data planes are known to get every change at once.
+    /// The acknowledged generations of the Gateway's policies; `None` if data planes get every change at once.
     pub acknowledged_policies: Option<PolicyGenerations>,
     /// The message that names the ready pods that are disconnected or stuck at an old configuration.
     pub lagging_pods: Option<String>,
@@ -381,13 +381,13 @@ pub struct ObservedGateway {
     pub refused: BTreeMap<ResourceKey, String>,
     /// Listeners that could not be opened, with the reason ("cannot bind 0.0.0.0:443: address in use").
     pub failed_listeners: BTreeMap<String, String>,
-    /// Ports that could not be opened, with the reason. Those of HTTP/3 fail no listener.
+    /// Ports that could not be opened, with the reason. A failed UDP port of HTTP/3 fails no listener.
     pub failed_ports: BTreeMap<Port, String>,
     /// Listeners that are not served as they should be, with the reason ("certificate/a/b: not a certificate").
     pub refused_listeners: BTreeMap<String, String>,
     /// Routes of which data planes refuse a part or a backend, with the reason.
     pub refused_routes: BTreeMap<RouteName, String>,
-    /// Why what runs it cannot be made ("Service `a/b` exists and does not belong to this Gateway: delete or rename it").
+    /// Why the workload cannot be created ("Service `a/b` exists and does not belong to this Gateway: delete or rename it").
     pub obstacle: Option<String>,
 }
 
@@ -401,11 +401,11 @@ impl ObservedGateway {
     }
 }
 
-/// What came of the entries in `spec.addresses` of a Gateway.
+/// The outcome of the entries in `spec.addresses` of a Gateway.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct RequestedAddresses {
-    /// The addresses of the cluster that it has for them.
+    /// The additional cluster addresses that the Gateway has got for these entries.
     pub further: Vec<GatewayStatusAddress>,
-    /// Why an address cannot be had ("the API server rejects Service `a/b`: ..."), by its place in the list.
+    /// Why an address cannot be assigned ("the API server rejects Service `a/b`: ..."), by its index in the list.
     pub obstacles: BTreeMap<usize, String>,
 }

@@ -26,9 +26,9 @@ pub(crate) trait Stage: Any + Debug + Default + Send {
     fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool;
 }
 
-/// What follows from one object. The results for all objects of its kind are a [`Stage`].
+/// The translation of one object. The results for all objects of its kind form a [`Stage`].
 pub(crate) trait OfObject: Any + Debug + Send {
-    /// The kind.
+    /// The kind of object that is translated.
     type Object: Input;
 
     /// Translates an object. The result is cached until the object changes, or something that is read through `context.inputs`.
@@ -41,7 +41,7 @@ pub(crate) trait OfObject: Any + Debug + Send {
 }
 
 impl<V: OfObject> Stage for Memo<ObjectKey, V> {
-    /// The objects that came, went or were translated again.
+    /// The objects that were added, removed or translated again.
     type Changed = Vec<ObjectKey>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Vec<ObjectKey> {
@@ -64,14 +64,14 @@ impl<V: OfObject> Stage for Memo<ObjectKey, V> {
 pub(crate) struct Context<'a> {
     /// The objects and the settings.
     pub(crate) inputs: Inputs<'a>,
-    /// What has changed in them since the previous translation.
+    /// What has changed in the inputs since the previous translation.
     pub(crate) changes: Changes,
     /// What the cluster and the data planes report. Reads are not recorded, so only statuses may depend on it.
     pub(crate) observed: &'a Observed,
     /// Why the Services of some XBackends cannot be created. Reads are not recorded either.
     pub(crate) obstacles: &'a BTreeMap<ObjectKey, String>,
     /// The output. It starts empty except for the notes, the risks, the statuses of descendants and the generations of policies,
-    /// which are those of the previous translation: a stage takes back what it has written of the results that it drops.
+    /// which are those of the previous translation: a stage removes the entries of the results that it drops.
     pub(crate) translation: Translation,
     /// The stages that have run, each with its `Changed`.
     earlier: Vec<(&'a dyn Any, Rc<dyn Any>)>,

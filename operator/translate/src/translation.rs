@@ -1,4 +1,4 @@
-//! What comes out of a translation.
+//! The output of a translation.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use crate::snapshot::PolicyGenerations;
 use crate::workload::Workload;
 use crate::workload::client_addresses::HiddenClients;
 
-/// All that follows from a snapshot.
+/// The result of translating a snapshot: configurations, workloads and statuses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Translation {
     /// What to run for each Gateway that is ours.
@@ -34,7 +34,7 @@ pub struct Translation {
     pub statuses: Statuses,
     /// Remarks that have no place in a status.
     pub notes: Notes,
-    /// What is valid but unsafe. The statuses have the same as warnings.
+    /// The settings that are valid but unsafe. The statuses report them as warnings too.
     pub risks: Risks,
     /// When the served certificates expire, in seconds since 1970, by Secret.
     pub expiries: SharedMap<ObjectKey, i64>,
@@ -43,10 +43,10 @@ pub struct Translation {
 /// What to run for one Gateway.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
-    /// What its data plane serves.
+    /// The configuration that the Gateway's data plane serves.
     pub config: Arc<Config>,
-    /// What runs it on a cluster. `None` where nothing is to be made or changed: without a cluster, and while the Gateway is
-    /// refused.
+    /// The objects that run the Gateway. `None` if nothing is to be created or changed: without a cluster, or for a refused
+    /// Gateway.
     pub workload: Option<Arc<Workload>>,
     /// Whether clients can still reach its pods after the Gateway is deleted: through an existing Service, or on host ports.
     pub has_lasting_address: bool,
@@ -57,38 +57,39 @@ pub struct Plan {
     pub pod_variables: Variables,
     /// The parameters that checks of client addresses rely on, so that versions can be compared.
     pub client_trust: ClientTrust,
-    /// Why it does not see the addresses of clients; empty if it does, as far as is known.
+    /// Why the Gateway does not see the addresses of clients; empty if it does, as far as is known.
     pub hidden_clients: Arc<[HiddenClients]>,
-    /// Its parameters, merged with those of its class and of ingress-nginx's ConfigMap, for the same purpose.
+    /// The Gateway's parameters, merged with those of its class and of ingress-nginx's ConfigMap, for comparing versions.
     pub parameters: Arc<PosternParametersSpec>,
 }
 
 /// The statuses that we want, without times and without what other controllers wrote.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Statuses {
-    /// Of the GatewayClasses that name our controller, by name.
+    /// The statuses of the GatewayClasses that name our controller, by name.
     pub gateway_classes: BTreeMap<String, GatewayClassStatus>,
-    /// Of the Gateways that are ours.
+    /// The statuses of the Gateways that are ours.
     pub gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
-    /// Of the ListenerSets of Gateways that are ours.
+    /// The statuses of the ListenerSets of Gateways that are ours.
     pub listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
-    /// Of the routes with a parentRef to one of these; only the entries of those parents.
+    /// The statuses of the routes with a parentRef to one of our Gateways or ListenerSets, with only the entries of those
+    /// parents.
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
-    /// Of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of those
-    /// Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
+    /// The statuses of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of
+    /// those Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
     pub descendants: SharedMap<ObjectRef, Arc<PolicyStatus>>,
-    /// Of Ingresses. Those that are not ours have no address of ours.
+    /// The outcomes of Ingresses. Ingresses that are not ours get no address from us.
     pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
 }
 
-/// What becomes of an Ingress. It has no conditions, so that Events have to say what is not served.
+/// The status and warnings of an Ingress. Ingresses have no conditions, so Events report what is not served.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IngressOutcome {
     /// The status, with the addresses where it is served.
     pub status: IngressStatus,
     /// Whether the operator leaves the status in the cluster as it is.
     pub keeps_status: bool,
-    /// What is not served.
+    /// Warnings about the parts that are not served, or are served differently or with a risk.
     pub warnings: BTreeSet<Warning>,
 }
 
@@ -97,12 +98,12 @@ pub struct IngressOutcome {
 pub struct Warning {
     /// A reason, as conditions have them.
     pub reason: String,
-    /// The fact, then what to do.
+    /// The problem, followed by the fix.
     pub message: String,
     pub(crate) origin: WarningOrigin,
 }
 
-/// What has found the cause of a [`Warning`].
+/// The component that has found the cause of a [`Warning`].
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) enum WarningOrigin {
     /// The converter, which has a finding about the Ingress or the ConfigMap for it.
@@ -136,7 +137,7 @@ pub struct Conditions<'a> {
     pub namespace: &'a str,
     /// The name of the object.
     pub name: &'a str,
-    /// The part that they are about.
+    /// The part of the object that the conditions are about.
     pub part: Part<'a>,
     /// The conditions.
     pub conditions: &'a [Condition],

@@ -13,14 +13,14 @@ use super::proxy_protocol;
 use super::services::{ServiceView, is_over, name_of};
 use crate::inputs::Inputs;
 
-/// The ways to reach a backend beside its `endpoints` as equals. The parameters of each Gateway decide which of them count.
+/// The alternatives to balancing evenly over a backend's `endpoints`. The parameters of each Gateway decide which ones apply.
 #[derive(Debug, Default)]
 pub(crate) struct Reach {
-    /// The family to prefer, if there are endpoints of both.
+    /// The IP family to prefer, if the backend has both IPv4 and IPv6 endpoints.
     pub(crate) family: Option<IpFamily>,
     /// The endpoints that are hinted for each zone, in ascending order.
     pub(crate) zones: BTreeMap<String, Vec<SocketAddr>>,
-    /// The port at the cluster IPs, the preferred one first.
+    /// The cluster IPs with the Service port, the preferred IP first.
     cluster_ips: Vec<SocketAddr>,
 }
 
@@ -90,7 +90,7 @@ pub(super) struct NamedPod {
 }
 
 impl NamedPod {
-    /// Returns the addresses that the cluster's DNS has for it.
+    /// Returns the addresses that the cluster's DNS has for this pod.
     pub(super) fn endpoints(&self, inputs: &Inputs<'_>) -> Vec<SocketAddr> {
         let all =
             inputs.endpoint_slices(BackendKind::Service, &self.service).flat_map(|slice| &slice.endpoints);
@@ -136,7 +136,7 @@ fn has_both_families(endpoints: &[SocketAddr]) -> bool {
 /// The state of an endpoint.
 enum State {
     Ready,
-    /// It is terminating and still serves.
+    /// The endpoint is terminating and still serves.
     Terminating,
     NotReady,
 }
@@ -154,7 +154,7 @@ fn state(endpoint: &Endpoint) -> State {
     }
 }
 
-/// Returns the number of the port that has the Service port's name. Slices of host names have none that we use.
+/// Returns the number of the slice's port with the Service port's name. Slices of the address type FQDN are ignored.
 pub(super) fn slice_port(slice: &EndpointSlice, name: &str, transport: Transport) -> Option<u16> {
     IpFamily::named(&slice.address_type)?;
     let mut ports = slice.ports.iter().flatten();
@@ -164,8 +164,8 @@ pub(super) fn slice_port(slice: &EndpointSlice, name: &str, transport: Transport
     u16::try_from(port.port?).ok()
 }
 
-/// Returns the number that ingress-nginx uses where no port of a slice has the Service port's name, as in Endpoints that are written
-/// by hand: one of the slice for a Service port without a name, or else a `targetPort` that is a number.
+/// Returns the port that ingress-nginx uses if no port of a slice has the Service port's name, as in hand-written Endpoints. An
+/// unnamed Service port gets one of the slice's ports, and a named one gets its numeric `targetPort`.
 fn guessed_port(slice: &EndpointSlice, port: &ServicePort, transport: Transport) -> Option<u16> {
     IpFamily::named(&slice.address_type)?;
     let target = match port.target_port {

@@ -32,7 +32,7 @@ pub(crate) fn resolve(
     resolve_filtered(inputs, from, reference, None)
 }
 
-/// Does the same for a backendRef that may have a Backend filter, which can turn on TLS too.
+/// Like [`resolve`], for a backendRef that may have a Backend filter, which can turn on TLS too.
 pub(crate) fn resolve_filtered(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -63,8 +63,8 @@ pub(crate) fn resolve_filtered(
     Ok((key, protocol))
 }
 
-/// Follows a reference for connections or datagrams that are forwarded as they are, whatever protocol the `appProtocol` says they
-/// carry.
+/// Follows a backendRef of a TCP, TLS or UDP route. The traffic is forwarded unchanged, whatever application protocol the
+/// `appProtocol` names.
 pub(crate) fn resolve_layer4(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -121,7 +121,7 @@ fn x_backend(
         Reason::BackendNotFound
             .because(format!("XBackend `{object}` {}", inputs.why_absent::<XBackend>(&object)))
     })?;
-    // Its own status cannot say this, since the API server would drop what we write there.
+    // The XBackend's own status cannot report this, since the API server would drop what we write there.
     if let Some(release) = releases::older_x_backend(inputs.settings).filter(|_| !object.is_converted()) {
         let message = format!(
             "XBackend `{object}` uses the schema of Gateway API {release}, which is not supported: install the v1.7 CRDs"
@@ -142,7 +142,7 @@ fn x_backend(
     ))
 }
 
-/// Returns what an XBackend speaks.
+/// Returns the HTTP version that an XBackend speaks.
 pub(crate) fn x_backend_protocol(spec: &XBackendSpec) -> AppProtocol {
     match &spec.protocol {
         Some(XBackendProtocol::Http2 | XBackendProtocol::H2c | XBackendProtocol::Grpc) => AppProtocol::H2c,
@@ -175,10 +175,10 @@ fn has_tls_policy(inputs: &Inputs<'_>, backend: &BackendKey, port: &ServicePort)
         || own().iter().any(|(entry, it)| (covers(entry) || has_number(entry)) && it.spec.tls.is_some())
 }
 
-/// Returns what a Service port speaks. Fails with an `appProtocol` that we do not speak.
+/// Returns the HTTP version that a Service port speaks. Fails if its `appProtocol` is not supported.
 ///
-/// Names without a domain are IANA's and say more than we need (`https` is common on ports for which a policy asks for TLS).
-/// Names with a domain stand for something particular, so one that we do not know cannot be served.
+/// Names without a domain are IANA's, and unknown ones mean HTTP/1 (`https` is common on ports for which a policy asks for TLS).
+/// A name with a domain stands for a specific protocol, so an unknown one cannot be served.
 pub(crate) fn protocol(port: &ServicePort) -> Result<AppProtocol, &str> {
     match port.app_protocol.as_deref().unwrap_or_default() {
         "kubernetes.io/h2c" | "h2c" | "grpc" => Ok(AppProtocol::H2c),
@@ -188,12 +188,12 @@ pub(crate) fn protocol(port: &ServicePort) -> Result<AppProtocol, &str> {
     }
 }
 
-/// Ports on which every connection begins with a PROXY protocol header. Behind it they speak what the kind of the route says.
+/// The `appProtocol` of ports that expect a PROXY protocol header. The route's kind decides the protocol after the header.
 const PROXY_V1: &str = "postern.dev/proxy-v1";
 const PROXY_V2: &str = "postern.dev/proxy-v2";
 
-/// Returns the version of the PROXY protocol that a Service port expects. Fails with a name in our domain that we do not know: it
-/// may be a misspelled one, and the port would not get its header.
+/// Returns the version of the PROXY protocol that a Service port expects. Fails for an unknown `appProtocol` in `postern.dev/`:
+/// it may be a typo, and the port would not get its header.
 fn proxy_protocol(port: &ServicePort) -> Result<Option<ProxyProtocol>, &str> {
     match port.app_protocol.as_deref().unwrap_or_default() {
         PROXY_V1 => Ok(Some(ProxyProtocol::V1)),

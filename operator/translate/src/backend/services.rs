@@ -14,19 +14,19 @@ use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
-/// What is read of a Service or a ServiceImport.
+/// The fields that translation reads from a Service or a ServiceImport.
 #[derive(Default)]
 pub(crate) struct ServiceView<'a> {
     ports: &'a [ServicePort],
-    /// `None` for a headless Service, as Kubernetes writes it.
+    /// The cluster IPs. For a headless Service, Kubernetes writes the string `None` here.
     cluster_ips: &'a [String],
     ip_families: &'a [String],
-    /// The DNS name, if its type is ExternalName.
+    /// The DNS name, if the Service is of type ExternalName.
     external_name: Option<&'a str>,
 }
 
 impl<'a> ServiceView<'a> {
-    /// Looks one up. Returns `None` if it does not exist, and for an XBackend.
+    /// Looks up a Service or a ServiceImport. Returns `None` if it does not exist, and for an XBackend.
     pub(crate) fn get(inputs: &Inputs<'a>, kind: BackendKind, key: &ObjectKey) -> Option<Self> {
         match kind {
             BackendKind::Service => {
@@ -61,15 +61,15 @@ impl<'a> ServiceView<'a> {
         self.ports(Transport::Tcp).chain(udp).map(name_of).collect()
     }
 
-    /// Returns the family that it prefers, if it says so.
+    /// Returns the preferred IP family, which is the first of `ipFamilies`.
     pub(crate) fn family(&self) -> Option<IpFamily> {
         IpFamily::named(self.ip_families.first()?)
     }
 
-    /// Returns a port at the cluster IPs, the preferred one first. Empty if there are none.
+    /// Returns the cluster IPs with `port`, the preferred IP first. Empty if there are none.
     ///
-    /// No API server validates the IPs of a ServiceImport. On a cluster, those that an EndpointSlice may not have are left out: they
-    /// would lead to the data plane's own admin port, or to the metadata service of its node.
+    /// No API server validates the IPs of a ServiceImport. On a cluster, IPs that an EndpointSlice may not have are left out:
+    /// they would lead to the data plane's own admin port, or to the metadata service of its node.
     pub(crate) fn cluster_ips(&self, inputs: &Inputs<'_>, port: u16) -> Vec<SocketAddr> {
         let ips = self.cluster_ips.iter().take(2).filter_map(|ip| ip.parse::<IpAddr>().ok());
         let is_allowed = |ip: &IpAddr| !inputs.settings.is_in_cluster() || !is_special(*ip);
@@ -176,7 +176,7 @@ pub(crate) fn name_of(port: &ServicePort) -> &str {
     port.name.as_deref().unwrap_or_default()
 }
 
-/// Returns whether the `protocol` of a port is this one. TCP is the default.
+/// Returns whether the `protocol` of a port matches `transport`. TCP is the default.
 pub(super) fn is_over(transport: Transport, protocol: Option<&str>) -> bool {
     let protocol = protocol.filter(|protocol| !protocol.is_empty()).unwrap_or("TCP");
     protocol == protocol_of(transport)

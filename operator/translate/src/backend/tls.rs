@@ -6,7 +6,7 @@ use postern_config::{self as config, BackendTls, Hostname};
 use crate::refusal::{Refusal, invalid};
 use crate::tls::authorities::Authorities;
 
-/// Returns how to speak TLS with backends whose certificates are validated like this.
+/// Returns the TLS settings for backends whose certificates are validated as `wanted` says.
 pub(crate) fn settings(
     wanted: &BackendTlsValidation,
     authorities: &Authorities,

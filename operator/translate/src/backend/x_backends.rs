@@ -24,25 +24,25 @@ use crate::tls::certificates::Pair;
 use crate::tls::{authorities, certificates};
 use crate::{backend, workload};
 
-/// What all XBackends ask for.
+/// The translated XBackends, by name.
 pub(crate) type Destinations = Memo<ObjectKey, Destination>;
 
-/// What an XBackend asks for.
+/// A translated XBackend.
 #[derive(Debug, Default)]
 pub(crate) struct Destination {
-    /// As data planes get it, but for the endpoints. Where it cannot be honored, it has no address to send anything to.
+    /// The backend for data planes, without the endpoints of pods. An invalid XBackend has no address at all.
     backend: Arc<Backend>,
-    /// The Service that finds its pods. It stays when something else cannot be honored, so that they are known again at once.
+    /// The Service that selects the XBackend's pods. It stays despite other errors, so the endpoints are ready after a fix.
     pub(crate) pod_selector: Option<Arc<Service>>,
-    /// The pod that an Ingress reaches by its name in the cluster's DNS, which data planes do not ask.
+    /// The pod that an Ingress names by its cluster DNS name. Translation resolves it, because data planes do not.
     pod: Option<NamedPod>,
-    /// Why it cannot be honored.
+    /// Why the XBackend cannot be honored.
     pub(crate) refusal: Option<Refusal>,
-    /// Why a reference of it cannot be followed.
+    /// Why a reference of the XBackend cannot be resolved.
     pub(crate) unresolved: Option<Refusal>,
-    /// The authorities that it names.
+    /// The CAs that the XBackend names.
     authorities: Authorities,
-    /// The certificate that Gateways present to it.
+    /// The client certificate that Gateways present to the backend.
     pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
 }
 
@@ -111,7 +111,7 @@ impl OfObject for Destination {
     }
 }
 
-/// Refuses what we do not do, and fields that we do not know: they may say how to protect a request.
+/// Refuses unsupported settings, and unknown fields, which might be meant to protect requests.
 fn check(spec: &XBackendSpec) -> Result<(), Refusal> {
     let for_hosts = [("externalHostname", spec.external_hostname.is_some())];
     let for_pods = [
@@ -146,7 +146,7 @@ fn check(spec: &XBackendSpec) -> Result<(), Refusal> {
     }
 }
 
-/// Returns the host and its port. Names of the cluster or of the machine would lead past Services and ReferenceGrants.
+/// Returns the host and its port. Cluster-internal and localhost names are refused: they would bypass ReferenceGrants.
 fn external_hostname(spec: &XBackendSpec) -> Result<ExternalHostname, Refusal> {
     const INTERNAL: [&str; 2] = [".cluster.local", ".localhost"];
     let text = spec.external_hostname.as_ref().map_or("", |host| &host.hostname);
@@ -166,7 +166,7 @@ fn external_hostname(spec: &XBackendSpec) -> Result<ExternalHostname, Refusal> {
     Ok(ExternalHostname { hostname, port: port(spec)? })
 }
 
-/// Returns the address that the hostname stands for, if it does. It has the restrictions of an address from DNS.
+/// Returns the IP address that the hostname encodes, if any. It has the same restrictions as an address from DNS.
 fn fixed_address(spec: &XBackendSpec) -> Result<Option<IpAddr>, Refusal> {
     match spec.external_hostname.as_ref().and_then(|host| address_of_name(&host.hostname)) {
         Some(address) if !is_allowed(address, false) => unsupported(format!(
@@ -183,14 +183,14 @@ fn port(spec: &XBackendSpec) -> Result<u16, Refusal> {
     }
 }
 
-/// Returns the Service that finds the pods, unless its name is taken: its endpoints would be those that somebody else chose.
+/// Returns the Service that selects the pods. Fails if another Service has its name, since that one selects other endpoints.
 fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, Refusal> {
     port(&object.spec)?;
     let Some(service) = workload::pod_selector(inputs.settings, object) else {
         return unsupported("`endpointSelector.matchLabels` selects no pods: add a label");
     };
     let key = kinds::key(&service.metadata);
-    // The operator adopts a Service of its own that has lost its owner.
+    // The operator adopts a Service of its own that has lost its owner reference.
     let is_ours = |present: &Service| {
         workload::is_of(&present.metadata, object)
             || workload::orphans::orphaned_by(&present.metadata) == Some(&*inputs.settings.controller_name)

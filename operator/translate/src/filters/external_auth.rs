@@ -15,7 +15,7 @@ use crate::refusal::Refusal;
 /// The largest `forwardBody.maxSize`. A data plane holds that much in memory for each request that waits for a decision.
 pub(crate) const MAX_BODY: u32 = 4 * 1024 * 1024;
 
-/// Fails if the backend cannot be used: without a decision, no request may pass.
+/// Translates the filter. Fails if the authorization service cannot be used: without its decision, no request may pass.
 pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> Result<ExternalAuth, Refusal> {
     known(&wanted.unknown)?;
     let service = match (&wanted.protocol, &wanted.http, &wanted.grpc) {
@@ -49,7 +49,7 @@ pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> R
     })
 }
 
-/// Returns whether one of the filters is an ExternalAuth whose backend gets no header of the service, because it lists none.
+/// Returns whether an ExternalAuth filter has no `allowedResponseHeaders`, so that the backend gets none of those headers.
 pub(crate) fn lacks_response_headers(filters: &[HttpFilter]) -> bool {
     filters
         .iter()
@@ -57,7 +57,7 @@ pub(crate) fn lacks_response_headers(filters: &[HttpFilter]) -> bool {
         .any(|auth| auth.lists_no_response_headers())
 }
 
-/// Returns the warning about such filters. `place` says where they are, as in "rule 1".
+/// Returns the warning for [`lacks_response_headers`]. `place` says where the filters are, as in "rule 1".
 pub(crate) fn response_headers_warning(place: &str) -> String {
     format!(
         "an ExternalAuth filter in {place} has no `allowedResponseHeaders`, so no headers are copied from the authorization \

@@ -30,8 +30,8 @@ pub(crate) fn is_framing(name: &str) -> bool {
     FRAMING.contains(&name)
 }
 
-/// Returns whether setting a header is skipped. Configurations from other proxies set these for keep-alive and WebSocket, which
-/// need no setting here.
+/// Returns whether `set` and `add` skip a header. Configurations from other proxies set these headers for keep-alive and
+/// WebSocket, which work without them here.
 fn is_ignored(header: &HttpHeader) -> bool {
     let is = |name: &str| header.name.eq_ignore_ascii_case(name);
     // Any other option of `Connection` would remove the header of that name.
@@ -44,7 +44,7 @@ fn is_ignored(header: &HttpHeader) -> bool {
         || (is("connection") && header.value.split(',').all(is_plain))
 }
 
-/// Returns the first header that a filter sets in vain.
+/// Returns the first header that a filter sets or adds without effect.
 pub(super) fn ignored_header(filter: &HttpFilter) -> Option<&str> {
     let modifiers = filter.request_header_modifier.iter().chain(&filter.response_header_modifier);
     let mut headers = modifiers.flat_map(|modifier| modifier.set.iter().chain(&modifier.add));
@@ -58,18 +58,18 @@ fn without_ignored(wanted: &HeaderModifierFilter) -> HeaderModifierFilter {
     wanted
 }
 
-/// Translates a RequestHeaderModifier, apart from its [`host_rewrite`]. Patterns are refused: as names, they would let clients send
-/// the headers that the filter is meant to keep from the backend.
+/// Translates a RequestHeaderModifier, apart from its [`host_rewrite`]. Patterns are refused: read as literal names, they would
+/// let clients send the headers that the filter is meant to keep from the backend.
 pub(super) fn of_request(wanted: &HeaderModifierFilter) -> Result<HeaderModifier, Refusal> {
     let mut wanted = without_ignored(wanted);
     wanted.set.retain(|header| !is_host(header));
     translate(&wanted, Patterns::Refused)
 }
 
-/// Translates a ResponseHeaderModifier, in which a pattern is only a name.
+/// Translates a ResponseHeaderModifier. A header name that looks like a pattern is taken literally.
 pub(super) fn of_response(wanted: &HeaderModifierFilter) -> Result<HeaderModifier, Refusal> {
     let mut changes = literally(&without_ignored(wanted))?;
-    // Data planes would take these for prefixes.
+    // Data planes would treat these names as prefix patterns.
     changes.remove.retain(|name| header_list::prefix(name).is_none());
     Ok(changes)
 }
@@ -78,7 +78,7 @@ fn is_host(header: &HttpHeader) -> bool {
     header.name.eq_ignore_ascii_case("host")
 }
 
-/// Returns the filter for the `Host` that a RequestHeaderModifier sets. It leaves the request's own host to policies and logs.
+/// Returns a filter that applies the `Host` which a RequestHeaderModifier sets. Policies and logs still see the original.
 pub(super) fn host_rewrite(filter: &HttpFilter) -> Result<Option<Filter>, Refusal> {
     let mut set = filter.request_header_modifier.iter().flat_map(|modifier| &modifier.set);
     let Some(host) = set.find(|header| is_host(header)).map(|header| header.value.as_str()) else {
@@ -107,7 +107,7 @@ pub(super) fn host_rewrite(filter: &HttpFilter) -> Result<Option<Filter>, Refusa
     Ok(Some(Filter::SetHeaders(SetHeaders { request: vec![header], response: Vec::new() }.into())))
 }
 
-/// Translates the changes. `patterns` are those that `remove` takes.
+/// Translates a header modifier. `patterns` says which name patterns `remove` accepts.
 pub(crate) fn translate(
     wanted: &HeaderModifierFilter,
     patterns: Patterns,

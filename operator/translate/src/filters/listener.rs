@@ -12,17 +12,17 @@ use crate::refusal::{Reason, Refusal};
 /// The filters of a listener, in order, and what is wrong with them.
 #[derive(Debug, Default)]
 pub(crate) struct PreRoutingFilters {
-    /// One whose reference cannot be followed keeps its place, and fails all requests that reach it.
+    /// A filter with an unresolved reference keeps its place, and fails all requests that reach it.
     pub(crate) filters: Vec<Filter>,
     /// Why the listener cannot be accepted.
     pub(crate) refusal: Option<Refusal>,
     /// Why a reference cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
-    /// What is valid, but may not do what its author expects.
+    /// A warning about settings that are valid, but may not do what their author expects.
     pub(crate) warning: Option<String>,
 }
 
-/// Translates the filters of a listener. Each is what it is in a rule of an HTTPRoute, and may be there several times.
+/// Translates the filters of a listener. They work as in an HTTPRoute rule, except that each type may be repeated.
 pub(crate) fn of_listener(
     spec: &Listener,
     backend: &Resolve<'_>,

@@ -73,7 +73,7 @@ impl From<Refusal> for Problem {
 pub(crate) fn translate(filters: &[HttpFilter], context: &Context<'_>) -> Translated {
     let mut translated = Translated::default();
     translated.refusals.extend(together(filters).err());
-    // Those that require an AccessPolicy become guards of the rule.
+    // Filters that require an AccessPolicy are skipped here, because they become guards of the rule.
     for filter in
         filters.iter().filter(|it| context.position != Position::Rule || required::named(it).is_none())
     {
@@ -90,7 +90,7 @@ pub(crate) fn translate(filters: &[HttpFilter], context: &Context<'_>) -> Transl
     translated
 }
 
-/// Returns what a valid filter does in vain, in words that continue the name of its rule.
+/// Describes a part of a valid filter that has no effect. The text continues a sentence that starts with the rule's name.
 pub(crate) fn idle_part(filter: &HttpFilter) -> Option<String> {
     if let Some(name) = header_modifier::ignored_header(filter) {
         return Some(format!(
@@ -320,7 +320,7 @@ fn path_modifier(wanted: &HttpPathModifier, matches: &[RouteMatch]) -> Result<Pa
     known(&wanted.unknown)?;
     match (&wanted.kind, &wanted.replace_full_path, &wanted.replace_prefix_match) {
         (PathModifierType::ReplaceFullPath, Some(path), None) => {
-            // The schema admits a query, and other implementations send it.
+            // The CRD's schema allows a query string here, and other implementations send it.
             path_text(&path.replace('?', "%3F"))?;
             let slash = if path.starts_with('/') { "" } else { "/" };
             Ok(PathModifier::ReplaceFullPath(format!("{slash}{path}")))

@@ -77,7 +77,7 @@ const SUPPORTED_FEATURES: &[&str] = &[
     "UDPRoute",
 ];
 
-/// Those of them that need fields of the experimental channel.
+/// The supported features that need fields of the experimental channel.
 const EXPERIMENTAL_FEATURES: &[&str] = &[
     "ClusterTrustBundle",
     "GatewayAddressRoutability",
@@ -88,7 +88,7 @@ const EXPERIMENTAL_FEATURES: &[&str] = &[
     "HTTPRouteExternalAuthHTTP",
 ];
 
-/// Returns the features that users of a cluster can have. One that begins with the name of a kind needs that kind.
+/// Returns the features that a cluster can use. A feature whose name begins with a kind needs that kind to be installed.
 fn supported_features(channel: Channel, absent_kinds: &BTreeMap<Kind, Absence>) -> Vec<&'static str> {
     let is_possible = |name: &&str| {
         let has_fields = channel == Channel::Experimental || !EXPERIMENTAL_FEATURES.contains(name);
@@ -99,9 +99,9 @@ fn supported_features(channel: Channel, absent_kinds: &BTreeMap<Kind, Absence>) 
 
 /// The classes that name our controller.
 pub(crate) struct Classes<'a> {
-    /// By name, each with why it is not accepted.
+    /// The classes by name, each with the reason if it is not accepted.
     pub(crate) ours: BTreeMap<&'a str, (&'a GatewayClass, Option<Refusal>)>,
-    /// What their status publishes.
+    /// The `supportedFeatures` in the status of each class.
     pub(crate) features: Vec<&'static str>,
     /// Whether the CRDs of the Gateway API are of releases that we know; `None` without a cluster.
     pub(crate) version: Option<Result<(), Refusal>>,
@@ -185,8 +185,8 @@ fn checked_parameters<'a>(
     Ok(found)
 }
 
-/// Returns whether a Gateway runs without a class. Whoever deletes or renames a GatewayClass does not ask for an outage of all
-/// its Gateways, and one that cannot be read is missing, too: they keep being served until they name a class that exists.
+/// Returns whether a Gateway has running pods but no class. Deleting or renaming a GatewayClass, or making it unreadable, must
+/// not take down all its Gateways, so they keep being served until they name a class that exists.
 fn is_orphan(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec) -> bool {
     // Where Gateways without a class are ours anyway, none of them is an orphan.
     inputs.settings.claim == Claim::OurClasses && class(inputs, gateway).is_none() && inputs.has_workload(key)

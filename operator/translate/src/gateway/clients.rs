@@ -18,16 +18,16 @@ use crate::tls::authorities::{Authorities, Found};
 /// How the clients of a port are validated.
 #[derive(Debug)]
 pub(crate) struct Clients {
-    /// As data planes get it. Where it cannot be honored, no client is let in.
+    /// The validation for data planes. If it cannot be honored, all clients are refused.
     pub(crate) validation: Result<ClientValidation, Refusal>,
-    /// The authorities that it names.
+    /// The CAs that the validation names.
     pub(crate) authorities: Authorities,
-    /// The revocation lists beside them, for the listeners that do not opt out.
+    /// The revocation lists that are stored with the CAs, for the listeners that do not opt out.
     pub(crate) revocation_lists: Result<Vec<Found>, Refusal>,
 }
 
 impl Clients {
-    /// Returns the same for readers in other namespaces than the Gateway's, who may not know what it refers to.
+    /// Replaces the error messages for readers outside the Gateway's namespace, who may not learn which objects it refers to.
     fn without_references(mut self, gateway: &ObjectKey) -> Self {
         let refuse = |refusal: Refusal| {
             refusal.reason.because(format!(
@@ -47,8 +47,8 @@ impl Clients {
     }
 }
 
-/// Resolves how the clients of these ports are validated. What is not in the result asks for no certificates. `reader` is the object
-/// with the listeners, whose author is told what is wrong.
+/// Resolves the client validation of each port. Ports that are missing from the result ask for no certificate. `reader` is the
+/// Gateway or ListenerSet with the listeners, whose status reports the errors.
 pub(crate) fn resolve(
     inputs: &Inputs<'_>,
     reader: &ParentKey,
@@ -83,7 +83,7 @@ fn of_port(inputs: &Inputs<'_>, gateway: &ObjectKey, wanted: &FrontendTlsValidat
 }
 
 /// Resolves the validation that a listener asks for in its `tls.options`; `None` if it asks for none. `is_port_validated` says
-/// whether `tls.frontend` of the Gateway covers it, which the author of a ListenerSet must not be able to replace.
+/// whether `tls.frontend` of the Gateway covers the port: a ListenerSet must not override that.
 pub(crate) fn of_listener(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -118,7 +118,7 @@ pub(crate) fn of_listener(
     })
 }
 
-/// Resolves a validation by the CAs in a Secret. Its revocation lists always apply, and it must have some if it `needs_lists`.
+/// Resolves a validation by the CAs in a Secret. The Secret's revocation lists always apply, and `needs_lists` requires some.
 pub(crate) fn of_secret(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,

@@ -1,6 +1,6 @@
 //! Listeners of one Gateway that cannot be told apart, and those whose TLS settings overlap.
 //!
-//! The listeners of a Gateway and of its ListenerSets are one list, which may be long: nothing here compares all with all.
+//! The listeners of a Gateway and of its ListenerSets are one list, which may be long: no step here compares all pairs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -17,21 +17,21 @@ use crate::refusal::{Reason, Refusal, quoted};
 /// Maximum number of ports of one Gateway. Each takes sockets in all of its data planes, and all are in one Service.
 const MAX_PORTS: usize = 256;
 
-/// What shares a port only with its like.
+/// The protocol family of a listener. Listeners can share a port only if they have the same layer.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 enum Layer {
     /// HTTP in cleartext, told apart by Host.
     Http,
-    /// TLS, told apart by SNI, wherever it ends.
+    /// TLS, told apart by SNI, whether it is terminated or passed through.
     Tls,
-    /// Plain TCP, which nothing tells apart.
+    /// Plain TCP, which has no hostname to tell listeners apart.
     Tcp,
     /// UDP, whose ports are not those of TCP.
     Udp,
 }
 
-/// Returns the listeners of objects as they are beside each other. The objects are in the order of precedence: the Gateway, then
-/// its ListenerSets.
+/// Returns the listeners of each object, with their conflicts and overlaps marked. The objects are in the order of precedence:
+/// the Gateway, then its ListenerSets.
 pub(crate) fn settle(objects: &[&[Arc<OurListener>]]) -> Vec<Vec<Arc<OurListener>>> {
     let mut claims = Claims::default();
     let mut settled: Vec<_> = objects.iter().map(|listeners| claims.settle(listeners)).collect();
@@ -58,7 +58,7 @@ pub(crate) fn settle(objects: &[&[Arc<OurListener>]]) -> Vec<Vec<Arc<OurListener
     settled
 }
 
-/// What the objects so far claim of each port, UDP apart from TCP.
+/// The layers and hosts that earlier objects have claimed on each port. The key is `(is_udp, port)`.
 #[derive(Default)]
 struct Claims<'a>(BTreeMap<(bool, u16), BTreeMap<Layer, Hosts<'a>>>);
 
@@ -66,10 +66,10 @@ struct Claims<'a>(BTreeMap<(bool, u16), BTreeMap<Layer, Hosts<'a>>>);
 type Hosts<'a> = BTreeMap<Option<&'a Hostname>, &'a ParentKey>;
 
 impl<'a> Claims<'a> {
-    /// Judges the listeners of the next object, and adds what they claim.
+    /// Marks the conflicts of the next object's listeners, and records their claims.
     ///
-    /// An earlier object wins ("the first Listener in the precedence list MUST be accepted", GEP-1713). Within one object none of
-    /// the indistinct listeners does, since the order of a list should not decide who is served.
+    /// An earlier object wins ("the first Listener in the precedence list MUST be accepted", GEP-1713). Within one object, all
+    /// conflicting listeners lose, since the order of a list should not decide who is served.
     fn settle(&mut self, listeners: &'a [Arc<OurListener>]) -> Vec<Arc<OurListener>> {
         let lost: Vec<Option<Refusal>> = listeners.iter().map(|listener| self.conflict(listener)).collect();
         let others = listeners.iter().zip(&lost).filter(|(_, lost)| lost.is_none());
@@ -86,8 +86,8 @@ impl<'a> Claims<'a> {
             })
             .collect();
         for (listener, settled) in listeners.iter().zip(&settled) {
-            // A mistake of the Gateway's owner must not hand a port or a host to a ListenerSet. One in a ListenerSet takes nothing
-            // from others.
+            // An invalid listener of the Gateway keeps its port and host, so that no ListenerSet takes them over. An invalid
+            // listener of a ListenerSet claims nothing.
             let is_of_gateway = listener.offer.key.parent.kind == Kind::Gateway;
             if let Some((port, layer)) = place(listener)
                 && (is_of_gateway || settled.offer.exposure != Exposure::None)
@@ -119,7 +119,7 @@ impl<'a> Claims<'a> {
     }
 }
 
-/// Says whose a listener is to the author of another object, who may not know what is in other namespaces.
+/// Describes the owner of a listener in a message for `reader`, without naming ListenerSets of other namespaces.
 fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
     if parent.kind == Kind::Gateway || parent.key.namespace == reader.key.namespace {
         format!("a listener of {parent}")
@@ -128,7 +128,7 @@ fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
     }
 }
 
-/// Returns whether no two listeners of an object are in conflict. Most are not, and then nobody has to be named.
+/// Returns whether no two listeners of an object conflict. This fast check spares most objects the pairwise search.
 fn are_distinct(listeners: &[&OurListener]) -> bool {
     let (mut layers, mut hosts) = (BTreeMap::new(), BTreeSet::new());
     let mut claims = listeners.iter().filter_map(|it| Some((place(it)?, it.offer.hostname.as_ref())));
@@ -171,7 +171,7 @@ fn hostname_conflict(listener: &OurListener, others: &str) -> Refusal {
     ))
 }
 
-/// Returns the port that a listener claims, UDP apart from TCP, and how it is told apart there.
+/// Returns the port that a listener claims, as `(is_udp, port)`, and the listener's layer.
 fn place(listener: &OurListener) -> Option<((bool, u16), Layer)> {
     let layer = match listener.protocol {
         ProtocolType::Http => Layer::Http,
@@ -191,11 +191,11 @@ fn is_tls(listener: &OurListener) -> bool {
 struct Overlaps<'a> {
     /// The objects that claim all hosts with the suffix.
     claimed: BTreeMap<(u16, &'a str), Parents<'a>>,
-    /// The objects that claim some of them.
+    /// The objects that claim a narrower hostname below the suffix.
     below: BTreeMap<(u16, &'a str), Parents<'a>>,
 }
 
-/// One object, and whether there are more.
+/// The first object with a claim, and whether other objects have the claim too.
 struct Parents<'a>(&'a ParentKey, bool);
 
 impl<'a> Overlaps<'a> {
@@ -217,7 +217,7 @@ impl<'a> Overlaps<'a> {
         overlaps
     }
 
-    /// Names those whose hosts overlap with a listener's; `own` are the HTTPS listeners of its object.
+    /// Names the listeners whose hosts overlap with those of `listener`. `own` are the HTTPS listeners of the same object.
     fn of(&self, listener: &OurListener, own: &[&OurListener]) -> Option<String> {
         let offer = &listener.offer;
         let hostname = offer.hostname.as_ref();
@@ -246,7 +246,7 @@ impl<'a> Overlaps<'a> {
     }
 }
 
-/// Returns the suffix of which a hostname has all hosts.
+/// Returns the suffix whose hosts a hostname matches completely: `.example.com` for `*.example.com`.
 fn covered(hostname: Option<&Hostname>) -> Option<&str> {
     match hostname {
         None => Some(""),
@@ -255,7 +255,7 @@ fn covered(hostname: Option<&Hostname>) -> Option<&str> {
     }
 }
 
-/// Returns the suffixes that have all hosts of a hostname and others, too.
+/// Returns the suffixes of all broader hostnames: `.example.com`, `.com` and the empty suffix for `a.example.com`.
 fn covering(hostname: Option<&Hostname>) -> impl Iterator<Item = &str> {
     let (name, own) = match hostname {
         None => ("", 0),

@@ -14,13 +14,13 @@ use crate::snapshot::Infrastructure;
 use crate::workload::client_addresses::HiddenClients;
 use crate::workload::{self, Workload, existing};
 
-/// What runs a Gateway. It is empty for one that is not accepted.
+/// The workload that runs a Gateway, with the findings about it. It is empty for a Gateway that is not accepted.
 #[derive(Default)]
 pub(super) struct Deployed {
     /// `None` without a cluster.
     pub(super) workload: Option<Arc<Workload>>,
     pub(super) hidden_clients: Option<HiddenClients>,
-    /// Where existing Services do not fit its pods.
+    /// Warnings about existing Services that do not fit the Gateway's pods.
     pub(super) mismatches: Vec<String>,
     pub(super) notes: Vec<Note>,
 }

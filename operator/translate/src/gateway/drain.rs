@@ -1,4 +1,4 @@
-//! Chooses the drain that suits the way in which the pods of a Gateway are replaced.
+//! Chooses the drain time that suits the way in which the pods of a Gateway are replaced.
 
 use postern_api::types::{PosternParametersSpec, RolloutStrategy};
 use postern_config::ObjectKey;
@@ -6,7 +6,8 @@ use postern_config::parameters::SHORT_DRAIN;
 
 use crate::workload::existing;
 
-/// Sets `dataPlane.drainSeconds` where the usual default does not suit. `of_replaced` is that of the proxy that the Gateway replaces.
+/// Sets `dataPlane.drainSeconds` where the usual default does not suit. `of_replaced` is the drain time of the proxy that the
+/// Gateway replaces.
 pub(super) fn choose(
     spec: &mut PosternParametersSpec,
     gateway: &ObjectKey,

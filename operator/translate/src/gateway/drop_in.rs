@@ -33,9 +33,9 @@ pub(crate) struct Replaced {
     class: ClassSettings,
     options: Options,
     settings: GatewaySettings,
-    /// Why its ConfigMap cannot be read.
+    /// Why the installation's ConfigMap cannot be read.
     refusal: Option<Refusal>,
-    /// The Service of its default backend, if that does not exist.
+    /// The Service of the installation's default backend, if that Service does not exist.
     missing_backend: Option<ObjectKey>,
 }
 
@@ -62,14 +62,14 @@ impl Replaced {
         context.results::<Replacements>().get(&context.inputs, gateway)?.as_ref()
     }
 
-    /// Adds the parameters that its TCP services need.
+    /// Adds the parameters that the installation's TCP services need.
     pub(super) fn with(mut self, streams: &Streams) -> Self {
         streams.add_proxy_ports(&mut self.settings.parameters);
         self
     }
 
-    /// Returns the parameters that lie below the explicit ones. Fails in a cluster while the ConfigMap is missing, so that the pods
-    /// keep the last ones.
+    /// Returns the parameters from the ConfigMap, which explicit parameters override. In a cluster, this fails while the
+    /// ConfigMap is missing, so that the pods keep their last parameters.
     pub(super) fn parameters(&self, inputs: &Inputs<'_>) -> Result<&PosternParametersSpec, Refusal> {
         match self.refusal.as_ref().filter(|_| inputs.settings.is_in_cluster()) {
             Some(Refusal { message, .. }) => Err(Reason::InvalidParameters
@@ -141,7 +141,7 @@ pub(super) fn replace_default_certificate(
     })?;
     let warning = format!("hosts without a certificate of their own get a self-signed one. {}", why.message);
     resolved.found.push(certificates::self_signed(&parent.key));
-    // Files often leave Secrets out.
+    // Manifest files often leave Secrets out, so a missing one is no error without a cluster.
     let inputs = &context.inputs;
     if !inputs.settings.is_in_cluster() && inputs.get::<Secret>(default).is_none() {
         resolved.refusal = None;

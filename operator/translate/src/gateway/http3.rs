@@ -25,8 +25,8 @@ pub(super) fn add_to(config: &mut Config, inputs: &Inputs<'_>, parameters: &Post
     config.set_http3(Http3 { advertised_port, proxied_ports });
 }
 
-/// Returns what gives each listener of a configuration its message for `Programmed=True`. TCP works without HTTP/3, so a lack
-/// of it is only a warning.
+/// Returns a function that gives each listener its message for `Programmed=True`. Clients can still use TCP, so unavailable
+/// HTTP/3 is only a warning.
 pub(crate) fn served_messages(config: &Config) -> impl Fn(&OurListener, &ObservedGateway) -> String {
     let offers = config.http3_offers();
     move |listener, observed| {

@@ -1,4 +1,4 @@
-//! ListenerSets: whether their Gateway takes them, and what each of their listeners is by itself (GEP-1713).
+//! Translates ListenerSets (GEP-1713): whether their Gateway allows them, and each of their listeners in isolation.
 
 use std::sync::Arc;
 
@@ -22,36 +22,36 @@ use crate::workload::listener_limits;
 /// All ListenerSets by name.
 pub(crate) type ListenerSets = Memo<ObjectKey, ListenerSetResult>;
 
-/// What follows from a ListenerSet and its Gateway, whatever else is attached to that.
+/// A ListenerSet translated against its Gateway alone, before conflicts with other listeners are considered.
 #[derive(Debug)]
 pub(crate) struct ListenerSetResult {
-    /// The object.
+    /// The ListenerSet as it was read.
     pub(crate) object: Arc<ListenerSet>,
-    /// Why its Gateway takes nothing of it.
+    /// Why the ListenerSet is refused as a whole.
     pub(crate) refusal: Option<Refusal>,
-    /// Its listeners; none where the Gateway does not take it, or is not ours.
+    /// The listeners. Empty if the Gateway does not allow the ListenerSet, or is not ours.
     pub(crate) listeners: Vec<Arc<OurListener>>,
     /// Remarks that have no place in a status.
     pub(crate) notes: Vec<Note>,
 }
 
-/// A ListenerSet of a Gateway of ours, beside the others.
+/// A ListenerSet of one of our Gateways, after conflicts with the other listeners are resolved.
 #[derive(Debug)]
 pub(crate) struct OurListenerSet {
     /// Namespace and name.
     pub(crate) key: ObjectKey,
-    /// The object.
+    /// The ListenerSet as it was read.
     pub(crate) object: Arc<ListenerSet>,
-    /// Why it is not accepted.
+    /// Why the ListenerSet is not accepted.
     pub(crate) refusal: Option<Refusal>,
-    /// Its listeners, in the order of the object, each name once; none where the Gateway does not take it.
+    /// The listeners in the order of the spec, each name once. Empty if the Gateway does not allow the ListenerSet.
     pub(crate) listeners: Vec<Arc<OurListener>>,
 }
 
 impl OfObject for ListenerSetResult {
     type Object = ListenerSet;
 
-    /// Judges a ListenerSet by itself.
+    /// Translates a ListenerSet without regard to other ListenerSets.
     fn translate(context: &Context<'_>, key: &ObjectKey, object: &Arc<ListenerSet>) -> Self {
         let inputs = &context.inputs;
         let spec = &object.spec;
@@ -76,7 +76,7 @@ impl OfObject for ListenerSetResult {
         result.notes.extend(tls_options::ignored(&parent, &spec.listeners));
         result.listeners = listeners::resolve(context, &parent, &gateway, gateway_spec, &spec.listeners);
         limit(inputs, &gateway, gateway_spec, &mut result.listeners);
-        // Its listeners keep their hosts, or a less specific listener would get their requests.
+        // The refused listeners keep their hosts, or a less specific listener would get their requests.
         if let Some(message) =
             not_understood(&spec.unknown).chain(not_understood(&spec.parent_ref.unknown)).next()
         {
@@ -155,8 +155,8 @@ fn admit(
     }))
 }
 
-/// Puts the listeners of a Gateway and those of its ListenerSets beside each other. Data planes get none of them unless the Gateway
-/// `is_served`. `parameters` are those that its pods run with, if that is known.
+/// Merges the listeners of a Gateway and of its ListenerSets, and resolves their conflicts. Data planes get none of them unless
+/// the Gateway `is_served`. `parameters` are those that its pods run with, if known.
 pub(crate) fn merge(
     gateway: &ObjectKey,
     own: &[Arc<OurListener>],
@@ -182,7 +182,7 @@ pub(crate) fn merge(
     (own, sets.collect())
 }
 
-/// Refuses a ListenerSet with its Gateway, or where none of its listeners can serve anything.
+/// Refuses a ListenerSet if its Gateway is refused, or if none of its listeners can serve anything.
 ///
 /// Invalid listeners of the Gateway do not count: a mistake in one object is not held against another.
 fn refuse(gateway: Option<&Refusal>, listeners: &[Arc<OurListener>]) -> Option<Refusal> {

@@ -1,4 +1,4 @@
-//! The listeners of Gateways and ListenerSets: what each can carry, and why it cannot.
+//! Translates the listeners of Gateways and ListenerSets: which routes each can serve, or why it is refused.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -28,19 +28,19 @@ use crate::{filters, policy};
 /// A listener of a Gateway of ours, or of a ListenerSet of such a Gateway.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct OurListener {
-    /// What it offers to routes.
+    /// The listener as routes see it when they attach.
     pub(crate) offer: Arc<ParentListener>,
-    /// As the user wrote it.
+    /// The protocol as the user wrote it.
     pub(crate) protocol: ProtocolType,
     /// Whether backends terminate the TLS of its connections.
     pub(crate) is_passthrough: bool,
-    /// Whether its hostname is one, or is left out.
+    /// Whether the hostname is valid or absent.
     pub(crate) has_valid_hostname: bool,
-    /// Why it is not accepted; a conflict among other reasons.
+    /// Why the listener is not accepted, which may be a conflict.
     pub(crate) refusal: Option<Refusal>,
     /// Whether `refusal` is a conflict with other listeners.
     pub(crate) conflicted: bool,
-    /// Why a reference of it cannot be followed, or a kind of route not be carried.
+    /// Why a reference of the listener cannot be resolved, or a route kind is not supported.
     pub(crate) unresolved: Option<Refusal>,
     /// The certificates that could be resolved, in the order of the object.
     pub(crate) certificates: Vec<(CertificateKey, Pair)>,
@@ -48,20 +48,20 @@ pub(crate) struct OurListener {
     pub(crate) client_validation: Option<ClientValidation>,
     /// The authorities that may have issued the certificates of clients, and their revocation lists.
     pub(crate) authorities: Vec<(AuthorityKey, Arc<Authority>)>,
-    /// What requests pass before a route is selected.
+    /// The filters that run before a route is selected.
     pub(crate) filters: Vec<Filter>,
     /// What its `tls.options` ask for.
     pub(crate) options: TlsOptions,
-    /// What is valid, but may not do what its author expects.
+    /// A warning about settings that are valid, but may not do what their author expects.
     pub(crate) warning: Option<String>,
-    /// Whose hostnames overlap with this one's on the same port, under TLS: "listener `a`".
+    /// The HTTPS listeners on the same port whose hostnames overlap with this one's, as text: "listener `a`".
     pub(crate) overlap: Option<String>,
-    /// A name in its certificates that overlaps with one of another listener on the same port.
+    /// A DNS name in the listener's certificates that overlaps with a certificate of another listener on the same port.
     pub(crate) shared_name: Option<String>,
 }
 
-/// Judges the listeners of a Gateway, or of a ListenerSet that it takes: each by itself, in the order of the object and each
-/// name once.
+/// Translates the listeners of a Gateway or of an allowed ListenerSet, each in isolation. Keeps their order, and skips repeated
+/// names.
 pub(crate) fn resolve(
     context: &Context<'_>,
     parent: &ParentKey,
@@ -180,7 +180,7 @@ fn uncovered(hostname: &Hostname, certificates: &[(CertificateKey, Pair)]) -> Op
 }
 
 impl OurListener {
-    /// Returns the listener as data planes get it; `None` where they get nothing of it.
+    /// Returns the listener's configuration for data planes; `None` if they do not get the listener.
     pub(crate) fn config(&self) -> Option<config::Listener> {
         let ParentListener { port, hostname, exposure, .. } = &*self.offer;
         let certificates = self.certificates.iter().map(|(key, _)| key.clone()).collect();
@@ -198,7 +198,7 @@ impl OurListener {
             (ProtocolType::Tls, Exposure::Full) => Protocol::Tls { certificates },
             (ProtocolType::Tcp, Exposure::Full) => Protocol::Tcp,
             (ProtocolType::Udp, Exposure::Full) => Protocol::Udp,
-            // A port that stays closed takes nothing for anybody else.
+            // A refused TCP or UDP listener needs no placeholder: its port stays closed, so no other listener gets its traffic.
             (ProtocolType::Tcp | ProtocolType::Udp, Exposure::Claim) | (ProtocolType::Unknown(_), _) => {
                 return None;
             }
@@ -212,7 +212,7 @@ impl OurListener {
         Some(config::Listener { filters, alpn, starttls, tls, ..plain })
     }
 
-    /// Returns why data planes serve nothing on it, though it is accepted.
+    /// Returns why data planes serve nothing on the listener, although it is accepted.
     pub(crate) fn idle(&self) -> Option<&'static str> {
         if self.offer.kinds.is_empty() {
             return Some(
@@ -239,32 +239,32 @@ impl OurListener {
         )
     }
 
-    /// Returns whether it is accepted and can serve something.
+    /// Returns whether the listener is accepted and can serve something.
     pub(crate) fn is_valid(&self) -> bool {
         self.refusal.is_none() && self.idle().is_none()
     }
 
-    /// Returns the listener as it is beside others that leave it no place.
+    /// Returns a refused copy of the listener, for when it conflicts with others or exceeds the limit on ports.
     pub(crate) fn displaced(&self, refusal: Refusal) -> Self {
         let conflicted = refusal.reason != Reason::TooManyListeners;
         Self { refusal: Some(refusal), conflicted, ..self.withdrawn() }
     }
 
-    /// Returns the listener as one that keeps its hosts, and serves nothing.
+    /// Returns a refused copy of the listener that keeps its hosts and serves nothing.
     pub(crate) fn closed(&self, refusal: &Refusal) -> Self {
         let exposure = if self.offer.exposure == Exposure::None { Exposure::None } else { Exposure::Claim };
         let offer = Arc::new(ParentListener { exposure, ..ParentListener::clone(&self.offer) });
         Self { offer, refusal: Some(refusal.clone()), ..self.clone() }
     }
 
-    /// Returns the listener without anything that data planes would get of it.
+    /// Returns a copy of the listener that is left out of the data planes' configuration.
     pub(crate) fn withdrawn(&self) -> Self {
         let offer = ParentListener { exposure: Exposure::None, ..ParentListener::clone(&self.offer) };
         Self { offer: Arc::new(offer), ..self.clone() }
     }
 }
 
-/// Splits a result into what to go on with and why that is not what the user wanted.
+/// Splits a result into its value, or `otherwise` after an error, and the error if there is one.
 pub(super) fn split<T>(result: Result<T, Refusal>, otherwise: T) -> (T, Option<Refusal>) {
     match result {
         Ok(value) => (value, None),
@@ -272,7 +272,7 @@ pub(super) fn split<T>(result: Result<T, Refusal>, otherwise: T) -> (T, Option<R
     }
 }
 
-/// Reads the hosts of a listener; absent and empty are all.
+/// Parses the hostname of a listener. An absent or empty hostname matches all hosts.
 fn hostname(spec: &Listener) -> Result<Option<Hostname>, Refusal> {
     match spec.hostname.as_deref() {
         None | Some("") => Ok(None),
@@ -280,7 +280,7 @@ fn hostname(spec: &Listener) -> Result<Option<Hostname>, Refusal> {
     }
 }
 
-/// Returns the kinds of routes that a listener carries, and the refusal of those that its protocol cannot.
+/// Returns the route kinds that a listener accepts, and a refusal for the listed kinds that its protocol does not support.
 fn kinds(spec: &Listener) -> (BTreeSet<RouteKind>, Option<Refusal>) {
     let carried = routes_over(&spec.protocol);
     let wanted = spec.allowed_routes.as_ref().map(|allowed| allowed.kinds.as_slice()).unwrap_or_default();

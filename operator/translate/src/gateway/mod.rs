@@ -42,10 +42,10 @@ use crate::translation::Plan;
 use crate::workload::client_addresses::HiddenClients;
 use crate::{backend, parameters, telemetry, workload};
 
-/// All Gateways by name, with what follows from those that are ours.
+/// All Gateways by name, with the translation of those that are ours.
 pub(crate) type Gateways = Memo<ObjectKey, Option<OurGateway>>;
 
-/// What a refresh has changed of them.
+/// The Gateways that a refresh has changed.
 pub(crate) type RefreshedGateways = Refreshed<ObjectKey, Option<OurGateway>>;
 
 impl Stage for Gateways {
@@ -72,29 +72,29 @@ impl Stage for Gateways {
 /// A Gateway of ours.
 #[derive(Debug)]
 pub(crate) struct OurGateway {
-    /// The object.
+    /// The Gateway as it was read.
     pub(crate) object: Arc<Gateway>,
-    /// Why nothing of it is taken.
+    /// Why the Gateway is not accepted.
     pub(crate) refusal: Option<Refusal>,
     /// Why a reference outside of its listeners cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
-    /// What is accepted, but may not do what its author expects.
+    /// A warning about settings that are accepted, but may not do what their author expects.
     pub(crate) warning: Option<String>,
     /// The part of `warning` that is unsafe.
     risk: Option<Arc<ObjectRisk>>,
-    /// The addresses of its existing Service, which replace those of its own.
+    /// The addresses of the existing Service in front of the pods. They replace those of the Gateway's own Service.
     pub(crate) existing_addresses: Option<Vec<GatewayStatusAddress>>,
-    /// The certificate that it presents to backends.
+    /// The client certificate that the Gateway presents to backends.
     pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
-    /// How it reaches its backends.
+    /// How the Gateway reaches its backends.
     pub(crate) backends: BackendParameters,
     /// Its listeners, in the order of the object, each name once.
     pub(crate) listeners: Vec<Arc<OurListener>>,
-    /// The ListenerSets that name it as their parent, in the order of precedence.
+    /// The ListenerSets that name the Gateway as their parent, in the order of precedence.
     pub(crate) listener_sets: Vec<OurListenerSet>,
-    /// The XTelemetryPolicy that decides for it.
+    /// The XTelemetryPolicy that applies to the Gateway.
     pub(crate) telemetry_policy: Option<telemetry::Verdict>,
-    /// What to run for it, but for routes and backends.
+    /// The Gateway's workload and configuration, still without routes and backends.
     pub(crate) plan: Plan,
     /// Remarks that have no place in a status.
     pub(crate) notes: Vec<Note>,
@@ -128,13 +128,13 @@ fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways)
     parents
 }
 
-/// The listeners of all Gateways, each judged by itself; none of those that are not ours.
+/// The listeners of each Gateway, before conflicts are resolved. The list is empty for Gateways that are not ours.
 pub(crate) type GatewayListeners = Memo<ObjectKey, Vec<Arc<OurListener>>>;
 
 impl OfObject for Vec<Arc<OurListener>> {
     type Object = Gateway;
 
-    /// Judges the listeners of a Gateway, if it is ours.
+    /// Translates the listeners of a Gateway, if it is ours.
     fn translate(context: &Context<'_>, key: &ObjectKey, gateway: &Arc<Gateway>) -> Self {
         let spec = &gateway.spec;
         if !classes::claim(&context.inputs, key, spec) {
@@ -145,7 +145,7 @@ impl OfObject for Vec<Arc<OurListener>> {
     }
 }
 
-/// Returns what follows from a Gateway with its ListenerSets, if it is ours.
+/// Translates a Gateway with its ListenerSets, if it is ours.
 fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Option<OurGateway> {
     let (inputs, spec) = (&context.inputs, &object.spec);
     if !classes::claim(inputs, key, spec) {
@@ -164,7 +164,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
         parameters::backends::despite_errors(inputs, &key.namespace, own, class.clone().ok()?)
     });
     let backends = backends.or(parameters.spec.backends).unwrap_or_default();
-    // A Gateway that already runs is left as it is while its parameters are invalid: nobody loses requests by them.
+    // A running Gateway is left as it is while its parameters are invalid, so that the mistake drops no requests.
     let keeps_on = invalid.is_some() && inputs.settings.is_in_cluster();
     let last_valid = keeps_on.then(|| workload::listener_limits::last_valid(inputs, key)).flatten();
     let of_pods = (inputs.settings.is_in_cluster() && invalid.is_none()).then_some(&parameters.spec);
@@ -179,7 +179,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
             .into_iter()
             .flat_map(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
     );
-    // Without it, backends that ask for one refuse the Gateway by themselves.
+    // An unusable client certificate need not close anything: backends that require one refuse the connection themselves.
     let (client_certificate, unresolved) = listeners::split(certificates::of_client(inputs, key, spec), None);
     notes.extend(tls_options::ignored(&ParentKey::gateway(key.clone()), &spec.listeners));
     let own = context.results::<GatewayListeners>().get(inputs, key).map_or(&[][..], Vec::as_slice);
@@ -266,7 +266,7 @@ fn refused_stream(listeners: &[Arc<OurListener>]) -> Option<String> {
     of_streams.find_map(|listener| Some(listener.refusal.as_ref()?.message.clone()))
 }
 
-/// Returns why clients of the ports that only ListenerSets have cannot be validated: nobody but the Gateway's owner can mend it.
+/// Returns why client validation fails on ports that only ListenerSets use. Only the Gateway's owner can fix that.
 fn unresolved_clients(
     inputs: &Inputs<'_>,
     key: &ObjectKey,
@@ -282,7 +282,7 @@ fn unresolved_clients(
     Some(Reason::ListenersNotResolved.because(refusal.message))
 }
 
-/// Merges the parameters of the class and of the Gateway itself. Fails where what runs for the Gateway has to stay as it is.
+/// Merges the parameters of the class and of the Gateway itself. After a failure, the Gateway's workload stays as it is.
 fn parameters(
     inputs: &Inputs<'_>,
     key: &ObjectKey,
@@ -315,7 +315,7 @@ fn parameters(
     Ok(merged)
 }
 
-/// Puts together what data planes get of the listeners.
+/// Builds the data planes' configuration of the listeners, with their certificates and CAs.
 fn config<'a>(listeners: impl Iterator<Item = &'a Arc<OurListener>>) -> Config {
     let mut config = Config::default();
     for listener in listeners {

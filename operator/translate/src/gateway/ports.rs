@@ -1,4 +1,4 @@
-//! The ports that the parameters of a Gateway leave to its listeners in a cluster.
+//! Checks the ports of listeners against the admin port, the metrics port and the allowed host ports of a Gateway.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use crate::inputs::parents::Exposure;
 use crate::refusal::{Reason, Refusal};
 use crate::workload::{admin_port, existing, metrics_port};
 
-/// Returns the listeners, with those refused whose port the parameters keep from them. Without parameters all stay as they are.
+/// Returns the listeners, and refuses those on a port that the parameters reserve or forbid. `None` refuses nothing.
 pub(super) fn judge(
     gateway: &ObjectKey,
     listeners: &[Arc<OurListener>],
@@ -27,7 +27,7 @@ pub(super) fn judge(
 }
 
 fn refusal(gateway: &ObjectKey, port: u16, parameters: &PosternParametersSpec) -> Option<Refusal> {
-    // No Service of a Gateway must lead to its metrics.
+    // The Gateway's Service must never expose the metrics.
     if port == admin_port(parameters) {
         return Some(Reason::PortUnavailable.because(format!(
             "port {port} is the data plane's admin port for probes and metrics: use another port, or change \

@@ -1,5 +1,5 @@
-//! Reads the `tls.options` of listeners: ours set ALPN, STARTTLS, algorithms and revocation lists, and all others are ignored
-//! with a note.
+//! Reads the `tls.options` of listeners: Postern's options set ALPN, STARTTLS, algorithms and revocation lists, and all others
+//! are ignored with a note.
 
 use postern_api::relations::CLIENT_CA_SECRET;
 use postern_api::types::{CertificateMode, Listener, ProtocolType};
@@ -35,9 +35,9 @@ pub(crate) struct TlsOptions {
     pub(crate) parameters: TlsParameters,
     /// Whether the certificates of clients are checked against revocation lists. By default they are, if there are any.
     pub(crate) checks_revocation: Option<bool>,
-    /// The most intermediate CAs in their chains.
+    /// The most intermediate CAs in a client's certificate chain.
     pub(crate) verify_depth: Option<u8>,
-    /// What is valid, but may not do what its author expects.
+    /// Warnings about options that are valid, but may not do what their author expects.
     pub(crate) warnings: Vec<String>,
 }
 
@@ -133,7 +133,7 @@ fn has_effect(spec: &Listener, name: &str) -> bool {
         || (OF_TERMINATION.contains(&name) && mode != Some(&CertificateMode::Passthrough))
 }
 
-/// Notes the options that have no effect. Most belong to the implementation in their name.
+/// Returns notes about the options that have no effect. Most belong to another implementation, which their prefix names.
 pub(crate) fn ignored(parent: &ParentKey, listeners: &[Listener]) -> impl Iterator<Item = Note> {
     listeners.iter().filter_map(|spec| {
         let options = spec.tls.as_ref()?.options.keys().map(String::as_str);

@@ -17,7 +17,7 @@ pub(crate) fn protocol(protocol: &ProtocolType) -> Option<Refusal> {
     })
 }
 
-/// Refuses a Gateway of which no part may be served without something that we do not do.
+/// Refuses a Gateway that asks for an unsupported kind of address.
 pub(crate) fn gateway(spec: &GatewaySpec) -> Option<Refusal> {
     spec.addresses.iter().find_map(|address| {
         let message = match address.kind.as_deref() {
@@ -33,7 +33,7 @@ pub(crate) fn gateway(spec: &GatewaySpec) -> Option<Refusal> {
     })
 }
 
-/// Refuses security settings of a listener that we cannot honor: it is not served without them.
+/// Refuses a listener with unknown or unsupported settings. They may concern security, so it is not served without them.
 pub(crate) fn settings(gateway: &GatewaySpec, spec: &Listener) -> Option<Refusal> {
     if let Some(field) = gateway.tls.as_ref().and_then(unknown_of_gateway) {
         return Some(refuse(&format!("`tls.{field}` of the Gateway")));
@@ -55,7 +55,7 @@ pub(crate) fn settings(gateway: &GatewaySpec, spec: &Listener) -> Option<Refusal
     spec.tls.as_ref().and_then(|tls| self::tls(spec, tls))
 }
 
-/// Returns the first field of a listener that we do not know. It may say who is to attach, or under what conditions.
+/// Returns the first unknown field of a listener. Such a field might restrict which routes attach.
 fn unknown(spec: &Listener) -> Option<String> {
     let routes = spec.allowed_routes.as_ref();
     let namespaces = routes.and_then(|routes| routes.namespaces.as_ref()).map(|it| &it.unknown);
@@ -95,7 +95,7 @@ fn refuse(name: &str) -> Refusal {
         .because(format!("{name} is not supported, so this listener is not served: remove it"))
 }
 
-/// Returns the first field of a Gateway's TLS settings that we do not know. It may say whom to trust.
+/// Returns the first unknown field of a Gateway's TLS settings. Such a field might restrict which peers are trusted.
 fn unknown_of_gateway(tls: &GatewayTls) -> Option<String> {
     let backend = tls.backend.iter().map(|backend| ("backend", &backend.unknown));
     let frontend = tls.frontend.iter().flat_map(|frontend| {
@@ -113,7 +113,7 @@ fn unknown_of_gateway(tls: &GatewayTls) -> Option<String> {
     })
 }
 
-/// Notes the fields that ask for more than is served here, and without which everything is served as it should be.
+/// Returns notes about the unsupported fields that are safe to ignore.
 pub(crate) fn ignored_fields(key: &ObjectKey, spec: &GatewaySpec) -> Vec<Note> {
     let scope = spec.default_scope.as_ref().map(|_| Note {
         kind: Kind::Gateway,

@@ -1,4 +1,4 @@
-//! The verdicts about Ingresses that are served as they are: those of their conversion, and what serving the result adds.
+//! The verdicts about Ingresses that Postern serves directly: the findings of the conversion, plus translation's warnings.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<Obje
     let judged = ours.map(|(key, outcome)| {
         let share = conversions.share(key);
         let mut findings = share.map(|share| share.findings.clone()).unwrap_or_default();
-        // ingress-nginx has the same risks.
+        // Only translation's warnings are added: the converter's are findings already, and ingress-nginx has the same risks.
         let others = outcome.warnings.iter().filter(|warning| warning.origin == WarningOrigin::Translation);
         findings.extend(others.map(|warning| Finding {
             ingress: key.clone(),

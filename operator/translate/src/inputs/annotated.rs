@@ -17,7 +17,7 @@ pub(crate) fn referrers(target: Kind) -> &'static [Kind] {
 }
 
 impl Inputs<'_> {
-    /// Returns whether the object that is being translated was made from an Ingress, and gets what it would in ingress-nginx.
+    /// Returns whether the object that is being translated was converted from an Ingress, and must behave as in ingress-nginx.
     pub(crate) fn follows_nginx(&self) -> bool {
         self.settings.mode().replaces_nginx && self.is_for_ingress.get()
     }

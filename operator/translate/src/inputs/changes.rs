@@ -1,4 +1,4 @@
-//! What is different from the last translation.
+//! Tracks the changes since the last translation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,13 +30,13 @@ pub(crate) struct Previous {
     pub(super) slices: Slices,
     pub(super) targets: Targets,
     pub(super) foreign: ForeignGuards,
-    /// Changes that are still to be translated, since they matter.
+    /// Changes that an earlier comparison has found, and that are not translated yet.
     changes: Changes,
 }
 
 impl Previous {
-    /// Returns what is different in a snapshot. Its objects are the previous ones from now on, so whoever finds changes that matter, and does
-    /// not translate them, has to [keep](Self::keep) them.
+    /// Returns the changes in a snapshot, which then becomes the previous one. A caller that finds relevant changes and does not
+    /// translate them has to [keep](Self::keep) them.
     pub(crate) fn compare(&mut self, snapshot: &Snapshot) -> Changes {
         let mut changes = std::mem::take(&mut self.changes);
         let is_same = |(settings, absent): &(Settings, BTreeMap<Kind, Absence>)| {
@@ -84,17 +84,17 @@ impl Previous {
         self.changes = changes;
     }
 
-    /// Keeps what a translation has found out.
+    /// Keeps the parents, the parse cache and the quota usage of a finished translation.
     pub(crate) fn take_over(&mut self, inputs: Inputs<'_>) {
         (self.parents, self.parsed, self.usage) = (inputs.parents, inputs.parsed, inputs.usage);
     }
 
-    /// Returns what was parsed of objects that are still there.
+    /// Takes the parse cache, without the entries of removed objects.
     pub(super) fn take_parsed(&mut self) -> Parsed {
         std::mem::take(&mut self.parsed).without_removed()
     }
 
-    /// Returns what the namespaces have.
+    /// Takes the quota usage of the namespaces.
     pub(super) fn take_usage(&mut self) -> Usage {
         std::mem::take(&mut self.usage)
     }
@@ -103,18 +103,18 @@ impl Previous {
 /// The subjects that have changed since the previous translation.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
-    /// The settings changed, on which everything depends.
+    /// Whether the settings changed, which invalidates every result.
     pub(super) all: bool,
-    /// Objects that came, went or changed, by kind.
+    /// Objects that were added, removed or changed, by kind.
     objects: BTreeMap<Kind, BTreeSet<ObjectKey>>,
-    /// The targets that have other policies than before, or changed ones, by the kind of those policies.
+    /// The targets whose policies were added, removed or changed, each with the kind of those policies.
     targets: BTreeSet<(Kind, Target)>,
-    /// Everything that changed, these objects included. With `all`, nothing is added.
+    /// The topics of all changes, including those of `objects`. Nothing is added while `all` is set.
     pub(super) topics: BTreeSet<Topic>,
 }
 
 impl Changes {
-    /// Adds what is different between two states of all objects. Parents are known later.
+    /// Adds the differences between the old and the new objects. Changes of parents are added later, by the Gateway stage.
     fn compare(&mut self, states: [&ObjectSet; 2]) {
         self.compare_all(states);
         let services = states[0].services.changes(&states[1].services);
@@ -146,12 +146,12 @@ impl Changes {
         self.targets.append(&mut BTreeSet::from_iter(targets));
     }
 
-    /// Adds a target that Gateways may serve otherwise than before.
+    /// Records that the way in which Gateways serve a target may have changed.
     pub(crate) fn add_served(&mut self, target: &Target) {
         self.note([Subject::Served(target)]);
     }
 
-    /// Returns the targets whose policies of a kind came, went or changed.
+    /// Returns the targets whose policies of a kind were added, removed or changed.
     pub(crate) fn policy_targets<K: Input>(&self) -> impl Iterator<Item = &Target> {
         self.targets.iter().filter(|(kind, _)| *kind == K::KIND).map(|(_, target)| target)
     }
@@ -162,7 +162,7 @@ impl Changes {
         }
     }
 
-    /// Adds the Ingresses that were translated anew, or are gone.
+    /// Adds the Ingresses that were translated again, or are gone.
     pub(crate) fn add_ingresses<V>(&mut self, refreshed: &Refreshed<ObjectKey, V>) {
         self.note(refreshed.keys().map(Subject::Ingress));
     }
@@ -172,7 +172,7 @@ impl Changes {
         ingresses.iter().for_each(|key| self.add(Kind::Ingress, key));
     }
 
-    /// Adds an object that changed, or of which something else follows than before.
+    /// Marks an object as changed: either the object itself, or something that decides how it is translated.
     pub(super) fn add(&mut self, kind: Kind, key: &ObjectKey) {
         self.objects.entry(kind).or_default().insert(key.clone());
         self.note([
@@ -202,22 +202,23 @@ impl Changes {
         self.all || dependencies.iter().any(is_outdated)
     }
 
-    /// Returns whether an object changed that matters by itself, or the settings. All others are read where something refers to them.
+    /// Returns whether the settings changed, or an object that always needs a translation. Supporting objects, such as Secrets,
+    /// need one only if a result depends on them.
     pub(crate) fn matter_by_themselves(&self) -> bool {
         self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| kind.role() != Role::Support)
     }
 
-    /// Returns the objects of a kind that came, went or changed.
+    /// Returns the objects of a kind that were added, removed or changed.
     pub(crate) fn objects<K: Input>(&self) -> impl Iterator<Item = ObjectKey> {
         self.objects.get(&K::KIND).into_iter().flatten().cloned()
     }
 
-    /// Returns the objects of all kinds that came, went or changed.
+    /// Returns the objects of all kinds that were added, removed or changed.
     pub(super) fn by_kind(&self) -> impl Iterator<Item = (Kind, &BTreeSet<ObjectKey>)> {
         self.objects.iter().map(|(kind, keys)| (*kind, keys))
     }
 
-    /// Returns the routes, Ingresses, Gateways and ListenerSets that came, went or changed, by kind and name.
+    /// Returns the routes, Ingresses, Gateways and ListenerSets that were added, removed or changed, by kind and name.
     pub(super) fn routes_and_parents(&self) -> Vec<ObjectRef> {
         let changed = self
             .by_kind()
@@ -225,7 +226,7 @@ impl Changes {
         changed.flat_map(|(kind, keys)| keys.iter().map(move |key| (kind, key.clone()))).collect()
     }
 
-    /// Returns the routes that came, went or changed.
+    /// Returns the routes that were added, removed or changed.
     pub(crate) fn routes(&self) -> impl Iterator<Item = RouteName> {
         let of_kind = |kind: &'static RouteKind| {
             let changed = self.objects.get(&(*kind).into()).into_iter().flatten();
@@ -235,7 +236,7 @@ impl Changes {
     }
 }
 
-/// Returns whether the same follows from two states of an object.
+/// Returns whether two versions of an object translate to the same result.
 fn is_same<K: Input>(old: &K, new: &K) -> bool {
     let identity = |object: &K| {
         let metadata = object.metadata();
@@ -244,7 +245,7 @@ fn is_same<K: Input>(old: &K, new: &K) -> bool {
     identity(old) == identity(new)
         && old.metadata().uid == new.metadata().uid
         && old.metadata().owner_references == new.metadata().owner_references
-        // Watches keep only those that are read.
+        // Watches keep only the annotations that translation reads, so all of them can be compared.
         && old.metadata().annotations == new.metadata().annotations
         && old.content() == new.content()
 }

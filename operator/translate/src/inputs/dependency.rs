@@ -30,7 +30,8 @@ pub(super) enum Subject<'a> {
     Served(&'a Target),
     /// The listeners of a parent.
     Parent(&'a ParentKey),
-    /// What follows from an Ingress. Its routes do not copy its dependencies: it may have thousands of hosts.
+    /// The translation of an Ingress. Its routes depend on this instead of copying its dependencies: it may have thousands of
+    /// hosts.
     Ingress(&'a ObjectKey),
     /// Which workloads exist.
     Workloads,
@@ -38,11 +39,11 @@ pub(super) enum Subject<'a> {
     WorkloadName(&'a ObjectKey),
     /// The status of a Service.
     ServiceStatus(&'a ObjectKey),
-    /// The limits of listeners that a Gateway's workload records.
+    /// The listener limits that are recorded on a Gateway's workload.
     ListenerLimits(&'a ObjectKey),
 }
 
-/// The hash of a [`Subject`], which takes a fraction of its memory. Where two have the same, a result is made anew without need.
+/// The hash of a [`Subject`], which takes a fraction of its memory. A collision only recomputes a result needlessly.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct Topic(u64);
 

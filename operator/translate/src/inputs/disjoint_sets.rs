@@ -1,4 +1,4 @@
-//! Finds the elements that belong together, given which of them have something in common.
+//! Groups elements into sets, given which of them are connected.
 
 /// A union-find structure: the parent of each element.
 pub(crate) struct DisjointSets(Vec<usize>);
@@ -18,7 +18,7 @@ impl DisjointSets {
         element
     }
 
-    /// Makes one set of those that have any of these elements.
+    /// Merges the sets that contain any of these elements.
     pub(crate) fn join(&mut self, mut elements: impl Iterator<Item = usize>) {
         let Some(first) = elements.next() else { return };
         for element in elements {

@@ -51,7 +51,7 @@ impl Reference {
 /// The namespace that a grant is in, kind and namespace of the referrer, group and kind of the target.
 type Subject<'a> = (&'a str, (&'a str, &'a str), (&'a str, &'a str));
 
-/// All consent that was given to objects of Gateway API. What has a field that we do not know gives none: the field may narrow it.
+/// The references that ReferenceGrants permit. An entry with an unknown field permits nothing, since the field may restrict it.
 pub(crate) struct Grants<'a>(BTreeMap<Subject<'a>, Names<'a>>);
 
 /// The names of targets that grants cover.
@@ -62,7 +62,7 @@ struct Names<'a> {
 }
 
 impl<'a> Grants<'a> {
-    /// Puts together what all ReferenceGrants permit.
+    /// Builds the index of all ReferenceGrants.
     pub(crate) fn new(objects: &'a Objects<ReferenceGrant>) -> Self {
         let mut grants: BTreeMap<Subject<'a>, Names<'a>> = BTreeMap::new();
         for (key, grant) in objects {
@@ -100,7 +100,7 @@ impl<'a> Grants<'a> {
     }
 }
 
-/// Notes the grants that permit less than their authors think.
+/// Returns notes about the grants with unknown fields, which permit less than their authors expect.
 pub(crate) fn notes(objects: &Objects<ReferenceGrant>) -> impl Iterator<Item = Note> {
     objects.iter().filter_map(|(key, grant)| {
         let from = grant.spec.from.iter().map(|from| ("from.", &from.unknown));

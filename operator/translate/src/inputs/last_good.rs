@@ -1,6 +1,6 @@
 //! Remembers the content of the ConfigMap keys that hold response bodies, so that a page outlives the loss of its ConfigMap.
 //!
-//! Translation itself remembers nothing. Whoever translates repeatedly keeps a [`LastGood`], and puts its contents into each snapshot.
+//! Translation itself remembers nothing. A repeated caller keeps a [`LastGood`], and puts its contents into each snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,13 +13,13 @@ use crate::snapshot::LastContents;
 
 /// The longest response body, in bytes.
 pub const MAX_BODY: usize = 64 * 1024;
-/// The most bytes that are remembered for one namespace of keys that are gone. No quota covers them any more.
+/// The most bytes that one namespace keeps for ConfigMap keys that are gone, which no Kubernetes quota covers any more.
 const MAX_REMEMBERED: usize = 8 << 20;
 
 /// A ConfigMap and a key in its data.
 type Entry = (ObjectKey, String);
 
-/// Follows a changing set of objects, and keeps the last usable content of each ConfigMap key for as long as something refers to it.
+/// Keeps the last usable content of each ConfigMap key for as long as a policy or a filter refers to the key.
 #[derive(Debug, Default)]
 pub struct LastGood {
     /// The referrers and the ConfigMaps as of the last call.
@@ -32,7 +32,7 @@ pub struct LastGood {
 }
 
 impl LastGood {
-    /// Follows the changes since the last call, and returns the contents for [`Snapshot::last_good`](crate::snapshot::Snapshot).
+    /// Applies the changes since the last call, and returns the contents for [`Snapshot::last_good`](crate::snapshot::Snapshot).
     pub fn follow(&mut self, objects: &ObjectSet) -> LastContents {
         let now = ObjectSet {
             traffic_policies: objects.traffic_policies.clone(),

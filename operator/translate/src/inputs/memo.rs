@@ -10,14 +10,14 @@ use super::{Changes, Dependency, Inputs};
 #[derive(Debug)]
 pub(crate) struct Memo<K, V> {
     results: BTreeMap<Arc<K>, (Vec<Dependency>, V)>,
-    /// The keys of results by what they depend on. No entry has `None`, which is where those of a topic begin.
+    /// The keys of results, by the topics that they depend on. `None` is never stored: it is the lower bound of range queries.
     dependents: BTreeSet<(Topic, Option<Arc<K>>)>,
 }
 
 /// What a refresh has changed.
 #[derive(Debug)]
 pub(crate) struct Refreshed<K, V> {
-    /// Results that were kept until now. Their keys may have new ones.
+    /// The results that the refresh has removed. Their keys may have new results.
     pub(crate) outdated: Vec<(K, V)>,
     /// The keys of new results.
     pub(crate) made: Vec<K>,
@@ -29,13 +29,13 @@ impl<K: Clone + Ord, V> Refreshed<K, V> {
         self.made.iter().filter_map(|key| Some((key, all.peek(key)?)))
     }
 
-    /// Returns what to take from a total and what to add to it: the outdated results with -1, then the new ones with 1.
+    /// Returns the changes to apply to a running total: each outdated result with -1, then each new result with 1.
     pub(crate) fn balance<'a>(&'a self, all: &'a Memo<K, V>) -> impl Iterator<Item = (&'a V, i32)> {
         let before = self.outdated.iter().map(|(_, result)| (result, -1));
         before.chain(self.results(all).map(|(_, result)| (result, 1)))
     }
 
-    /// Returns the keys of all results that came, went or were made anew. Some come twice.
+    /// Returns the keys of all results that were added, removed or recomputed. A key may appear twice.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &K> {
         self.outdated.iter().map(|(key, _)| key).chain(&self.made)
     }
@@ -48,8 +48,8 @@ impl<K, V> Default for Memo<K, V> {
 }
 
 impl<K: Clone + Ord, V> Memo<K, V> {
-    /// Makes the results anew that the changes invalidate, and those of the keys that changed themselves. `make` returns `None`
-    /// for an object that is gone.
+    /// Recomputes the results that `changes` invalidate, and computes those of the `changed` keys. `make` returns `None` for an
+    /// object that is gone.
     pub(crate) fn refresh(
         &mut self,
         inputs: &Inputs<'_>,
@@ -75,12 +75,12 @@ impl<K: Clone + Ord, V> Memo<K, V> {
         Refreshed { outdated, made }
     }
 
-    /// Returns whether a refresh would make any result anew.
+    /// Returns whether a refresh would recompute any result.
     pub(crate) fn is_outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool {
         self.outdated(inputs, changes).next().is_some()
     }
 
-    /// Returns the keys of the results that changes invalidate, without a look at those that depend on other things.
+    /// Returns the keys of the results that `changes` invalidate. Only the dependents of the changed topics are examined.
     fn outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> impl Iterator<Item = &K> {
         let dependents = |topic: Topic| {
             let rest = self.dependents.range((topic, None)..);

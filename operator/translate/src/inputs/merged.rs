@@ -1,4 +1,4 @@
-//! Keeps the converted objects in the same maps as the users' own, so that a change costs only what it changes.
+//! Keeps the converted objects in the same maps as the users' own, so that an update touches only the changed entries.
 
 use std::sync::Arc;
 
@@ -10,9 +10,9 @@ use crate::snapshot::Snapshot;
 /// The objects of the kinds that Ingresses are converted into.
 #[derive(Debug, Default)]
 pub(crate) struct Merged {
-    /// Those of the users, as of the last call of [`Self::expand`].
+    /// The users' objects, as of the last call of [`Self::expand`].
     given: ObjectSet,
-    /// The same, and the converted ones.
+    /// The users' objects and the converted ones.
     all: ObjectSet,
 }
 
@@ -56,14 +56,14 @@ impl Merged {
         Snapshot { objects: self.with(&snapshot.objects), ..snapshot.clone() }
     }
 
-    /// Adds a converted object to a snapshot, if it is there.
+    /// Adds a converted object to a snapshot, unless the object is withheld.
     pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, object: &AnyObject) {
         if self.has(object) {
             snapshot.objects.insert(object.clone());
         }
     }
 
-    /// Returns whether a converted object is there.
+    /// Returns whether a converted object is currently in the set.
     fn has(&self, object: &AnyObject) -> bool {
         self.all.get(object.kind(), &object.key()).is_some()
     }
@@ -84,8 +84,8 @@ impl Merged {
     }
 }
 
-/// Returns the part of a snapshot that conversion reads, so that no other change is looked at twice. `of_class` can add Ingresses
-/// for each IngressClass, given the Services.
+/// Returns the part of a snapshot that conversion reads, so that other changes are not compared twice. `of_class` can add
+/// Ingresses for each IngressClass, given the Services.
 pub(crate) fn for_conversion(
     snapshot: &Snapshot,
     of_class: impl Fn(&str, &IngressClass, &Objects<Service>) -> Vec<Ingress>,

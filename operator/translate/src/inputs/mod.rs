@@ -1,5 +1,5 @@
-//! The one way by which stages read. It records each read as a dependency, so that a result stays cached from one
-//! translation to the next until one of its dependencies changes.
+//! The only interface through which stages read objects. It records each read as a dependency, so that a result stays cached from
+//! one translation to the next until one of its dependencies changes.
 
 pub(crate) mod annotated;
 mod changes;
@@ -48,12 +48,12 @@ use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot, UNWATCHED};
 
-/// Everything that translation reads. Of what was observed, that is only what decides who is ours and what workloads are called
-/// and record: the rest is for statuses.
+/// Everything that translation reads. Of the observed cluster state, it exposes only whether workloads exist, their names and
+/// their listener limits. The rest of that state is for statuses.
 pub(crate) struct Inputs<'a> {
-    /// Who we are and what we claim. No result outlives a change of it.
+    /// The controller's settings. Changing them invalidates all cached results.
     pub(crate) settings: &'a Settings,
-    /// The kinds of which no object can be here. No result outlives a change of it.
+    /// The kinds that cannot be read in this cluster. Changing them invalidates all cached results.
     pub(crate) absent_kinds: &'a BTreeMap<Kind, Absence>,
     objects: &'a ObjectSet,
     observed: &'a Observed,
@@ -70,12 +70,12 @@ pub(crate) struct Inputs<'a> {
     usage: Usage,
     /// The dependencies of the result that is being computed, if there is one.
     dependencies: RefCell<Option<Vec<Dependency>>>,
-    /// Whether that result is of an object that an Ingress has been converted into.
+    /// Whether the result that is being computed is for an object that was converted from an Ingress.
     is_for_ingress: Cell<bool>,
 }
 
 impl<'a> Inputs<'a> {
-    /// The inputs of the first stages, which find out what parents there are. What was parsed for the last translation is taken over.
+    /// Returns the inputs of a new translation, still without parents. Takes over the indexes and caches of `previous`.
     pub(crate) fn new(snapshot: &'a Snapshot, previous: &mut Previous) -> Self {
         Self {
             settings: &snapshot.settings,
@@ -103,25 +103,25 @@ impl<'a> Inputs<'a> {
         changes.note(self.previous_parents.changed_keys(&self.parents).map(Subject::Parent));
     }
 
-    /// Returns what stages see of an object.
+    /// Returns the content of an object that stages read, which is usually its spec.
     pub(crate) fn get<K: Input>(&self, key: &ObjectKey) -> Option<&'a K::Content> {
         self.read(Subject::Object(K::KIND, key));
         K::objects(self.objects).get(key).map(|object| object.content())
     }
 
-    /// Returns an object whole. Its status is not to be read: a change of it is no change.
+    /// Returns a whole object. Do not read its status: a status change invalidates no result.
     pub(crate) fn object<K: Input>(&self, key: &ObjectKey) -> Option<&'a Arc<K>> {
         self.read(Subject::Object(K::KIND, key));
         K::objects(self.objects).get(key)
     }
 
-    /// Returns a Service whole. Unlike elsewhere, the result depends on its status, which has the addresses of its load balancer.
+    /// Returns a whole Service. Unlike elsewhere, the result depends on its status, which has the addresses of its load balancer.
     pub(crate) fn service_with_status(&self, key: &ObjectKey) -> Option<&'a types::Service> {
         self.read(Subject::ServiceStatus(key));
         self.object::<types::Service>(key).map(Arc::as_ref)
     }
 
-    /// Returns what `parse` makes of an object. It is called once for all that refer to the object, so there is one for each kind.
+    /// Returns the result of `parse` for an object, cached for all referrers. So each kind must always use the same `parse`.
     pub(crate) fn parsed<K: Input + Send + Sync, V: Send + Sync + 'static>(
         &self,
         key: &ObjectKey,
@@ -130,7 +130,7 @@ impl<'a> Inputs<'a> {
         Some(self.parsed.get(key, self.object::<K>(key)?, parse))
     }
 
-    /// Returns what `make` makes of settings that many objects may have. It must depend on nothing else.
+    /// Returns the result of `make`, cached for equal `settings`. `make` must depend on nothing but `settings`.
     pub(crate) fn once<S: Any + Clone + PartialEq + Send, V: Any + Clone + Send>(
         &self,
         settings: &S,
@@ -144,7 +144,7 @@ impl<'a> Inputs<'a> {
         self.parsed.check_regex(pattern)
     }
 
-    /// Returns all objects of a kind. Their statuses are not to be read: a change of them is no change.
+    /// Returns all objects of a kind. Do not read their statuses: a status change invalidates no result.
     pub(crate) fn all<K: Input>(&self) -> &'a Objects<K> {
         self.read(Subject::Kind(K::KIND));
         K::objects(self.objects)
@@ -201,7 +201,7 @@ impl<'a> Inputs<'a> {
         self.targets.all(K::KIND)
     }
 
-    /// Returns what all kinds of policies have of one. Its status is not to be read.
+    /// Returns the fields of a policy that all policy kinds share. Do not read its status.
     pub(crate) fn descendant<K: Input>(&self, key: &ObjectKey) -> Option<AnyDescendant<'a>> {
         self.read(Subject::Object(K::KIND, key));
         self.objects.descendant(K::KIND, key)
@@ -225,8 +225,8 @@ impl<'a> Inputs<'a> {
         self.last_good.get(&(map.clone(), key.to_owned()))
     }
 
-    /// Refuses a listener of a Gateway or ListenerSet, by its `place` there, or a route, whose place is 0, that is beyond a quota of its
-    /// namespace. An object whose answer changes counts as changed, so nothing else has to be recorded.
+    /// Refuses an object that exceeds a quota of its namespace. `place` is the index of a listener in its Gateway or ListenerSet,
+    /// and 0 for a route. No dependency is recorded, because an object whose result here changes is marked as changed.
     pub(crate) fn admit(&self, kind: Kind, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         self.usage.admit(kind, key, place)
     }
@@ -236,12 +236,12 @@ impl<'a> Inputs<'a> {
         self.usage.exceeds_expressions(kind, key)
     }
 
-    /// Records that a result depends on what follows from an Ingress.
+    /// Records that a result depends on the translation of an Ingress.
     pub(crate) fn depend_on_ingress(&self, key: &ObjectKey) {
         self.read(Subject::Ingress(key));
     }
 
-    /// Returns all objects of a kind in a namespace. Their statuses are not to be read, either.
+    /// Returns all objects of a kind in a namespace. Do not read their statuses.
     pub(crate) fn in_namespace<K: Input>(
         &self,
         namespace: &str,
@@ -252,15 +252,16 @@ impl<'a> Inputs<'a> {
         others.take_while(move |(key, _)| key.namespace == from.namespace)
     }
 
-    /// Returns why there is no object of a name, as the predicate of a sentence: that it is invalid and where its error is, or else
-    /// `otherwise`.
+    /// Returns why an object is missing, as a phrase that follows its name in a message: that its namespace is not watched, that
+    /// it is invalid and where, or else `otherwise`.
     pub(crate) fn why_missing<K: Input>(&self, key: &ObjectKey, otherwise: &str) -> String {
         self.read(Subject::Object(K::KIND, key));
         self.settings.why_unwatched(key).unwrap_or_else(|| self.objects.why_missing(K::KIND, key, otherwise))
     }
 
-    /// Returns the same in two parts, for a message that goes on between them: "is invalid" or "does not exist", and a hint that ends the
-    /// message. The hint says where the error is, or which object the name was most likely meant for, and may be empty.
+    /// Returns why an object is missing, in two parts that a message can separate: "is invalid" or "does not exist", and a hint
+    /// that ends the message. The hint says where the error is, or which object the name was most likely meant for, and may be
+    /// empty.
     pub(crate) fn missing<K: Input>(&self, key: &ObjectKey) -> (&'static str, String) {
         let others = self.in_namespace::<K>(&key.namespace);
         match self.objects.invalid.get(&(K::KIND, key.clone())) {
@@ -270,26 +271,25 @@ impl<'a> Inputs<'a> {
         }
     }
 
-    /// Does what [`Self::why_missing`] does, for a kind that the operator may be unable to list.
+    /// Like [`Self::why_missing`], for a kind that the operator may be unable to list.
     pub(crate) fn why_absent<K: Input>(&self, key: &ObjectKey) -> String {
         self.why_missing::<K>(key, self.absent_kinds.get(&K::KIND).unwrap_or(&Absence::NotInstalled).why())
     }
 
-    /// Does the same for a Secret, which may be outside of those that the operator reads.
+    /// Like [`Self::why_missing`], for a Secret, which may be outside of those that the operator reads.
     pub(crate) fn why_no_secret(&self, key: &ObjectKey) -> String {
         self.why_missing::<types::Secret>(key, self.settings.why_no_secret(key))
     }
 
     /// Refuses a reference into another namespace unless a ReferenceGrant there or the settings permit it.
     ///
-    /// It is asked before anybody looks whether the target exists, so that the answer tells nothing of what is in another
-    /// namespace.
+    /// Call this before looking up the target, so that an error does not reveal which objects exist in another namespace.
     pub(crate) fn permit(&self, from: Referrer<'_>, kind: Kind, target: &ObjectKey) -> Result<(), Refusal> {
         let needs_none = from.namespace != target.namespace && self.needs_no_grant(from, kind, target);
         if needs_none { Ok(()) } else { self.permit_by_grant(from, kind, target) }
     }
 
-    /// Does the same by ReferenceGrants alone.
+    /// Like [`Self::permit`], but only ReferenceGrants count.
     pub(crate) fn permit_by_grant(
         &self,
         from: Referrer<'_>,
@@ -318,7 +318,7 @@ impl<'a> Inputs<'a> {
         self.is_for_ingress.get() && kind == Kind::Service && is_named
     }
 
-    /// Computes the result of an object. If an Ingress has been converted into it, a ReferenceGrant for Ingresses permits its
+    /// Computes the result of an object. If it was converted from an Ingress, a ReferenceGrant for Ingresses permits its
     /// references too, and the configured port of the default backend needs none.
     pub(crate) fn on_behalf_of<T>(&self, object: &ObjectKey, make: impl FnOnce() -> T) -> T {
         let outer = self.is_for_ingress.replace(object.is_converted());
@@ -345,13 +345,13 @@ impl<'a> Inputs<'a> {
         has_workload
     }
 
-    /// Returns the name that the workload of a Gateway has from an earlier class.
+    /// Returns the name that a Gateway's workload has kept from an earlier GatewayClass.
     pub(crate) fn workload_name(&self, gateway: &ObjectKey) -> Option<&'a str> {
         self.read(Subject::WorkloadName(gateway));
         self.observed.of(gateway)?.workload_name.as_deref()
     }
 
-    /// Returns the limits of listeners that the workload of a Gateway records.
+    /// Returns the listener limits that are recorded on a Gateway's workload.
     pub(crate) fn listener_limits(&self, gateway: &ObjectKey) -> Option<&'a str> {
         self.read(Subject::ListenerLimits(gateway));
         self.observed.of(gateway)?.listener_limits.as_deref()
@@ -368,7 +368,7 @@ impl<'a> Inputs<'a> {
         let mut dependencies = self.dependencies.replace(outer).unwrap_or_default();
         dependencies.sort_unstable();
         dependencies.dedup();
-        // A result that this one is for depends on the same.
+        // An enclosing computation inherits these dependencies.
         if let Some(outer) = &mut *self.dependencies.borrow_mut() {
             outer.extend_from_slice(&dependencies);
         }
@@ -387,7 +387,7 @@ impl<'a> Inputs<'a> {
     }
 }
 
-/// Returns when an object was created, in seconds since 1970. Those in files have no age.
+/// Returns when an object was created, in seconds since 1970. Objects without a creation time, as in files, get 0.
 pub(crate) fn created(metadata: &ObjectMeta) -> i64 {
     metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second())
 }
@@ -400,12 +400,12 @@ fn by_gateway(sets: &Objects<ListenerSet>) -> BTreeMap<ObjectKey, Vec<&ObjectKey
         }
     }
     let age = |key: &&ObjectKey| sets[*key].metadata.creation_timestamp.as_ref().map(|time| time.0);
-    // Those of one age keep the order of their names.
+    // The sort is stable, so ListenerSets of equal age stay in the order of their names.
     by_gateway.values_mut().for_each(|sets| sets.sort_by_key(age));
     by_gateway
 }
 
-/// A kind that stages can read. The table of kinds makes all of them so, and has changes of all of them looked for.
+/// A kind that stages can read. The table of kinds implements this trait, and the detection of changes, for every kind.
 pub(crate) trait Input: Readable + PartialEq {
     /// The kind.
     const KIND: Kind;
@@ -417,12 +417,12 @@ pub(crate) trait Input: Readable + PartialEq {
     fn metadata(&self) -> &ObjectMeta;
 }
 
-/// What stages see of an object that they read by name. Nothing else counts as a change of it.
+/// The part of an object that stages read by name. Changes outside of it and of some metadata invalidate no result.
 pub(crate) trait Readable: Sized + 'static {
-    /// The type of what they see.
+    /// The type of the part that stages read.
     type Content: PartialEq;
 
-    /// Returns what they see.
+    /// Returns the part that stages read.
     fn content(&self) -> &Self::Content;
 }
 

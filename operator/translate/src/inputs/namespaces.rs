@@ -1,4 +1,4 @@
-//! The namespaces that a listener takes routes from, and a Gateway ListenerSets.
+//! The namespaces from which a listener allows routes, or a Gateway allows ListenerSets.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -15,24 +15,24 @@ const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 /// `allowedRoutes.namespaces` of a listener, or `allowedListeners.namespaces` of a Gateway.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum AllowedNamespaces {
-    /// All of them.
+    /// All namespaces.
     All,
-    /// One, which is that of the object with the listener.
+    /// Only the namespace of the Gateway or ListenerSet itself.
     Own(String),
-    /// Those with these labels.
+    /// The namespaces whose labels match the selector.
     Labeled(Selector),
-    /// None of them.
+    /// No namespace.
     None,
 }
 
 impl AllowedNamespaces {
-    /// Reads whose routes a listener takes that is in an object of namespace `own`. Fails on what we do not understand.
+    /// Parses the `allowedRoutes.namespaces` of a listener in namespace `own`. Fails for an unsupported value.
     pub(crate) fn of_routes(allowed: Option<&AllowedRoutes>, own: &str) -> Result<Self, Refusal> {
         let choice = allowed.and_then(|allowed| allowed.namespaces.as_ref());
         Self::parse("allowedRoutes.namespaces", choice, &FromNamespaces::Same, own)
     }
 
-    /// Reads whose ListenerSets a Gateway of namespace `own` takes. Fails on what we do not understand.
+    /// Parses the `allowedListeners.namespaces` of a Gateway in namespace `own`. Fails for an unsupported value.
     pub(crate) fn of_listener_sets(allowed: Option<&AllowedListeners>, own: &str) -> Result<Self, Refusal> {
         let choice = allowed.and_then(|allowed| allowed.namespaces.as_ref());
         Self::parse("allowedListeners.namespaces", choice, &FromNamespaces::None, own)
@@ -58,7 +58,7 @@ impl AllowedNamespaces {
         }
     }
 
-    /// Returns whether a namespace is among them. Its labels are looked up only where they matter.
+    /// Returns whether a namespace is allowed. Its labels are looked up only where they matter.
     pub(crate) fn contain<'a>(
         &self,
         namespace: &str,
@@ -73,7 +73,7 @@ impl AllowedNamespaces {
     }
 }
 
-/// Files may lack the namespace, or its name among the labels.
+/// Returns a namespace's labels with [`NAME_LABEL`], since manifest files may lack that label or the whole Namespace.
 fn with_name<'a>(
     labels: Option<&'a BTreeMap<String, String>>,
     namespace: &str,
@@ -88,7 +88,7 @@ fn with_name<'a>(
     }
 }
 
-/// Reads a selector. The API server of Gateway API does not look into them, and takes expressions that mean nothing.
+/// Parses and validates a selector. The Gateway API's CRDs do not validate selectors, and accept meaningless expressions.
 fn selector(field: &str, selector: &LabelSelector) -> Result<Selector, Refusal> {
     let wrong = selector.match_expressions.iter().flatten().find(|expression| {
         let values = expression.values.as_ref().map_or(0, Vec::len);

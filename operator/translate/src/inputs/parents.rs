@@ -58,8 +58,8 @@ pub(crate) struct ListenerKey {
 }
 
 impl ListenerKey {
-    /// Returns the listener's name in the configuration of its Gateway, where the names of all parents are together. That of a
-    /// ListenerSet's listener is `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
+    /// Returns the listener's name in the configuration of its Gateway, which has the listeners of all parents. A ListenerSet's
+    /// listener is named `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
     pub(crate) fn config_name(&self) -> ListenerName {
         if self.parent.kind == Kind::Gateway {
             self.name.clone()
@@ -69,7 +69,7 @@ impl ListenerKey {
     }
 }
 
-/// Returns the namespace that has added a listener to the configuration of a Gateway in `of_gateway`.
+/// Returns the namespace that owns a listener: its ListenerSet's, or else `of_gateway`, the namespace of the Gateway.
 pub(crate) fn listener_namespace(listener: &ListenerName, of_gateway: &str) -> String {
     listener_set_of(listener).map_or_else(|| of_gateway.into(), |set| set.namespace.clone())
 }
@@ -78,19 +78,19 @@ pub(crate) fn listener_namespace(listener: &ListenerName, of_gateway: &str) -> S
 /// fields changes.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct ParentListener {
-    /// The listener.
+    /// The listener's parent and name.
     pub(crate) key: ListenerKey,
-    /// The Gateway whose data planes serve it.
+    /// The Gateway whose data planes serve the listener.
     pub(crate) gateway: ObjectKey,
     /// The port, which a parentRef may name.
     pub(crate) port: u16,
-    /// The hosts that it claims; `None` is all.
+    /// The hostname of the listener; `None` matches all hosts.
     pub(crate) hostname: Option<Hostname>,
-    /// The kinds of routes that it can carry and that the user lets attach.
+    /// The route kinds that both the listener's protocol and its `allowedRoutes` permit.
     pub(crate) kinds: BTreeSet<RouteKind>,
-    /// The namespaces that it takes routes from.
+    /// The namespaces from which routes may attach.
     pub(crate) namespaces: AllowedNamespaces,
-    /// How much of it the data plane gets.
+    /// How much of the listener the data plane gets.
     pub(crate) exposure: Exposure,
 }
 
@@ -102,6 +102,6 @@ pub(crate) enum Exposure {
     /// The listener without routes and certificates. It claims its hostname and serves nothing there: requests for a host
     /// whose security settings cannot be honored must not reach a less specific listener that does without them.
     Claim,
-    /// Nothing.
+    /// The listener is left out of the configuration.
     None,
 }

@@ -1,5 +1,5 @@
-//! What was parsed: objects once for all that refer to them, for as long as they stay the same, and regular expressions once for all
-//! routes that have them. Thousands of listeners may share one certificate.
+//! Caches of parse results. An object is parsed once for all its referrers until it changes, and a regular expression once for
+//! all routes that have it. Thousands of listeners may share one certificate.
 
 use std::any::Any;
 use std::cell::RefCell;
@@ -14,25 +14,25 @@ use crate::kinds::ObjectRef;
 
 type Shared = Arc<dyn Any + Send + Sync>;
 
-/// Objects with what was made of them, by kind and name.
+/// Each parsed object with its parse result, by kind and name.
 type Results = BTreeMap<ObjectRef, (Shared, Shared)>;
 
 /// Maximum size in bytes of all expressions that are kept.
 const MAX_EXPRESSIONS: usize = 4 << 20;
 
-/// The most results that are kept by the content of what they were made of.
+/// The most entries in the cache that is keyed by the content of settings.
 const MAX_RECENT: usize = 32;
 
-/// The results of all kinds.
+/// The caches of parse results, for all kinds.
 #[derive(Debug, Default)]
 pub(crate) struct Parsed {
     objects: RefCell<Results>,
     expressions: RefCell<Expressions>,
-    /// Pairs of settings and their result, from the most recently used on.
+    /// Pairs of settings and their result, the most recently used first.
     recent: RefCell<Vec<Box<dyn Any + Send>>>,
 }
 
-/// Regular expressions, each with why it cannot be used.
+/// Regular expressions that have been checked, each with the result.
 #[derive(Debug, Default)]
 struct Expressions {
     all: BTreeMap<String, Result<(), String>>,
@@ -96,7 +96,7 @@ impl Parsed {
         result
     }
 
-    /// Drops what was made of objects that nobody else has any more.
+    /// Drops the results of the objects that only this cache still holds.
     pub(super) fn without_removed(mut self) -> Self {
         self.objects.get_mut().retain(|_, (from, _)| Arc::strong_count(from) > 1);
         self

@@ -1,8 +1,8 @@
-//! Quotas of namespaces: what each namespace has, and what of it is not served. The oldest object comes first, then the first by name,
-//! so that a new one takes nothing from those that were there.
+//! Quotas of namespaces: what each namespace uses, and which objects exceed a quota. Objects are admitted by age, then by name,
+//! so that a new object never displaces an existing one.
 //!
-//! Where Ingresses are served with their annotations, those that share a host count as one, at the age of the oldest, and so do the
-//! routes that a host is converted into. Otherwise, the open paths of a host could get the requests for those that have a guard.
+//! Where Ingresses are served with their annotations, those that share a host count as one, at the age of the oldest, and so do
+//! the routes that a host is converted into. Otherwise, a host's unguarded paths could get the requests for its guarded paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,26 +29,27 @@ const QUOTAS: [(&str, &str); 4] = [
     ("listeners", "listeners"),
 ];
 
-/// The place of the quota of regular expressions in [`QUOTAS`].
+/// The index of the quota of regular expressions in [`QUOTAS`].
 const EXPRESSIONS: usize = 2;
 
-/// Numbers of what is limited, in the order of [`QUOTAS`].
+/// An amount for each quota, in the order of [`QUOTAS`].
 type Amounts = [usize; QUOTAS.len()];
 
-/// The objects that are not served as a whole, each with its first part that is not and the place of the quota in [`QUOTAS`].
+/// The objects that exceed a quota, each with the index of its first refused listener (0 for others) and an index into
+/// [`QUOTAS`].
 type Beyond = BTreeMap<ObjectRef, (usize, usize)>;
 
-/// A listener, or a whole route, by what decides which is served first: age, name, kind, and place in the object.
+/// The sort key that decides which listener or route is admitted first: age, name, kind, and index in the object.
 type Part<'a> = (i64, &'a ObjectKey, Kind, usize);
 
-/// What the namespaces have. It follows changes: thousands of routes are not counted again for each of them.
+/// The quota usage of all namespaces. It is updated incrementally, so that an edit does not recount thousands of routes.
 #[derive(Debug, Default)]
 pub(super) struct Usage {
     limits: Amounts,
     namespaces: BTreeMap<String, OfNamespace>,
 }
 
-/// What one namespace has.
+/// The quota usage of one namespace.
 #[derive(Debug, Default)]
 struct OfNamespace {
     amounts: Amounts,
@@ -56,8 +57,8 @@ struct OfNamespace {
 }
 
 impl Usage {
-    /// Follows the changes from the `old` objects to the `new` ones. Objects of which more or less is served than before are added to
-    /// the changes.
+    /// Updates the usage from the `old` objects to the `new` ones. Objects that now exceed a quota, or no longer do, are added to
+    /// `changes`.
     pub(super) fn refresh(
         &mut self,
         settings: &Settings,
@@ -69,14 +70,14 @@ impl Usage {
         let mut objects = BTreeSet::from_iter(changes.routes_and_parents());
         objects.extend(changes.objects::<OwnFilter>().map(|key| (Kind::OwnFilter, key)));
         if changes.objects::<IngressClass>().next().is_some() {
-            // Any of them may have become ours, or another controller's.
+            // Any Ingress may have become ours, or another controller's.
             let ingresses = [old, new].into_iter().flat_map(|objects| objects.ingresses.keys());
             objects.extend(ingresses.map(|key| (Kind::Ingress, key.clone())));
         }
         for object in objects {
             let (before, after) = (amounts(old, &object), amounts(new, &object));
             let age = |objects: &ObjectSet| objects.get(object.0, &object.1).map(|it| created(it.metadata()));
-            // Most edits leave everything in its place, and a namespace beyond its quota takes long to sort.
+            // Most edits change no amount or order, and sorting a namespace that exceeds its quota is slow.
             let has_same_hosts =
                 || !joins_hosts || hosts(old, object.0, &object.1) == hosts(new, object.0, &object.1);
             if before == after && age(old) == age(new) && has_same_hosts() {
@@ -124,7 +125,7 @@ impl Usage {
     }
 }
 
-/// Returns what an object amounts to; nothing if it does not exist.
+/// Returns how much of each quota an object uses; zero if it does not exist.
 fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
     let listeners = match *kind {
         Kind::Gateway => objects.gateways.get(key).map(|it| &it.spec.listeners),
@@ -145,8 +146,8 @@ fn amounts(objects: &ObjectSet, (kind, key): &ObjectRef) -> Amounts {
     [0, 0, 0, listeners.map_or(0, Vec::len)]
 }
 
-/// Returns the hosts by which an Ingress of ours, or an HTTPRoute that one is converted into, is bound to others. An empty one is all
-/// hosts.
+/// Returns the hosts that tie an Ingress of ours, or an HTTPRoute converted from one, to other objects with the same host. An
+/// empty string stands for all hosts.
 fn hosts(objects: &ObjectSet, kind: Kind, key: &ObjectKey) -> Vec<String> {
     if kind == Kind::HttpRoute && key.is_converted() {
         let route = objects.http_routes.get(key);
@@ -159,7 +160,7 @@ fn hosts(objects: &ObjectSet, kind: Kind, key: &ObjectKey) -> Vec<String> {
     if named.is_empty() { vec![String::new()] } else { named }
 }
 
-/// Returns what a route amounts to. One that is for a mesh alone does not count.
+/// Returns how much of each quota a route uses. A route that attaches only to a mesh does not count.
 fn of_route(route: &AnyRoute<'_>) -> Amounts {
     let is_attached = |parent| ParentKey::named(parent, &route.key.namespace).is_some();
     if !route.parent_refs.iter().any(is_attached) {
@@ -181,8 +182,8 @@ fn of_route(route: &AnyRoute<'_>) -> Amounts {
     [1, rules, expressions, 0]
 }
 
-/// Returns what an Ingress amounts to: a route for each host, and a rule for each path. Its default backend has both to itself. One of
-/// another controller does not count.
+/// Returns how much of each quota an Ingress uses: a route for each host, a rule for each path, and one of each for its default
+/// backend. An Ingress of another controller does not count.
 fn of_ingress(classes: &Objects<IngressClass>, ingress: &Ingress) -> Amounts {
     let is_ours = our_class(|key| classes.get(key), || classes, ingress).is_some();
     let Some(spec) = ingress.spec.as_ref().filter(|_| is_ours) else {
@@ -191,13 +192,13 @@ fn of_ingress(classes: &Objects<IngressClass>, ingress: &Ingress) -> Amounts {
     let default = usize::from(spec.default_backend.is_some());
     let rules = spec.rules.iter().flatten();
     let paths = rules.clone().flat_map(|rule| &rule.http).flat_map(|http| &http.paths);
-    // Paths that no request has become expressions.
+    // A path that no request can match literally becomes a regular expression.
     let is_expression = |path: &&HTTPIngressPath| matches!(path_match(path), PathMatch::RegularExpression(_));
     let expressions = paths.clone().filter(is_expression).count();
     [default + rules.count(), default + paths.count(), expressions, 0]
 }
 
-/// Returns what an HTTPFilter amounts to. Data planes compile its expressions once, however many rules name it.
+/// Returns the quota that an HTTPFilter uses. Data planes compile its expressions once, however many rules name it.
 fn of_filter(filter: &OwnFilter) -> Amounts {
     let spec = &filter.spec;
     let headers = spec.set_headers.iter().flat_map(|it| it.request.iter().chain(&it.response));
@@ -222,7 +223,7 @@ fn in_headers(wanted: &[HttpHeaderMatch]) -> usize {
     wanted.iter().filter(|header| header.kind == Some(MatchType::RegularExpression)).count()
 }
 
-/// Finds what a namespace has beyond its quotas. Routes, listeners and HTTPFilters take nothing from each other.
+/// Finds the objects of a namespace that exceed its quotas. Routes, listeners and HTTPFilters are counted separately.
 fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: bool) -> Beyond {
     let routes = objects.routes().filter(|route| route.key.namespace == namespace);
     let routes = routes.map(|it| ((created(it.metadata), it.key, it.kind.into(), 0), of_route(&it)));
@@ -250,8 +251,8 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: b
     beyond
 }
 
-/// Returns what comes when a quota is used up. Nothing smaller takes the place of what does not fit, or it would lose it again as soon
-/// as there is room for that. Parts that have one of their `hosts` in common fit together or not at all.
+/// Returns the first part that exceeds a quota, and all younger ones. A smaller part is not admitted instead, since it would be
+/// displaced again once the larger one fits. Parts that share one of their `hosts` are admitted or refused together.
 fn rest(
     mut parts: Vec<(Part<'_>, Amounts)>,
     limits: &Amounts,
@@ -282,7 +283,7 @@ fn rest(
     rest
 }
 
-/// Returns the first quota that is exceeded, by its place.
+/// Returns the index of the first quota that is exceeded.
 fn exceeded(amounts: &Amounts, limits: &Amounts) -> Option<usize> {
     amounts.iter().zip(limits).position(|(amount, limit)| amount > limit)
 }

@@ -17,7 +17,7 @@ pub(crate) const CLIENT_CRL: &str = "postern.dev/client-crl";
 /// The option of a listener with [`CLIENT_CA_SECRET`] that says whether clients need a certificate.
 pub(crate) const CLIENT_CERTIFICATE: &str = "postern.dev/client-certificate";
 
-/// An index of references to Secrets and ConfigMaps, which follows a changing set of objects.
+/// An index of references to Secrets and ConfigMaps, updated as the objects change.
 ///
 /// A reference into another namespace counts only if a ReferenceGrant permits it. Whether the referrer is valid, or meant for
 /// another controller, does not matter.
@@ -25,7 +25,7 @@ pub(crate) const CLIENT_CERTIFICATE: &str = "postern.dev/client-certificate";
 pub struct Referred {
     /// The objects as of the last refresh.
     objects: ObjectSet,
-    /// What each referrer refers to, and the reverse.
+    /// The Secrets and ConfigMaps of each referrer. `referrers` is the reverse index.
     targets: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
     referrers: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
     /// The referrers that depend on ReferenceGrants.
@@ -56,7 +56,7 @@ impl Referred {
         Self { annotations: settings.annotations.clone(), ..Self::default() }
     }
 
-    /// Follows the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
+    /// Applies the changes since the last call. Returns the Secrets and ConfigMaps that have gained or lost a referrer.
     pub fn refresh(&mut self, objects: &ObjectSet) -> BTreeSet<ObjectRef> {
         let before = std::mem::replace(&mut self.objects, Self::without_targets(objects));
         let changed_of = |kind| before.changed_keys(objects, kind).into_iter().map(move |key| (kind, key));
@@ -137,13 +137,13 @@ impl Referred {
         contents(objects, referrer, true)
     }
 
-    /// Returns a copy of a set that keeps no Secret or ConfigMap in memory.
+    /// Returns a copy of `objects` without Secrets and ConfigMaps, so that the index does not keep them in memory.
     fn without_targets(objects: &ObjectSet) -> ObjectSet {
         ObjectSet { secrets: Default::default(), config_maps: Default::default(), ..objects.clone() }
     }
 
-    /// Returns whether an object demands TLS with a backend, or a certificate or a check of clients, where its state `before` does
-    /// not. To keep serving that state would fail open.
+    /// Returns whether an object in `after` demands backend TLS, a client certificate or another check that it does not demand in
+    /// `before`. Serving the old version would then fail open.
     pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &ObjectRef) -> bool {
         match *kind {
             // Any edit may refuse what was admitted before.
@@ -156,7 +156,7 @@ impl Referred {
                 let [before, after] = [before, after].map(|it| it.relations(*kind, key).targets);
                 after.iter().any(|target| !before.contains(target))
             }
-            // It has the settings for all Ingresses.
+            // The ConfigMap of ingress-nginx has the settings for all Ingresses, including guards.
             Kind::ConfigMap => true,
             Kind::Gateway => {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {
@@ -165,7 +165,7 @@ impl Referred {
                 if adds_client_check(&before.spec.listeners, &after.spec.listeners) {
                     return true;
                 }
-                // ListenerSets may have ports that the Gateway has not. Port 0 stands for those without settings of their own.
+                // ListenerSets may have ports that the Gateway lacks. Port 0 stands for the ports without a `perPort` entry.
                 let all = [before, after].map(|gateway| gateway.spec.tls.as_ref());
                 let per_port = all.iter().flatten().flat_map(|tls| &tls.frontend).flat_map(|it| &it.per_port);
                 per_port.map(|it| it.port).chain([0]).any(|port| {
@@ -179,7 +179,7 @@ impl Referred {
             }
             Kind::OwnFilter => {
                 let both = before.own_filters.get(key).zip(after.own_filters.get(key));
-                // A new one need not hurry: what names it fails closed while it is left out.
+                // A new HTTPFilter does not count: rules that name it fail closed while it is left out.
                 both.is_some_and(|(before, after)| {
                     after.spec.claims.is_some() && before.spec.claims != after.spec.claims
                         || before.spec.backend != after.spec.backend
@@ -198,7 +198,7 @@ impl Referred {
             Kind::XBackend => {
                 let has_tls =
                     |it: &ObjectSet| it.relations(*kind, key).protection == Some(Protection::BackendTls);
-                // A new one need not hurry: routes to it fail closed while it is left out.
+                // A new XBackend does not count: routes to it fail closed while it is left out.
                 before.x_backends.contains_key(key) && !has_tls(before) && has_tls(after)
             }
             _ => false,
@@ -206,7 +206,7 @@ impl Referred {
     }
 }
 
-/// Returns whether a listener checks revocation lists that has not done so before, or has other options for its clients' CAs.
+/// Returns whether a listener newly checks revocation lists, or has changed its options for client certificates.
 fn adds_client_check(before: &[Listener], after: &[Listener]) -> bool {
     after.iter().any(|new| {
         let old = before.iter().find(|old| old.name == new.name);

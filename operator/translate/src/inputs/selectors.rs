@@ -44,11 +44,11 @@ type Found<'a> = Vec<(&'a ObjectKey, Option<&'a ObjectMeta>)>;
 
 /// The objects of a kind that is known only at run time.
 pub(crate) struct Selectable {
-    /// Returns those of a namespace.
+    /// Returns the objects of a namespace.
     pub(super) in_namespace: for<'a> fn(&'a ObjectSet, &str) -> Found<'a>,
-    /// Returns those that came, went or got other labels between two states of all objects.
+    /// Returns the objects that were added, removed or relabeled between the old and the new state.
     pub(super) relabeled: for<'a> fn([&'a ObjectSet; 2]) -> Found<'a>,
-    /// Returns why one is not there, and a hint: see [`Inputs::missing`].
+    /// Returns why an object is missing, and a hint: see [`Inputs::missing`].
     pub(crate) missing: fn(&Inputs<'_>, &ObjectKey) -> (&'static str, String),
 }
 

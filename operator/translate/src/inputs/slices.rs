@@ -5,12 +5,12 @@ use postern_api::relations::services_of;
 use postern_api::types::EndpointSlice;
 use postern_config::{BackendKind, ObjectKey, SharedMap};
 
-/// The names of all EndpointSlices, each after the kind and the name of what it is for. One may be for both kinds.
+/// A set of (backend kind, backend name, EndpointSlice name). A slice may belong to both a Service and a ServiceImport.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Slices(SharedMap<(BackendKind, ObjectKey, String), ()>);
 
 impl Slices {
-    /// Follows the changes between two states. Returns the names of what changed EndpointSlices are for, or were before.
+    /// Updates the index. Returns the Services and ServiceImports that the changed EndpointSlices belong or belonged to.
     pub(super) fn refresh(&mut self, [old, new]: [&Objects<EndpointSlice>; 2]) -> Vec<ObjectKey> {
         let mut services = Vec::new();
         for change in old.changes(new) {
@@ -25,7 +25,7 @@ impl Slices {
         services
     }
 
-    /// Returns the names of those of a Service or a ServiceImport.
+    /// Returns the names of the EndpointSlices of a Service or a ServiceImport.
     pub(super) fn of(&self, kind: BackendKind, service: &ObjectKey) -> impl Iterator<Item = ObjectKey> {
         let rest = self.0.range((kind, service.clone(), String::new())..).map(|(names, ())| names);
         rest.take_while(move |(of_kind, other, _)| *of_kind == kind && other == service)

@@ -13,17 +13,17 @@ use super::selectors::{self, Selectable};
 /// A kind of object that policies can target.
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) enum ObjectKind {
-    /// Its sections are its own listeners.
+    /// A Gateway. Its sections are its own listeners.
     Gateway,
-    /// Its sections are its listeners.
+    /// A ListenerSet. Its sections are its listeners.
     ListenerSet,
-    /// Its sections are the rules that have a name.
+    /// A route. Its sections are the rules that have a name.
     Route(RouteKind),
-    /// Its sections are the TCP ports that have a name.
+    /// A Service. Its sections are the TCP ports that have a name.
     Service,
-    /// Its sections are like those of a Service.
+    /// A ServiceImport. Its sections are like those of a Service.
     ServiceImport,
-    /// It has no sections.
+    /// An XBackend, which has no sections.
     XBackend,
 }
 
@@ -44,13 +44,13 @@ impl ObjectKind {
         others.into_iter().chain(RouteKind::ALL.iter().copied().map(Self::Route))
     }
 
-    /// Returns the kind as that of a backend, if it is one.
+    /// Returns the matching [`BackendKind`], if this is a kind of backend.
     pub(crate) fn backend(self) -> Option<BackendKind> {
         let all = [BackendKind::Service, BackendKind::ServiceImport, BackendKind::XBackend];
         all.into_iter().find(|kind| Self::from(*kind) == self)
     }
 
-    /// Returns it among all kinds.
+    /// Returns the matching [`Kind`].
     pub(crate) fn kind(self) -> Kind {
         match self {
             Self::Gateway => Kind::Gateway,
@@ -91,7 +91,7 @@ impl Target {
         Self { kind: ObjectKind::Route(name.kind), key: name.key.clone() }
     }
 
-    /// Returns its name if it is a route.
+    /// Returns the name of the route, if the target is a route.
     pub(crate) fn route_name(&self) -> Option<RouteName> {
         let ObjectKind::Route(kind) = self.kind else { return None };
         Some(RouteName { key: self.key.clone(), kind })
@@ -129,14 +129,14 @@ type Place = (Target, Option<String>);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Targets {
     entries: SharedMap<TargetEntry, ()>,
-    /// The same by policy. No entry has `None`, which is where those of a policy begin.
+    /// The entries by policy. `None` is never stored: it is the lower bound of range queries.
     by_policy: SharedMap<(ObjectRef, Option<Place>), ()>,
     /// The policies that have selectors, by the kind that they select and by namespace.
     selecting: SharedMap<(ObjectKind, ObjectKey, Kind), ()>,
 }
 
 impl Targets {
-    /// Follows the change of one policy. Returns the targets that it has, or had before.
+    /// Updates the index for one changed policy. Returns the policy's old and new targets.
     pub(super) fn refresh(&mut self, name: &ObjectRef, objects: &ObjectSet) -> Vec<Target> {
         let (namespace, policy) = (&name.1.namespace, objects.descendant(name.0, &name.1));
         let mut now = BTreeSet::from_iter(policy.iter().flat_map(named));
@@ -158,8 +158,8 @@ impl Targets {
         before.union(&now).map(|(target, _)| target.clone()).collect()
     }
 
-    /// Follows the objects that came, went or got other labels. Each is compared only with the selectors of its own namespace. Returns the
-    /// policies that have gained or lost a target, each with that target.
+    /// Updates the index for added, removed and relabeled objects. Each is compared only with the selectors of its own namespace.
+    /// Returns the policies that have gained or lost a target, each with that target.
     pub(super) fn follow_labels(&mut self, states: [&ObjectSet; 2]) -> Vec<(ObjectRef, Target)> {
         let (selecting, mut changed) = (self.selecting.clone(), Vec::new());
         let from = |kind, namespace: &str| {
@@ -230,7 +230,7 @@ fn named<'a>(policy: &AnyDescendant<'a>) -> impl Iterator<Item = Place> + use<'a
     let (key, is_for_tls) = (policy.key, policy.kind == Kind::BackendTlsPolicy);
     policy.target_refs.iter().filter_map(move |reference| {
         let target = match is_for_tls && reference.is_misspelled_service() {
-            // The policy is invalid then, so the Service gets no requests instead of cleartext.
+            // The misspelling makes the policy invalid, so the Service fails closed instead of getting cleartext.
             true => {
                 Target { kind: ObjectKind::Service, key: ObjectKey::new(&key.namespace, &reference.name) }
             }
@@ -240,7 +240,7 @@ fn named<'a>(policy: &AnyDescendant<'a>) -> impl Iterator<Item = Place> + use<'a
     })
 }
 
-/// Returns whether a policy selects an object of its namespace; `None` is one that is gone.
+/// Returns whether a policy selects an object of its namespace; `object` is `None` if it was removed.
 fn selects(policy: &AnyDescendant<'_>, kind: ObjectKind, object: Option<&ObjectMeta>) -> bool {
     let mut of_kind = policy.target_selectors.iter().filter(|it| selectors::kind(it) == Some(kind));
     object.is_some_and(|object| of_kind.any(|selector| selectors::matches(selector, object)))

@@ -15,8 +15,8 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Annotations, ClassSettings, Settings};
 
-/// Returns the settings of a Gateway: those of its first class that has its own, or else the common ones. `None` if it serves no
-/// class with annotations.
+/// Returns the settings of a Gateway: those of its first class with settings of its own, or else the common settings. `None` if
+/// it serves no class with annotations.
 ///
 /// A class with a `version` comes first, because the other classes of its Gateway can leave that out.
 pub(crate) fn of<'a>(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<&'a ClassSettings> {
@@ -37,7 +37,7 @@ pub(crate) fn of<'a>(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<&'a Cla
     own.or_else(|| has_others().then_some(&annotations.common))
 }
 
-/// Refuses a class whose Gateway has the settings of another, because its own may have guards.
+/// Refuses an IngressClass whose Gateway runs with another class's settings, because the ignored settings may have guards.
 pub(crate) fn check_class(inputs: &Inputs<'_>, name: &str, gateway: &ObjectKey) -> Result<(), Refusal> {
     let annotations = inputs.settings.annotations.as_ref().filter(|all| !all.classes.is_empty());
     let Some((annotations, in_force)) = annotations.and_then(|all| Some((all, of(inputs, gateway)?))) else {
@@ -63,7 +63,7 @@ pub(crate) fn check_class(inputs: &Inputs<'_>, name: &str, gateway: &ObjectKey) 
     )))
 }
 
-/// Returns the data of the controller's ConfigMap. It can have guards for all Ingresses, so that none is served while it is missing.
+/// Returns the data of the controller's ConfigMap. It can have guards for all Ingresses, so no Ingress is served without it.
 pub(crate) fn config_map(
     inputs: &Inputs<'_>,
     class: &ClassSettings,
@@ -92,7 +92,7 @@ pub(crate) fn default_backend<'c>(
 }
 
 impl Annotations {
-    /// Returns what follows from the drop-in switch.
+    /// Returns the capabilities that the drop-in switch selects.
     pub(crate) fn mode(&self) -> Capabilities {
         Capabilities::of_served(self.is_drop_in)
     }

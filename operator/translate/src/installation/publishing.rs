@@ -11,7 +11,7 @@ use crate::inputs::Memo;
 use crate::installation;
 use crate::stage::{Context, OfObject};
 
-/// What each Gateway publishes.
+/// The addresses that each Gateway publishes in the status of its Ingresses.
 pub(crate) type Publishings = Memo<ObjectKey, Publishing>;
 
 /// The publishing options of a Gateway's class, resolved.
@@ -19,9 +19,9 @@ pub(crate) type Publishings = Memo<ObjectKey, Publishing>;
 pub(crate) struct Publishing {
     /// The addresses, unless they are those of the Gateway.
     pub(crate) addresses: Option<Vec<IngressLoadBalancerIngress>>,
-    /// Whether statuses stay as they are.
+    /// Whether the statuses of Ingresses are left unchanged.
     pub(crate) is_off: bool,
-    /// Why they do although they should not.
+    /// The warning if no statuses are written because the Service of `publishService` is missing.
     pub(crate) warning: Option<String>,
 }
 

@@ -10,20 +10,20 @@ use postern_convert::ingress_nginx::{Cluster, Stream, streams};
 use crate::inputs::Inputs;
 use crate::installation;
 
-/// Begins the names of these listeners. No listener in a spec can have it.
+/// The prefix of the names of these listeners. No listener name in a spec can contain it.
 const MARK: char = '_';
 /// How many entries with a mistake the status of a Gateway names.
 const SHOWN: usize = 8;
 
-/// The entries for one Gateway.
+/// The entries of the TCP and UDP services ConfigMaps of one Gateway.
 #[derive(Default)]
 pub(crate) struct Streams {
-    /// Those that are well-formed.
+    /// The well-formed entries.
     pub(crate) valid: Vec<Stream>,
     warnings: Vec<String>,
 }
 
-/// Returns whether a listener is that of such a service.
+/// Returns whether a listener was generated for a TCP or UDP service.
 pub(crate) fn is_listener(name: &str) -> bool {
     name.starts_with(MARK)
 }
@@ -54,8 +54,8 @@ impl Streams {
         all
     }
 
-    /// Adds the ports that expect the PROXY protocol to the parameters from the controller's ConfigMap, if those turn it on. It needs
-    /// trusted proxies, which would otherwise be believed on the ports for HTTP, too.
+    /// Adds the ports that expect the PROXY protocol to the parameters from the controller's ConfigMap, if those turn it on.
+    /// Turning it on here would need trusted proxies, which the HTTP ports would then trust too.
     pub(crate) fn add_proxy_ports(&self, derived: &mut PosternParametersSpec) {
         let ports = derived
             .data_plane
@@ -67,7 +67,7 @@ impl Streams {
         }
     }
 
-    /// Returns the listeners for a Gateway that has these of its `own`, and warnings about the entries that do not work.
+    /// Returns the listeners to add to a Gateway's `own` listeners, and warnings about the entries that do not work.
     pub(crate) fn listeners(
         mut self,
         inputs: &Inputs<'_>,
@@ -98,7 +98,7 @@ impl Streams {
     }
 }
 
-/// Returns what to do about a port that cannot be opened. Without valid `parameters`, the pods keep those that they have.
+/// Returns the fix if a port cannot be opened. `parameters` is `None` if they are invalid: the pods then keep their old ones.
 fn obstacle(
     stream: &Stream,
     own: &[Listener],
@@ -122,7 +122,7 @@ fn obstacle(
     )
 }
 
-/// The administrator's ConfigMaps may name any Service.
+/// A [`Cluster`] without namespace restrictions, because the administrator's ConfigMaps may name any Service.
 struct Everything<'i, 'a>(&'i Inputs<'a>);
 
 impl Cluster for Everything<'_, '_> {

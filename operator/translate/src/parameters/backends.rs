@@ -1,7 +1,7 @@
-//! The `backends` of a Gateway that are not simply merged: what its class forbids, and what holds while its parameters are invalid.
+//! Special cases of the parameter `backends`: what the class forbids, and what applies while a Gateway's parameters are invalid.
 //!
-//! A Gateway with invalid parameters keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a mistake
-//! in another field must not undo that.
+//! A Gateway with invalid parameters keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a
+//! mistake in another field must not undo that.
 
 use postern_api::types::{
     BackendParameters, Parameters, ParametersReference, PosternParametersSpec, UnverifiedTls,
@@ -32,7 +32,7 @@ pub(super) fn forbids_unverified_tls(parameters: &Found<'_>) -> bool {
     parameters.spec.pointer("/backends/unverifiedTLS") == Some(&json!(UnverifiedTls::Forbid))
 }
 
-/// Forbids such TLS, whatever a spec says.
+/// Forbids TLS without verification, whatever the spec says.
 pub(super) fn forbid_unverified_tls(spec: &mut PosternParametersSpec) {
     spec.backends.get_or_insert_default().unverified_tls = Some(UnverifiedTls::Forbid);
 }

@@ -9,8 +9,8 @@ use postern_api::types::{
 use postern_config::access::has_everybody;
 use serde::Serialize;
 
-/// Returns the source of the client's address: the one that is set, or else the trusted proxies. Those are no source by default if
-/// any client could pose as one of them, or if they name clients by the PROXY protocol.
+/// Returns the source of the client's address: the one that is set, or else the trusted proxies. Trusted proxies are not the
+/// default if any client could pose as one of them, or if they name clients by the PROXY protocol.
 pub fn client_address(parameters: &DataPlaneParameters) -> Option<ClientAddressParameters> {
     let proxies = parameters.trusted_proxies.as_deref().unwrap_or_default();
     let has_proxy_protocol = parameters
@@ -23,7 +23,7 @@ pub fn client_address(parameters: &DataPlaneParameters) -> Option<ClientAddressP
     parameters.client_address.clone().or(is_implied.then_some(implied))
 }
 
-/// The fields of these names in a Gateway's effective parameters, whether or not they count without a cluster.
+/// The effective parameters of a Gateway that decide whom it trusts, including those that are ignored without a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ClientTrust {

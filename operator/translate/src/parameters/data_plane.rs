@@ -1,4 +1,4 @@
-//! Checks the settings of the data plane, which would not start with values that it does not take.
+//! Checks the parameter `dataPlane`, because a data plane would not start with invalid values.
 
 use std::ops::RangeInclusive;
 
@@ -12,7 +12,7 @@ use postern_config::parameters::{
 
 use super::KIND;
 
-/// Checks the values of one object. Fails with the field and what to write there.
+/// Checks the values of one object. Fails with the field and the fix.
 pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
     in_range("streamsPerConnection", parameters.streams_per_connection, STREAMS_PER_CONNECTION)?;
     in_range("adminPort", parameters.admin_port, 1..=u16::MAX.into())?;

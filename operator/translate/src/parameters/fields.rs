@@ -2,18 +2,18 @@
 
 use self::Trait::{ClassOnly, KeepsPods, NeedsPods, OfDeployment, WithoutCluster};
 
-/// What sets a field apart.
+/// A property of a parameter field that needs special treatment.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(crate) enum Trait {
-    /// Only the parameters of a class may set it, since it reaches beyond the namespace of a Gateway.
+    /// Only the parameters of a class may set the field, since it reaches beyond the namespace of a Gateway.
     ClassOnly,
-    /// A change of it replaces no pod.
+    /// Changing the field replaces no pod.
     KeepsPods,
-    /// It has an effect without a cluster, too.
+    /// The field has an effect without a cluster, too.
     WithoutCluster,
-    /// It is a part of such a field that has an effect only in pods.
+    /// The field is inside a `WithoutCluster` field, but has an effect only in pods.
     NeedsPods,
-    /// It is a part of such a field that describes a deployment, and so counts without a cluster only on request.
+    /// The field is inside a `WithoutCluster` field, but describes a deployment. Without a cluster, it applies only on request.
     OfDeployment,
 }
 
@@ -45,12 +45,12 @@ const FIELDS: &[(&str, &[Trait])] = &[
 ];
 
 impl Trait {
-    /// Returns the fields that have it.
+    /// Returns the fields that have this trait.
     pub(super) fn fields<'a>(self) -> impl Iterator<Item = &'a str> {
         FIELDS.iter().filter(move |(_, traits)| traits.contains(&self)).map(|(field, _)| *field)
     }
 
-    /// Returns whether a field has it.
+    /// Returns whether a field has this trait.
     pub(crate) fn is_of(self, field: &str) -> bool {
         self.fields().any(|other| other == field)
     }

@@ -13,7 +13,7 @@ use super::{Found, GatewayParameters, KIND, locked, refuse};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal, one_of, quoted};
 
-/// The entries of `locked` that name fields of Gateways, and none of parameters.
+/// The entries of `locked` that name fields of the Gateway itself instead of parameters.
 pub(super) const OF_GATEWAYS: [&str; 3] =
     ["infrastructure", "infrastructure.annotations", "infrastructure.labels"];
 const EXTERNAL_IPS: &str = "service.externalIPs";
@@ -33,8 +33,8 @@ pub(crate) fn merged_within_limits(
         check_infrastructure(class.spec, infrastructure)?;
         warnings.extend(overridden_annotations(class.spec, infrastructure));
     }
-    // Every node sends the traffic for an external IP to the Service that names it, whoever has the address (CVE-2020-8554). So
-    // only those may have one who can also edit the parameters of the class. Files without the class cannot tell.
+    // Every node sends the traffic for an external IP to the Service that names it, even if another host owns the IP
+    // (CVE-2020-8554). So only the namespace of the class's parameters may set one. Files that lack the class cannot be checked.
     let is_trusted = class.as_ref().is_some_and(|class| class.namespace == namespace)
         || inputs.get::<GatewayClass>(&ObjectKey::new("", &*gateway.gateway_class_name)).is_none();
     if !is_trusted && own.as_ref().is_some_and(|own| has_external_ips(own.spec)) {
@@ -75,7 +75,7 @@ fn check_infrastructure(class: &Value, infrastructure: &GatewayInfrastructure) -
     }
 }
 
-/// Returns a warning if a Gateway replaces annotations that its class has set and locked. On clouds, they decide what is public.
+/// Returns a warning if a Gateway replaces annotations that its class has set and locked. In clouds, these decide what is public.
 fn overridden_annotations(class: &Value, infrastructure: &GatewayInfrastructure) -> Option<String> {
     const FIELD: &str = "service.annotations";
     let of_class = locked::value(class, FIELD).filter(|_| is_locked(class, FIELD))?;

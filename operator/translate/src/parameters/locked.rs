@@ -1,4 +1,4 @@
-//! The fields that the parameters of a GatewayClass keep to themselves.
+//! The parameter fields that a Gateway may not set, because they are locked by its class or are only for classes.
 
 use serde_json::Value;
 
@@ -25,7 +25,7 @@ fn whole(field: &str) -> &str {
         .unwrap_or(field)
 }
 
-/// Returns what would replace a field, and is locked with it.
+/// Returns the field that could override a locked field, and is therefore locked with it.
 fn counterpart(field: &str) -> Option<&'static str> {
     match field.split('.').next() {
         Some("replicas") => Some("autoscaling"),
@@ -33,7 +33,7 @@ fn counterpart(field: &str) -> Option<&'static str> {
         _ => match field {
             "telemetry.tracing.samplingRate" => Some("telemetry.tracing.routes"),
             "rollout.maxUnavailable" => Some("rollout.strategy"),
-            // These would let in, or believe, those whom the class keeps out.
+            // The second field would admit or trust peers that the class's locked field excludes.
             "dataPlane.proxyProtocol.ports" => Some("dataPlane.proxyProtocol.optional"),
             "dataPlane.trustedProxies" => Some("dataPlane.clientAddress.hops"),
             _ => None,

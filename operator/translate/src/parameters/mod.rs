@@ -26,9 +26,9 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Absence;
 
-/// The kind.
+/// The kind PosternParameters.
 pub(crate) const KIND: Kind = Kind::Parameters;
-/// How the kind gets into a cluster.
+/// The command that installs the CRD of PosternParameters.
 const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
 /// The field with the settings of logs, traces and metrics.
@@ -44,7 +44,7 @@ pub(crate) struct Found<'a> {
 }
 
 impl Found<'_> {
-    /// Returns the spec by itself, without those that it would be merged with.
+    /// Returns the parsed spec, not merged with any other parameters.
     pub(crate) fn typed(&self) -> PosternParametersSpec {
         parse(self.spec).unwrap_or_default()
     }
@@ -56,17 +56,17 @@ pub(crate) struct GatewayParameters {
     pub(crate) spec: PosternParametersSpec,
     /// The namespace of the parameters that name the provider of traces.
     pub(crate) tracing_namespace: String,
-    /// The same for the access log.
+    /// The namespace of the parameters that name the provider of the access log.
     pub(crate) log_namespace: String,
-    /// What is accepted, but may not do what the author of the Gateway or of its class expects.
+    /// Warnings about settings that are accepted, but may not do what the author of the Gateway or of its class expects.
     pub(crate) warnings: Vec<String>,
-    /// The spec of those of the class.
+    /// The spec of the class's parameters.
     class: Value,
 }
 
 impl GatewayParameters {
-    /// Returns what counts for a Gateway whose parameters are invalid: those of its class, which it must not escape that way. If
-    /// they are invalid too, nobody knows what they permit.
+    /// Returns the parameters for a Gateway whose own are invalid: the class's, so that a mistake cannot bypass their limits. If
+    /// the class's are invalid too, telemetry is locked and unverified TLS is forbidden.
     pub(crate) fn fallback(class: Result<Option<Found<'_>>, Refusal>) -> Self {
         let all_locked = |_| Self { class: serde_json::json!({ "locked": [TELEMETRY] }), ..Self::default() };
         class.and_then(|class| merged(class, None)).unwrap_or_else(|refusal| {
@@ -113,9 +113,8 @@ pub(crate) fn of_gateway<'a>(
     }
 }
 
-/// Merges the parameters of a class and of a Gateway: what the Gateway's do not say is the class's. Of a number of pods and what
-/// scales them, whichever the Gateway's have replaces the other. Fails if they do not work together, and if the class has locked a
-/// field that the Gateway's set.
+/// Merges a Gateway's parameters over those of its class. `replicas` or `autoscaling` of the Gateway replaces both of the class.
+/// Fails if the merged fields conflict, or if the Gateway's parameters set a field that the class has locked.
 pub(crate) fn merged(
     class: Option<Found<'_>>,
     gateway: Option<Found<'_>>,
@@ -123,7 +122,7 @@ pub(crate) fn merged(
     merged_over(None, class, gateway)
 }
 
-/// Does the same over the parameters that the ConfigMap of ingress-nginx asks for.
+/// Like [`merged`], with the parameters from the ConfigMap of ingress-nginx as the lowest layer, `below`.
 fn merged_over(
     below: Option<&PosternParametersSpec>,
     class: Option<Found<'_>>,
@@ -168,8 +167,8 @@ fn merged_over(
     Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, warnings: Vec::new(), class })
 }
 
-/// Returns the fields of a spec that others are merged over. The `proxies` that those name count for routes too, and if they are
-/// none, the fields that need one are left out.
+/// Returns a spec as the lowest layer of a merge. `proxies` are the `trustedProxies` of the higher layers: they apply to routes
+/// as well as Ingresses, and an empty list removes the fields that need a trusted proxy.
 fn as_base(mut spec: PosternParametersSpec, proxies: Option<&[Value]>) -> Map<String, Value> {
     if let Some((data_plane, proxies)) = spec.data_plane.as_mut().zip(proxies) {
         if let Some(headers) = &mut data_plane.ingress_headers {
@@ -185,7 +184,7 @@ fn as_base(mut spec: PosternParametersSpec, proxies: Option<&[Value]>) -> Map<St
     }
 }
 
-/// Merges mappings key by key, unless they are one value; everything else is replaced, lists too.
+/// Merges mappings key by key, except those in [`ATOMIC`]; everything else is replaced, lists too.
 fn merge(below: &mut Map<String, Value>, above: &Map<String, Value>) {
     for (field, value) in above.iter().filter(|(_, value)| !value.is_null()) {
         match (below.get_mut(field), value) {
@@ -267,8 +266,8 @@ fn check(spec: &Value) -> Result<(), String> {
     Ok(())
 }
 
-/// Refuses fields of an affinity that Kubernetes does not have: they would be dropped, and pods run where they must not. The
-/// schema leaves them open.
+/// Refuses affinity fields that Kubernetes does not have: they would be dropped, and pods would run on the wrong nodes. The CRD's
+/// schema does not check them.
 fn affinity(given: &Map<String, Value>) -> Result<(), String> {
     let given = Value::Object(given.clone());
     let known: Affinity = read(&given, "spec.pod.affinity")?;
@@ -279,7 +278,7 @@ fn affinity(given: &Map<String, Value>) -> Result<(), String> {
     }
 }
 
-/// Gives the value at `path` its type. Fails with the place of the mistake, and what is wrong there.
+/// Deserializes the value at `path`. Fails with the place of the mistake, and what is wrong there.
 pub(crate) fn read<T: DeserializeOwned>(value: &Value, path: &str) -> Result<T, String> {
     parse(value).map_err(|error| {
         let separator = if error.path.is_empty() { "" } else { "." };
@@ -287,7 +286,7 @@ pub(crate) fn read<T: DeserializeOwned>(value: &Value, path: &str) -> Result<T, 
     })
 }
 
-/// Returns the first place of `given` that `known` does not have.
+/// Returns the path of the first field in `given` that `known` lacks.
 pub(crate) fn lost(given: &Value, known: &Value, path: String) -> Option<String> {
     match (given, known) {
         (Value::Object(given), Value::Object(known)) => {

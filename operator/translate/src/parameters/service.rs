@@ -21,7 +21,7 @@ pub(super) fn check(service: &ServiceParameters) -> Result<(), String> {
     }
 }
 
-/// The beginnings of the labels by which the operator and Kubernetes find the pods of a Gateway.
+/// The prefixes of the labels by which the operator and Kubernetes find the pods of a Gateway.
 const OWN_LABELS: [&str; 5] = [
     "app.kubernetes.io/managed-by",
     "controller-revision-hash",

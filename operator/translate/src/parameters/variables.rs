@@ -17,7 +17,7 @@ pub(crate) const CPU_LIMIT: &str = "POSTERN_CPU_LIMIT";
 /// The header of request IDs where parameters name none.
 const REQUEST_ID: &str = "x-request-id";
 
-/// Returns the variables of the fields that are set. Others add nothing, so that a new field replaces no pod until it is used.
+/// Returns the variables of the fields that are set. Unset fields add none, so that a new field replaces no pod until it is used.
 pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
     let unset = DataPlaneParameters::default();
     let parameters = spec.data_plane.as_ref().unwrap_or(&unset);

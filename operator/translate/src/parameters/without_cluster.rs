@@ -1,8 +1,8 @@
 //! What parameters mean where no pod runs a Gateway, as in `postern serve`, and notes about those that have no effect there.
 //!
-//! Fields that decide how requests are served always count. Those that describe a deployment count only on request: manifests
-//! of a cluster may require the PROXY protocol, which would lock out the clients on a laptop. Standing in for ingress-nginx
-//! is such a request, because its address lists and limits rely on these fields.
+//! Fields that decide how requests are served always apply. Fields that describe a deployment apply only on request: manifests of
+//! a cluster may require the PROXY protocol, which would lock out the clients on a laptop. The drop-in mode for ingress-nginx
+//! counts as such a request, because its address lists and limits rely on these fields.
 
 use postern_api::types::{ClientAddressSource, DataPlaneParameters, Parameters, PosternParametersSpec};
 use postern_config::ObjectKey;
@@ -14,9 +14,9 @@ use crate::inputs::Inputs;
 use crate::kinds::Kind;
 use crate::notes::Note;
 
-/// The command that makes all fields of `dataPlane` count.
+/// The command that makes all fields of `dataPlane` apply.
 const COMMAND: &str = "postern serve --all-parameters";
-/// The field of `service` that `postern serve` enforces itself, on the same request.
+/// The field of `service` that `postern serve` enforces itself, with `--all-parameters`.
 const SOURCE_RANGES: &str = "service.loadBalancerSourceRanges";
 /// Kubernetes reads this annotation of a Service that has no `loadBalancerSourceRanges`.
 pub const SOURCE_RANGES_ANNOTATION: &str = "service.beta.kubernetes.io/load-balancer-source-ranges";
@@ -49,7 +49,7 @@ pub(crate) fn variables(
     let needs_proxies = all.client_address.as_ref().is_some_and(|it| match it.from {
         ClientAddressSource::Connection => false,
         ClientAddressSource::TrustedProxies | ClientAddressSource::Header => true,
-        // Without the proxies that it is meant for, it would believe every peer.
+        // With `trustedProxies` ignored, `hops` would trust every peer.
         ClientAddressSource::Hops => {
             all.trusted_proxies.as_ref().is_some_and(|networks| !networks.is_empty())
         }
@@ -67,7 +67,7 @@ pub(crate) fn variables(
         ..all
     };
     let dependent = [("clientAddress", needs_proxies), ("proxyProtocol.optional", is_optional)];
-    // The commands that explain do not ignore them.
+    // The commands that explain requests apply these fields, so they need no note.
     let ignored = dependent.into_iter().filter(|(_, is_set)| *is_set && !inputs.settings.predicts_cluster);
     let notes = ignored.map(|(field, _)| Note {
         kind: Kind::Gateway,
@@ -104,10 +104,10 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
         .chain(of_service.iter().map(String::as_str))
         .chain(present(Trait::NeedsPods));
     let on_request = present(Trait::OfDeployment).filter(|_| !counts_all(inputs));
-    // The commands that explain follow this field.
+    // The commands that explain requests apply `trustedProxies`.
     let on_request =
         on_request.filter(|field| !inputs.settings.predicts_cluster || *field != "dataPlane.trustedProxies");
-    // Standing in for ingress-nginx does not ask for them.
+    // The drop-in mode for ingress-nginx does not turn on the source ranges.
     let on_request =
         on_request.chain((has_ranges && !inputs.settings.all_parameters).then_some(SOURCE_RANGES));
     let has_cpu = ["requests", "limits"]

@@ -1,4 +1,4 @@
-//! The configuration of one Gateway, with what it takes to exchange single parts of it.
+//! The configuration of one Gateway, with the indexes that let single parts of it be replaced.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,27 +16,27 @@ use crate::plan::backends::ServedBackends;
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResults, host_listeners, passthrough};
 
-/// The configuration of a Gateway. Changes mark what follows from them as [`Outdated`], and [`Self::finish`] makes that anew.
+/// The configuration of a Gateway. Changes mark the affected parts as [`Outdated`], and [`Self::finish`] recomputes those.
 #[derive(Debug, Default)]
 pub(super) struct Assembly {
     config: Config,
-    /// What the Gateway has whatever its routes are.
+    /// The part of the configuration that does not depend on routes.
     base: Arc<Config>,
     /// How many references there are to each backend.
     backends: BTreeMap<BackendKey, usize>,
-    /// The standby of each of those backends that has one.
+    /// The standby of each referenced backend that has one.
     fallbacks: BTreeMap<BackendKey, BackendKey>,
     /// How many backends have each standby.
     standbys: BTreeMap<BackendKey, usize>,
-    /// The routes of each listener that a host has to itself, in order.
+    /// The routes of each listener that is dedicated to one host, in order.
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
-    /// The certificates and authorities that those listeners and backends bring along.
+    /// The certificates and CAs that the hosts' listeners and the backends need.
     credentials: BTreeMap<ResourceKey, Vec<Resource>>,
-    /// Its TrafficPolicies.
+    /// The Gateway's TrafficPolicies.
     traffic: PolicyConfig<TrafficPolicy>,
-    /// Its AccessPolicies.
+    /// The Gateway's AccessPolicies.
     access: SharedMap<PolicyName, Arc<AccessPolicy>>,
-    /// Its RateLimitPolicies.
+    /// The Gateway's RateLimitPolicies.
     limits: PolicyConfig<RateLimitPolicy>,
     outdated: Outdated,
 }
@@ -50,7 +50,7 @@ struct Outdated {
 }
 
 impl Assembly {
-    /// Replaces what the Gateway has whatever its routes are.
+    /// Replaces the part of the configuration that does not depend on routes.
     pub(super) fn set_base(&mut self, base: Arc<Config>) {
         let before = std::mem::replace(&mut self.base, base.clone());
         self.refer(own_backends(&before), own_backends(&base));
@@ -74,7 +74,7 @@ impl Assembly {
         self.outdated.listener_policies |= before.listeners != traffic.listeners;
     }
 
-    /// Replaces the AccessPolicies, and the references to the backends that they ask.
+    /// Replaces the AccessPolicies, and the references to the backends that they call.
     pub(super) fn set_access(&mut self, policies: &SharedMap<PolicyName, Arc<AccessPolicy>>) {
         let before = std::mem::replace(&mut self.access, policies.clone());
         for change in before.changes(policies) {
@@ -119,7 +119,7 @@ impl Assembly {
                 Some(ServedRoute::Layer4(route)) => route.attachments.as_slice(),
                 None => continue,
             };
-            // Other routes have no certificates, and may be thousands under one wildcard.
+            // Wildcard listeners track only converted routes. Other routes have no certificates, and may be thousands.
             let is_wanted = |listener: &ListenerName| name.key.is_converted() || !listener.contains('*');
             for listener in host_listeners::additions(attachments).filter(is_wanted) {
                 let names = self.host_listeners.entry(listener.clone()).or_default();
@@ -133,7 +133,7 @@ impl Assembly {
         }
     }
 
-    /// Counts other references to backends in place of some.
+    /// Updates the reference counts of backends: removes the `old` references, and adds the `new` ones.
     fn refer(&mut self, old: Vec<&BackendKey>, new: Vec<&BackendKey>) {
         self.outdated.backends.extend(old.iter().chain(&new).copied().cloned());
         recount(&mut self.backends, old, new);
@@ -149,12 +149,12 @@ impl Assembly {
         self.backends.contains_key(key) || self.standbys.contains_key(key)
     }
 
-    /// Returns whether they need it only as the standby of others.
+    /// Returns whether the data planes need a backend only as the standby of others.
     pub(super) fn is_only_standby(&self, key: &BackendKey) -> bool {
         self.standbys.contains_key(key) && !self.backends.contains_key(key)
     }
 
-    /// Updates the standbys of the outdated backends. Returns those that have gained or lost a target.
+    /// Updates the standbys of the outdated backends. Returns the standbys that have gained or lost a target.
     pub(super) fn follow_fallbacks(&mut self, backends: &ServedBackends) -> Vec<BackendKey> {
         let mut changed = Vec::new();
         for key in &self.outdated.backends {
@@ -171,7 +171,7 @@ impl Assembly {
         changed
     }
 
-    /// Says that a backend is not what it was.
+    /// Marks a backend as outdated.
     pub(super) fn touch_backend(&mut self, key: &BackendKey) {
         self.outdated.backends.insert(key.clone());
     }
@@ -262,7 +262,7 @@ impl Assembly {
     }
 }
 
-/// Returns the backends that a Gateway needs whatever its routes are: those of its listeners' filters, and collectors.
+/// Returns the backends that a Gateway needs regardless of its routes: those of its listeners' filters, and collectors.
 fn own_backends(config: &Config) -> Vec<&BackendKey> {
     let filters = config.listeners.values().flat_map(|listener| &listener.filters);
     filters.filter_map(Filter::backend).chain(config.collectors()).collect()

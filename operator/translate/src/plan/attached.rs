@@ -1,6 +1,6 @@
 //! The stage that finds the policies of one kind at each Gateway, and the listeners and routes that they are attached to.
 //!
-//! Routes are translated without a look at policies, so that no edit of a policy translates a route again.
+//! Routes are translated without reading policies, so that no edit of a policy translates a route again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
@@ -31,7 +31,7 @@ pub(crate) trait Planned: Policy + Debug + 'static {
     type OnRoute: Clone + Debug + PartialEq + Send + Sync;
     /// Whether [`Self::of_route`] fills [`PolicyPlan::inheriting`], and so has to see routes while there is no policy.
     const TRACKS_INHERITANCE: bool = false;
-    /// Whether it applies to TCP, TLS and UDP listeners, too.
+    /// Whether this kind of policy applies to TCP, TLS and UDP listeners, too.
     const COVERS_LAYER4: bool = false;
 
     /// Returns the entry of a listener with these levels of policies, of which there is at least one.
@@ -67,7 +67,7 @@ pub(crate) struct PolicyPlan<P: Planned> {
     pub(super) uses: BTreeMap<PolicyName, usize>,
     /// The routes whose entries depend on what the policies above them set.
     pub(super) inheriting: BTreeSet<RouteName>,
-    /// The policies that exceed a quota, each with the number of its parts that fit.
+    /// The policies that exceed a quota, each with the number of its limits that fit.
     pub(super) cut: SharedMap<PolicyName, usize>,
 }
 
@@ -85,9 +85,9 @@ pub(super) struct Parts<S, L, R> {
 
 /// What has changed at one Gateway, apart from the content of its policies.
 pub(crate) struct Reattached {
-    /// Whether any listener has another entry.
+    /// Whether the policies attached to any listener have changed.
     pub(super) listeners: bool,
-    /// The routes that have another entry.
+    /// The routes whose attached policies have changed.
     pub(super) routes: Vec<RouteName>,
 }
 
@@ -132,13 +132,13 @@ impl<P: Planned> Stage for PolicyPlans<P> {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // A change of the targets of policies matters by itself, and the rest follows from earlier stages.
+        // Changed policy targets always trigger a translation, and all other causes come from earlier stages.
         false
     }
 }
 
 impl<P: Planned> PolicyPlans<P> {
-    /// Returns the part of a Gateway's configuration.
+    /// Returns the part of a Gateway's configuration that is about this kind of policy.
     pub(super) fn config(&self, gateway: &ObjectKey) -> PolicyConfig<P> {
         self.0.get(gateway).map(|plan| plan.config.clone()).unwrap_or_default()
     }
@@ -183,7 +183,7 @@ impl<P: Planned> PolicyPlan<P> {
             }
             self.inheriting.remove(name);
             let served = context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>());
-            // The routes of Ingresses are objects, and so targets, only if they are converted.
+            // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.
             let now = context.inputs.route(name).and_then(|_| P::of_route(self, context, name, served?));
             let before = self.config.routes.get(name).cloned();
             if now != before {
@@ -221,7 +221,7 @@ impl<P: Planned> PolicyPlan<P> {
         entries.collect()
     }
 
-    /// Counts the policies of a new entry in place of those of the old one, and adds all of them to `outdated`.
+    /// Updates the use counts from the policies of an old entry to those of a new one, and adds all of them to `outdated`.
     fn count(&mut self, entries: [Option<Vec<&PolicyName>>; 2], outdated: &mut BTreeSet<PolicyName>) {
         let [old, new] = entries.map(Option::unwrap_or_default);
         outdated.extend(old.iter().chain(&new).copied().cloned());
@@ -238,7 +238,8 @@ struct Outdated {
 }
 
 impl Outdated {
-    /// Returns the Gateways that have changed or serve other routes, and those at which targets of the kind `P` have other policies.
+    /// Returns the Gateways that have changed, whose routes have changed, or where attachments of the policy kind `P` have
+    /// changed.
     fn of_targets<P: Input>(context: &Context<'_>) -> BTreeMap<ObjectKey, Self> {
         let mut all: BTreeMap<ObjectKey, Self> = BTreeMap::new();
         all.extend(context.changed::<Owners>().keys().map(|key| (key.clone(), Self::default())));

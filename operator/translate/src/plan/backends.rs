@@ -32,13 +32,13 @@ pub(crate) struct ServedBackend {
     backend: Arc<Backend>,
     reach: Reach,
     authorities: Vec<Found>,
-    /// The certificate that every Gateway presents to it. Without one, each presents its own.
+    /// The client certificate that every Gateway presents to the backend. If `None`, each Gateway presents its own.
     certificate: Option<(CertificateKey, Pair)>,
     /// The settings of its BackendPolicies, without `fallback`.
     settings: Option<Arc<BackendSettings>>,
-    /// The same with `fallback`, if it has a standby.
+    /// The settings with `fallback`, if the backend has a standby.
     with_fallback: Option<Arc<BackendSettings>>,
-    /// Whether a filter asks for its cluster IP, whatever the parameters say.
+    /// Whether a filter asks for the backend's cluster IP, whatever the parameters say.
     uses_cluster_ip: bool,
 }
 
@@ -52,13 +52,13 @@ pub(crate) struct Standby<'c> {
 /// Why a standby gets no traffic.
 #[derive(Clone, Copy)]
 pub(crate) enum StandbyFlaw {
-    /// It is the backend itself.
+    /// The standby is the backend itself.
     Itself,
-    /// It would get in cleartext what the backend gets over TLS.
+    /// The standby would get in cleartext what the backend gets over TLS.
     Cleartext,
-    /// It may present any certificate, while that of the backend is verified or pinned.
+    /// The standby may present any certificate, while the backend's is verified or pinned.
     Unverified,
-    /// Its own settings cannot be honored, so that it has no endpoints.
+    /// The standby's own settings cannot be honored, so it has no endpoints.
     Faulty,
 }
 
@@ -67,7 +67,7 @@ impl<'c> Standby<'c> {
     pub(crate) fn of(context: &'c Context<'_>, key: &BackendKey) -> Option<Self> {
         let policy = policy::backend::fallback_policy(&context.inputs, key)?;
         let fallback = policy::backend::fallback(&context.inputs, policy)?.ok()?;
-        // Without endpoints, so that the pods of a standby are no dependency of all its targets.
+        // Endpoints are left out, so that a change of a standby's pods does not invalidate all backends that it stands by for.
         let bare = |key: &BackendKey| Some(ServedBackend::alone(context, key, Default::default)?.backend);
         let (target, standby) =
             (bare(key).filter(|target| target.fault.is_none())?, bare(&fallback.backend)?);
@@ -84,7 +84,7 @@ impl<'c> Standby<'c> {
     }
 }
 
-/// Returns whether a backend has a policy that may ask for TLS, and was not made from an Ingress.
+/// Returns whether a backend has a policy that may ask for TLS, and that was not converted from an Ingress.
 fn has_written_tls(inputs: &Inputs<'_>, key: &BackendKey) -> bool {
     let target = Target { kind: key.kind.into(), key: key.object.clone() };
     inputs.policies_of::<BackendTlsPolicy>(&target).iter().any(|(entry, _)| !entry.policy.is_converted())
@@ -100,9 +100,9 @@ fn is_verified(backend: &Backend) -> bool {
 /// A backend as the data planes of one Gateway get it.
 pub(crate) struct AtGateway {
     pub(crate) backend: Arc<Backend>,
-    /// `None` if all of its endpoints are equal.
+    /// Which endpoints to prefer; `None` if all are equal.
     pub(crate) balancing: Option<Arc<Balancing>>,
-    /// The certificate and the authorities for TLS with it.
+    /// The client certificate and the CAs for TLS with the backend.
     pub(crate) credentials: Vec<Resource>,
 }
 
@@ -124,12 +124,12 @@ impl ServedBackend {
         Some(served)
     }
 
-    /// Returns its standby.
+    /// Returns the backend's standby.
     pub(crate) fn standby(&self) -> Option<&BackendKey> {
         Some(&self.with_fallback.as_ref()?.fallback.as_ref()?.backend)
     }
 
-    /// Returns the settings of its BackendPolicies. Standbys form no chains, so one that is only a standby has no `fallback`.
+    /// Returns the settings of the backend's BackendPolicies. Standbys do not chain, so a mere standby gets no `fallback`.
     pub(crate) fn settings(
         &self,
         is_only_standby: bool,
@@ -164,8 +164,8 @@ impl ServedBackend {
             return Some(served);
         }
         served.uses_cluster_ip = filter.uses_cluster_ip;
-        // Each filter has counters of its own, with which another namespace could multiply the limits. Ingresses that were served
-        // before `service-upstream` had an effect have to keep working.
+        // Each filter has its own counters, so another namespace could multiply the limits. A converted filter without TLS is
+        // exempt: Ingresses that were served before `service-upstream` had an effect have to keep working.
         let evades_limits = name.namespace != key.object.namespace
             && served.settings.as_ref().is_some_and(|settings| settings.limits.is_some())
             && (filter.tls.is_some() || !name.is_converted());
@@ -186,7 +186,7 @@ impl ServedBackend {
         Some(served)
     }
 
-    /// Returns the TLS settings with those of a filter, and takes its credentials. It cannot replace the owner's verification.
+    /// Merges a filter's TLS settings and credentials into the backend's. A filter cannot replace the owner's verification.
     fn tls_of_filter(
         &mut self,
         context: &Context<'_>,
@@ -215,7 +215,7 @@ impl ServedBackend {
         })
     }
 
-    /// Resolves a backend as the references without a filter get it, with the TLS of its policies if it `applies_tls`.
+    /// Resolves a backend for references without a filter. The TLS of its policies is used only if `applies_tls` is set.
     fn unfiltered(
         context: &Context<'_>,
         key: &BackendKey,
@@ -251,7 +251,7 @@ impl ServedBackend {
         let backend = with_tls(backend, setting.map(|setting| &setting.tls).or(without_ca.as_ref()));
         let honored = setting.filter(|setting| setting.tls.is_ok());
         Some(Self {
-            // A backend that may get nothing has no cluster IP either.
+            // A backend that fails closed must not be reachable by its cluster IP either.
             reach: if backend.fault.is_none() { reach } else { Reach::default() },
             backend: Arc::new(backend_traffic::apply(inputs, &scope, backend)),
             authorities: honored.map(|setting| setting.authorities.found.clone()).unwrap_or_default(),
@@ -262,8 +262,8 @@ impl ServedBackend {
         })
     }
 
-    /// Returns the backend as a Gateway gets it, by its parameters and its certificate for backends. Data planes get the private key
-    /// of that only if a backend can ask for it.
+    /// Returns the backend for one Gateway, with that Gateway's parameters and client certificate. Data planes get the
+    /// certificate's private key only if a backend uses TLS.
     pub(crate) fn at_gateway(&self, key: &BackendKey, gateway: &OurGateway) -> AtGateway {
         if self.backend.tls.as_ref().is_some_and(|tls| tls.verify == Some(LeafCheck::None))
             && let Some(refusal) = policy::backend::tls::forbidden(gateway.backends)

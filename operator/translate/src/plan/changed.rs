@@ -4,15 +4,15 @@ use std::collections::BTreeSet;
 
 use postern_config::{AccessPolicy, BackendKey, Config, RouteName, RouteRule};
 
-/// Returns the routes that differ between two configurations, themselves or in their listeners, policies or standbys. An edit of a
-/// policy counts if `matters` says so. Some routes come twice.
+/// Returns the routes that differ between two configurations, themselves or in their listeners, policies or standbys. An edit of
+/// a policy counts if `matters` says so. A route may appear twice.
 pub(crate) fn changed_routes<'c>(
     old: &'c Config,
     new: &'c Config,
     matters: fn(&AccessPolicy, &AccessPolicy) -> bool,
 ) -> Vec<&'c RouteName> {
     let mut changed = Vec::from_iter(old.routes.changed_keys(&new.routes));
-    // A policy comes and goes only with a change of the routes or listeners that name it.
+    // A policy is added or removed only with a change of the routes or listeners that name it.
     let mut edited =
         old.access_policies.changes(&new.access_policies).filter_map(|change| change.old.zip(change.new));
     let concerns_all = edited.any(|(old, new)| matters(old, new));

@@ -33,16 +33,16 @@ struct Written {
 /// The failing rules of the routes that have some.
 type FailedRules = SharedMap<RouteName, Arc<Vec<FailedRule>>>;
 
-/// What guards write for all backends, and what follows from that for each Gateway.
+/// The identity headers that guards set for each backend, and the headers that each Gateway therefore removes.
 #[derive(Debug, Default)]
 pub(super) struct TrustedHeaders {
-    /// How many ways to each backend write each header.
+    /// For each backend and header, the number of [`Way`]s that set the header.
     written: BTreeMap<BackendKey, BTreeMap<Written, usize>>,
     failed: FailedRules,
     removed: BTreeMap<ObjectKey, SharedMap<RouteName, Arc<Vec<IdentityHeaders>>>>,
 }
 
-/// A backendRef of a rule on a listener.
+/// One path of requests to a backend: a backendRef of a rule on a listener.
 struct Way<'c> {
     config: &'c Config,
     listener: (&'c ListenerName, &'c Listener),
@@ -56,7 +56,7 @@ struct Way<'c> {
 }
 
 impl TrustedHeaders {
-    /// Follows the change from the plans `before`, and completes the configurations of `plans`.
+    /// Updates the counts from the plans `before` to `plans`, and adds the headers to remove to the configurations in `plans`.
     pub(super) fn refresh(
         &mut self,
         context: &Context<'_>,
@@ -147,7 +147,8 @@ impl TrustedHeaders {
             for Written { header, namespace, is_of_ingress } in
                 self.written.get(&way.backend.without_filter()).into_iter().flat_map(BTreeMap::keys)
             {
-                // A tenant that may use the backend of another one does not decide what that one's clients can send.
+                // Only guards in the namespace of the backend or of this route count: other tenants must not restrict its
+                // clients.
                 let has_say = [&way.backend.object, &name.key].iter().any(|key| key.namespace == *namespace);
                 // Between Ingresses, ingress-nginx passes the header on.
                 let is_between_ingresses = *is_of_ingress && name.key.is_converted();
@@ -169,7 +170,7 @@ fn changes_headers(old: &AccessPolicy, new: &AccessPolicy) -> bool {
         || old.audits != new.audits && !new.written_headers.is_empty()
 }
 
-/// Returns the ways of a route, with those that its `failed` rules would have.
+/// Returns the [`Way`]s of a route, including those that its `failed` rules would have.
 fn ways<'c>(
     config: &'c Config,
     name: &RouteName,
@@ -214,13 +215,13 @@ fn ways<'c>(
 }
 
 impl<'c> Way<'c> {
-    /// Returns the policies that cover it, also those that are replaced.
+    /// Returns the AccessPolicies that cover this way, including those that another policy replaces.
     fn policies(&self) -> impl Iterator<Item = &'c Arc<AccessPolicy>> {
         let names = self.listener.1.guards.levels.iter().chain(&self.rule.guards.levels).flatten();
         names.filter_map(|name| self.config.access_policies.get(name))
     }
 
-    /// Returns the headers in which its guards give the backend a verified identity.
+    /// Returns the headers in which the guards of this way give the backend a verified identity.
     fn written(&self) -> impl Iterator<Item = &'c String> {
         let of_policies =
             self.policies().filter(|policy| !policy.audits).flat_map(|policy| &policy.written_headers);

@@ -16,12 +16,12 @@ use crate::stage::Context;
 
 /// The largest sum of `maxKeys` in the limits that one namespace has at one Gateway. At 16 bytes a key, this is 64 MiB in each pod.
 pub(crate) const MAX_NAMESPACE_KEYS: u64 = 4_194_304;
-/// The keys that a limit counts as at least. Each limit takes time and room in messages, so their number needs a bound too.
+/// The least number of keys that a limit is charged. Each limit costs time and message size, so their number needs a bound too.
 pub(crate) const LEAST_CHARGED_KEYS: u32 = 32_768;
-/// The keys that a limit beyond that sum remembers. A full table forgets the keys that are furthest from the limit, so a small one
-/// still stops the heaviest clients.
+/// The table size of a limit beyond [`MAX_NAMESPACE_KEYS`]. A full table forgets the keys that are furthest from the limit, so a
+/// small one still stops the heaviest clients.
 pub(crate) const REDUCED_KEYS: u32 = 1024;
-/// How many such limits one namespace can have at one Gateway. Further ones refuse the requests that they would count.
+/// How many reduced limits one namespace can have at one Gateway. Further ones refuse the requests that they would count.
 pub(crate) const MAX_REDUCED_LIMITS: usize = 2048;
 
 /// The RateLimitPolicies of the Gateways that have any.
@@ -80,8 +80,8 @@ impl LimitPlans {
 }
 
 impl PolicyPlan<RateLimitPolicy> {
-    /// Takes the limits of a namespace, the oldest first, until their keys are too many. Nothing smaller takes the place of what does
-    /// not fit, or it would lose it again as soon as there is room for that. The other limits get small tables.
+    /// Admits the limits of a namespace, the oldest first, until their keys exceed the quota. All later limits get small tables,
+    /// even smaller ones that would fit, since those would be displaced again once the larger one fits.
     fn admit(&mut self, context: &Context<'_>, namespace: &str) {
         let prefix = format!("{namespace}/");
         let names =

@@ -1,4 +1,5 @@
-//! The logins whose cookies have a domain. Every Gateway has to know them, since browsers send it their cookies.
+//! The logins whose cookies have a domain. Every Gateway has to know them, since browsers send these cookies to all hosts of the
+//! domain.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,16 +14,16 @@ use crate::stage::Context;
 /// The policies with a `cookieDomain`.
 #[derive(Debug, Default)]
 pub(super) struct DomainLogins {
-    /// They count without a Gateway too: browsers keep their cookies while the Gateway or a target has a mistake.
+    /// The logins by policy, attached or not: browsers keep their cookies while the Gateway or a target has a mistake.
     known: SharedMap<PolicyName, Arc<DomainLogin>>,
-    /// The Services of their Gateways, each with the policies behind it.
+    /// The Service of each Gateway that has such logins, with the names of their policies.
     services: BTreeMap<ObjectKey, Vec<PolicyName>>,
-    /// Those that several Gateways have.
+    /// The policies that are attached at several Gateways.
     shared: BTreeSet<PolicyName>,
 }
 
 impl DomainLogins {
-    /// Follows the policies and their attachments. Returns whether anything has changed.
+    /// Updates the logins from the policies and their attachments. Returns whether anything has changed.
     pub(super) fn refresh(&mut self, context: &Context<'_>) -> bool {
         let edited = context.changed::<AccessPolicies>();
         if edited.is_empty()
@@ -54,8 +55,8 @@ impl DomainLogins {
         has_changed || services != self.services || shared != self.shared
     }
 
-    /// Returns the logins whose cookies a Gateway removes. Another Gateway whose Service it `forwards_to` gets its own, or
-    /// nobody could log in there.
+    /// Returns the logins whose cookies a Gateway removes. If it `forwards_to` the Service of another Gateway, the cookies of
+    /// that Gateway's logins are passed on, or nobody could log in there.
     pub(super) fn at(
         &self,
         config: &Config,

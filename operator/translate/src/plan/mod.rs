@@ -34,7 +34,7 @@ use crate::route::owners::{Owners, guards};
 use crate::stage::{Context, Stage};
 use crate::translation::Plan;
 
-/// The plans of our Gateways. What changes in one is exchanged, and the rest is kept.
+/// The plans of our Gateways. A refresh replaces only the changed parts of a plan.
 #[derive(Debug, Default)]
 pub(crate) struct Plans {
     of_gateways: SharedMap<ObjectKey, Plan>,
@@ -48,7 +48,7 @@ pub(crate) struct Plans {
 }
 
 impl Stage for Plans {
-    /// The backends that other Gateways than before may forward to.
+    /// The backends whose set of Gateways may have changed.
     type Changed = Vec<BackendKey>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Vec<BackendKey> {
@@ -65,7 +65,7 @@ impl Stage for Plans {
 }
 
 impl Plans {
-    /// Follows the Gateways, the routes and the backends that have changed.
+    /// Updates the plans for the Gateways, the routes and the backends that have changed.
     fn refresh(&mut self, context: &Context<'_>) -> Vec<BackendKey> {
         let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
         let (owners, touched) = (context.results::<Owners>(), context.changed::<Owners>());
@@ -78,7 +78,7 @@ impl Plans {
         };
         let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
         for key in &changed {
-            // A Gateway that is gone has to give up the backends of its policies, too.
+            // A Gateway that is gone has to release the backends of its policies, too.
             self.assembly(key).set_access(&access.config(key).policies);
             let base = gateway(key).map(|it| access.guarded(key, it.plan.config.clone()));
             self.assembly(key).set_base(base.unwrap_or_default());
@@ -131,11 +131,11 @@ impl Plans {
                 self.users(BackendKind::Service, service).iter().any(|(_, users)| users.contains(&key))
             });
             config.route_origins = self.origins.at(&key);
-            // Most edits leave them as they are, and then the configuration is not copied again.
+            // Most edits leave the identity headers unchanged, and then the configuration is not copied again.
             config.identity_headers =
                 previous.as_ref().map(|plan| plan.config.identity_headers.clone()).unwrap_or_default();
             let config = Arc::new(config);
-            // Nobody has to compare the workload with the cluster again when it is as it was.
+            // An unchanged workload keeps its `Arc`, so that the operator need not compare it with the cluster again.
             let same = previous
                 .map(|previous| previous.workload)
                 .filter(|previous| *previous == gateway.plan.workload);
@@ -145,8 +145,8 @@ impl Plans {
         referred
     }
 
-    /// Resolves the backends that `changes` invalidate, and those that the `outdated` Gateways begin to need. Their users become
-    /// outdated too. `recounted` lists the backends whose references have changed at one Gateway, and all of those are returned.
+    /// Resolves the backends that `changes` invalidate, and those that the `outdated` Gateways newly need. Their Gateways become
+    /// outdated too. Returns the backends whose references have changed, which `recounted` lists for one Gateway.
     fn refresh_backends(
         &mut self,
         context: &Context<'_>,
@@ -206,7 +206,7 @@ impl Plans {
     }
 }
 
-/// Counts the `new` references in place of the `old` ones.
+/// Decrements the counts of the `old` references, and increments those of the `new` ones.
 fn recount<K: Clone + Ord>(counts: &mut BTreeMap<K, usize>, old: Vec<&K>, new: Vec<&K>) {
     new.into_iter().for_each(|key| *counts.entry(key.clone()).or_default() += 1);
     for key in old {
@@ -217,7 +217,7 @@ fn recount<K: Clone + Ord>(counts: &mut BTreeMap<K, usize>, old: Vec<&K>, new: V
     }
 }
 
-/// Returns the listeners of a configuration that AccessPolicies apply to, as far as their names begin with `prefix`.
+/// Returns the listeners of a configuration that AccessPolicies apply to, and whose names begin with `prefix`.
 pub(crate) fn served_listeners<'c>(
     config: &'c Config,
     prefix: &str,
@@ -227,7 +227,7 @@ pub(crate) fn served_listeners<'c>(
     named.filter(|(_, listener)| listener.protocol != Protocol::Reserved)
 }
 
-/// Returns the listeners of a configuration that TrafficPolicies apply to, as far as their names begin with `prefix`.
+/// Returns the listeners of a configuration that TrafficPolicies apply to, and whose names begin with `prefix`.
 pub(crate) fn http_listeners<'c>(config: &'c Config, prefix: &str) -> impl Iterator<Item = &'c ListenerName> {
     let named = served_listeners(config, prefix);
     let http = named.filter(|(_, it)| matches!(it.protocol, Protocol::Http | Protocol::Https { .. }));

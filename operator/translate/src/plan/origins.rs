@@ -16,7 +16,7 @@ type OfGateway = SharedMap<RouteName, Arc<RouteOrigin>>;
 pub(super) struct Origins(BTreeMap<ObjectKey, OfGateway>);
 
 impl Origins {
-    /// Follows the Ingresses that have changed. Returns the Gateways that may have other origins now.
+    /// Updates the origins of the changed Ingresses. Returns the Gateways whose origins may have changed.
     pub(super) fn refresh(&mut self, context: &Context<'_>) -> BTreeSet<ObjectKey> {
         let mut changed = BTreeSet::new();
         for (ingress, sign) in context.changed::<Ingresses>().balance(context.results::<Ingresses>()) {
@@ -36,7 +36,7 @@ impl Origins {
         changed
     }
 
-    /// Returns those of a Gateway.
+    /// Returns the origins of a Gateway's routes.
     pub(super) fn at(&self, gateway: &ObjectKey) -> OfGateway {
         self.0.get(gateway).cloned().unwrap_or_default()
     }

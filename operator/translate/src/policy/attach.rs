@@ -15,18 +15,18 @@ use crate::refusal::Refusal;
 pub(crate) struct AttachedPolicy<'i, P: Policy> {
     /// The namespace and name of the policy.
     pub(crate) key: &'i ObjectKey,
-    /// The policy. Its status is not to be read, since a change of it invalidates nothing.
+    /// The policy. Do not read its status: a status change invalidates no result.
     pub(crate) object: &'i Arc<P::Object>,
-    /// The object that it is attached to.
+    /// The object that the policy is attached to.
     pub(crate) target: &'i Target,
-    /// The listener, rule or port that it covers; `None` is the whole target.
+    /// The listener, rule or port that the policy covers; `None` is the whole target.
     pub(crate) section: Option<&'i str>,
-    /// Whether it covers the whole target only because the section that it names does not exist.
+    /// Whether the policy covers the whole target only because the section that it names does not exist.
     is_widened: bool,
 }
 
 impl<'i, P: Policy> AttachedPolicy<'i, P> {
-    /// Returns its place among the policies of its target. An object from a file that has no creation time counts as the oldest.
+    /// Returns the sort key among the policies of one target. A policy without a creation time counts as the oldest.
     fn precedence(&self) -> (bool, i64, &'i ObjectKey, Option<&'i str>) {
         (self.section.is_none(), created(self.object.metadata()), self.key, self.section)
     }
@@ -58,8 +58,8 @@ pub(crate) fn effective<'i, P: Policy>(
     all
 }
 
-/// Returns the same as [`effective`] in the form that [`inherit`](postern_config::inherit) takes: the levels from the highest to the
-/// lowest, each with its policies in order of precedence. No level is empty.
+/// Returns the policies of [`effective`] in the form that [`inherit`](postern_config::inherit) takes: the levels from the highest
+/// to the lowest, each with its policies in order of precedence. No level is empty.
 pub(crate) fn levels<'i, P: Policy>(
     inputs: &'i Inputs<'_>,
     scope: &Scope<'_>,
@@ -77,7 +77,7 @@ pub(crate) fn levels<'i, P: Policy>(
     levels
 }
 
-/// Returns the [`levels`] of guards as a configuration has them.
+/// Converts the [`levels`] of guards to the policy names that a configuration holds.
 pub(crate) fn named_guards<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> Guards {
     let name = |policy: &AttachedPolicy<'_, P>| policy.key.to_string();
     Guards {
@@ -177,7 +177,7 @@ impl<'i, P: Policy> Attached<'i, P> {
     /// Makes the policies that name a missing section cover the whole target.
     fn widen(&mut self, inputs: &Inputs<'_>) {
         let sections = self.existing_sections(inputs);
-        // A lingering policy has covered only its section, and the release that removes the policy often removes that too.
+        // A lingering policy is not widened: the deployment that removes a policy often removes its section too.
         for policy in self.0.iter_mut().filter(|policy| !is_lingering(&policy.key.name)) {
             policy.is_widened = policy.section.take_if(|name| !sections.contains(name)).is_some();
         }

@@ -18,7 +18,7 @@ use crate::tls::authorities;
 use crate::tls::authorities::Authorities;
 use crate::tls::options::{self, GROUPS};
 
-/// What all BackendTLSPolicies ask for.
+/// The translated BackendTLSPolicies, by name.
 pub(crate) type TlsSettings = Memo<ObjectKey, TlsSetting>;
 
 impl OfObject for TlsSetting {
@@ -33,12 +33,12 @@ impl OfObject for TlsSetting {
     }
 }
 
-/// What a BackendTLSPolicy asks for, wherever it is attached.
+/// A translated BackendTLSPolicy, independent of where it is attached.
 #[derive(Debug)]
 pub(crate) struct TlsSetting {
-    /// How to speak TLS. Where it cannot be honored, backends get no requests at all, and never clear text.
+    /// The TLS settings. If they cannot be honored, the backends get no requests at all, and never cleartext.
     pub(crate) tls: Result<BackendTls, Refusal>,
-    /// The authorities that it names.
+    /// The CAs that the policy names.
     pub(crate) authorities: Authorities,
     /// Remarks that have no place in a status.
     pub(crate) notes: Vec<Note>,
@@ -50,18 +50,18 @@ impl Policy for BackendTlsPolicy {
     const MERGE: Merge = Merge::Exclusive;
 }
 
-/// Returns the setting of the policy that decides for a Service port.
+/// Returns the translated policy that applies to a Service port.
 pub(crate) fn setting<'a>(context: &Context<'a>, port: &Scope<'_>) -> Option<&'a TlsSetting> {
     let policy = effective::<BackendTlsPolicy>(&context.inputs, port).pop()?;
     context.results::<TlsSettings>().get(&context.inputs, policy.key)
 }
 
-/// Resolves what a policy asks for.
+/// Translates a policy, and resolves its CAs.
 fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> TlsSetting {
     let from = Referrer { kind: Kind::BackendTlsPolicy, namespace: &key.namespace };
     let references = &policy.spec.validation.ca_certificate_refs;
     let authorities = match references.first().filter(|_| key.is_converted()) {
-        // The annotation `proxy-ssl-secret` of a served Ingress names it.
+        // In a converted policy, the reference is to the Secret that the annotation `proxy-ssl-secret` names.
         Some(secret) => {
             authorities::of_secret(inputs, from, &ObjectKey::new(from.namespace, secret.name.as_str()), false)
         }
@@ -80,7 +80,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> T
     TlsSetting { tls, authorities, notes: notes(inputs, key, &policy.spec, warnings) }
 }
 
-/// Returns the first thing that is not understood: it may narrow what is trusted, or where.
+/// Returns an error for the first unknown field or misspelled target. Ignoring it could trust more than the author meant.
 fn unknown(spec: &BackendTlsPolicySpec) -> Option<String> {
     let targets = spec.target_refs.iter().map(|target| &target.unknown);
     std::iter::once(&spec.unknown).chain(targets).flat_map(not_understood).next().or_else(|| {
@@ -89,7 +89,7 @@ fn unknown(spec: &BackendTlsPolicySpec) -> Option<String> {
     })
 }
 
-/// Notes what has no effect. No status can say it: a policy without an effect on any Gateway has none.
+/// Returns notes about targets and options without effect. A policy that affects no Gateway has no status to report them.
 fn notes(
     inputs: &Inputs<'_>,
     key: &ObjectKey,

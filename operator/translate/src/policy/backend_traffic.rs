@@ -49,7 +49,7 @@ pub(crate) fn refusal(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Refusal
     constraint.or_else(|| persistence(policy, spec)?.err()).or_else(|| unknown(spec))
 }
 
-/// Refuses fields that we do not know, and that have no effect. The others have theirs all the same.
+/// Returns an error for the first unknown field, which has no effect. The known fields still apply.
 fn unknown(spec: &BackendTrafficPolicySpec) -> Option<Refusal> {
     let field = spec.unknown.keys().next()?;
     Some(Reason::Invalid.because(format!("`{field}` is not supported and has no effect: remove it")))

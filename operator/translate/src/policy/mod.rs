@@ -2,7 +2,7 @@
 //!
 //! A kind implements [`Policy`], which says what it may target and how several policies combine. The stage that applies it calls
 //! [`effective`] with the [`Scope`] of a listener, rule or backend. `status::policies` writes its status, or `status::own` for
-//! Postern's own kinds. What a policy asks for, and whether that can be honored, is in the module of its kind.
+//! Postern's own kinds. The module of each kind translates and validates the settings of its policies.
 
 pub(crate) mod access;
 mod attach;
@@ -28,13 +28,13 @@ use crate::refusal::{Reason, Refusal};
 /// Precedence is the same for all kinds. The more specific target comes first: rule, route, listener, ListenerSet, Gateway; or port,
 /// Service. On the same target and section, the older policy comes first, and then the first by name.
 pub(crate) trait Policy: Sized {
-    /// The type of its objects, which have the role `Descendant` in the table of kinds.
+    /// The type of the policy objects, which have the role `Descendant` in the table of kinds.
     type Object: Input;
-    /// The kinds that it can target. A reference to any other kind has no effect.
+    /// The kinds that the policy can target. A reference to any other kind has no effect.
     const TARGETS: &[ObjectKind];
-    /// Whether its `targetRefs` have a `sectionName`. If not, each is for the whole target.
+    /// Whether the policy's `targetRefs` have a `sectionName`. If not, each is for the whole target.
     const HAS_SECTIONS: bool = true;
-    /// Whether it covers the UDP ports of a Service, too.
+    /// Whether the policy covers the UDP ports of a Service, too.
     const COVERS_UDP: bool = false;
     /// Whether a `sectionName` may be the number of a port, if no port has that name.
     const HAS_PORT_NUMBERS: bool = false;
@@ -43,7 +43,8 @@ pub(crate) trait Policy: Sized {
 
     /// Returns why `later` is not accepted because of `earlier`, which has the same target and section and takes precedence.
     ///
-    /// By default only exclusive policies conflict. `status::own` does not ask: it finds conflicts setting by setting.
+    /// By default only exclusive policies conflict. `status::own` does not call this, because it finds conflicts setting by
+    /// setting.
     fn conflict(earlier: &AttachedPolicy<'_, Self>, _later: &AttachedPolicy<'_, Self>) -> Option<Refusal> {
         (Self::MERGE == Merge::Exclusive).then(|| {
             let AttachedPolicy { key, target, section, .. } = earlier;
@@ -56,7 +57,7 @@ pub(crate) trait Policy: Sized {
         })
     }
 
-    /// Returns whether a guard never takes the place of a `replaceable` one.
+    /// Returns whether a guard is additive: it applies in addition to a `replaceable` guard, instead of replacing it.
     fn only_adds(_policy: &Self::Object) -> bool {
         false
     }
@@ -65,11 +66,11 @@ pub(crate) trait Policy: Sized {
 /// How the policies of one kind combine when several cover the same request.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(crate) enum Merge {
-    /// The first policy decides alone. One that names a missing section has no effect.
+    /// The first policy decides alone. A policy that names a missing section has no effect.
     Exclusive,
-    /// All policies count, and the kind takes each field from the first that sets it. One that names a missing section has no effect.
+    /// All policies count, and each field comes from the first that sets it. A policy that names a missing section has no effect.
     Settings,
-    /// All policies have to admit a request. One that names a missing section covers the whole target, so that renaming a rule or a
-    /// listener does not remove its protection.
+    /// All policies have to admit a request. A policy that names a missing section covers the whole target, so that renaming a
+    /// rule or a listener does not remove its protection.
     Guards,
 }

@@ -1,4 +1,4 @@
-//! RateLimitPolicy: what each one asks for, wherever it is attached.
+//! Translates RateLimitPolicies, independently of where they are attached.
 //!
 //! A limit with a mistake refuses the requests that it may have been meant to count, and the other limits of its policy hold.
 
@@ -34,7 +34,7 @@ impl Policy for RateLimitPolicy {
     const MERGE: Merge = Merge::Guards;
 }
 
-/// What all RateLimitPolicies ask for.
+/// The translated RateLimitPolicies, by name.
 pub(crate) type RateLimitPolicies = Memo<ObjectKey, TranslatedLimits>;
 
 impl OfObject for TranslatedLimits {
@@ -45,18 +45,18 @@ impl OfObject for TranslatedLimits {
     }
 }
 
-/// What a RateLimitPolicy asks for.
+/// A translated RateLimitPolicy.
 #[derive(Debug)]
 pub(crate) struct TranslatedLimits {
-    /// Its limits, with a stand-in for each invalid one.
+    /// The policy's limits, with a stand-in for each invalid one.
     pub(crate) settings: Arc<config::RateLimitPolicy>,
-    /// When it was created, in seconds since 1970. One from a file counts as the oldest.
+    /// When the policy was created, in seconds since 1970. A policy from a file counts as the oldest.
     pub(crate) created: i64,
     /// What is wrong with limits or other fields.
     pub(crate) invalid: Option<Refusal>,
-    /// Why the reference to its service cannot be followed.
+    /// Why the reference to the rate limit service cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
-    /// What is valid, but may not do what its author expects.
+    /// The settings that are valid, but may not do what their author expects.
     pub(crate) risks: Vec<Risk>,
 }
 
@@ -162,7 +162,7 @@ fn limit(
     })
 }
 
-/// Returns the limit that takes the place of an invalid one. It keeps the conditions that are valid, and so narrow its scope.
+/// Returns the stand-in for an invalid limit. It keeps the valid conditions, so that it refuses as few requests as possible.
 fn stand_in(inputs: &Inputs<'_>, wanted: Option<&LimitSettings>, earlier: &[Limit]) -> Limit {
     let matches = wanted.and_then(|limit| {
         each("", &limit.r#match, |at, wanted| request_match(inputs, at, wanted, "count")).ok()
@@ -198,7 +198,7 @@ fn quota(field: &str, wanted: &LimitSettings) -> Result<Quota, String> {
     }
 }
 
-/// Returns the service, and why its reference cannot be followed. Data planes speak gRPC to it, whatever its Service says.
+/// Returns the rate limit service, and an error if its reference is unresolved. It always gets gRPC, whatever its `appProtocol`.
 fn service(
     inputs: &Inputs<'_>,
     namespace: &str,

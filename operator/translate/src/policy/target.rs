@@ -54,7 +54,7 @@ fn rule_names(route: RouteObject<'_>) -> Vec<&str> {
 
 /// Refuses a `sectionName` that is not among the `sections` of its target: "the Policy must fail to attach".
 pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) -> Option<Refusal> {
-    // An empty name is that of a port which a policy has named by its number.
+    // An empty name stands for an unnamed port that a policy has named by its number.
     (!wanted.is_empty() && !sections.contains(&wanted)).then(|| {
         let there = if sections.is_empty() { "only unnamed ones".into() } else { quoted(sections) };
         let noun = target.kind.section_noun();
@@ -62,7 +62,7 @@ pub(super) fn missing_section(target: &Target, sections: &[&str], wanted: &str) 
     })
 }
 
-/// A `targetRef` that leads nowhere. It has no ancestor in whose status to report it, so the kind makes a note of it.
+/// A `targetRef` without a usable target. No ancestor's status can report it, so it becomes a note.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) enum Unattached {
     /// The policy cannot target the kind, or a selector is invalid. The text is a message for the author.
@@ -79,8 +79,8 @@ impl Unattached {
     }
 }
 
-/// Returns the `targetRefs` of a policy in `namespace` that lead nowhere. A missing section is not among them: it is reported in the
-/// status, at the ancestors of its target.
+/// Returns the `targetRefs` of a policy in `namespace` that have no usable target. A missing section is not among them: it is
+/// reported in the status, at the ancestors of its target.
 pub(crate) fn unattached<P: Policy>(
     inputs: &Inputs<'_>,
     namespace: &str,

@@ -1,7 +1,7 @@
-//! Variables such as `${API_KEY}` that have got no value, in guards and their Secrets.
+//! Finds unsubstituted variables, such as `${API_KEY}`, in guards and their Secrets.
 //!
-//! Their text is no secret and matches no real client, so it is never served as a key or a condition. Files that are only analyzed
-//! may still get their values when they are deployed, and so are explained as usual, with a warning.
+//! A variable's literal text is no secret and matches no real client, so it is never served as a key or a condition. Files that
+//! are only analyzed may still get their values when they are deployed, and so are explained as usual, with a warning.
 
 use postern_api::manifest::has_unset_variable;
 use serde::Serialize;
@@ -13,7 +13,7 @@ use crate::risks::{Risk, RiskKind};
 /// The most variables that are reported for one policy.
 const FEW: usize = 4;
 
-/// Messages do not name the variable, since it is a part of a value that may be secret.
+/// The problem, for messages. They do not name the variable, since it is a part of a value that may be secret.
 pub(super) const FACT: &str = "has a variable without a value";
 pub(super) const HINT: &str = "substitute it, for example with --var NAME=VALUE";
 

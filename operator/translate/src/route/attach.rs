@@ -13,9 +13,9 @@ use crate::inputs::parents::{Exposure, ParentKey, ParentListener};
 use crate::notes::Note;
 use crate::refusal::{Reason, Refusal, known, quoted};
 
-/// What became of a parentRef to a parent of ours. Each is judged apart.
+/// The result of attaching a route by one parentRef to a parent of ours. Each parentRef is judged separately.
 pub(crate) struct ParentResult {
-    /// As the user wrote it, with the namespace written out.
+    /// The parentRef as the user wrote it, with the default namespace filled in.
     pub(crate) reference: ParentReference,
     /// The listeners that accept the route, or why none does.
     pub(crate) listeners: Result<Vec<AttachedListener>, Refusal>,
@@ -77,7 +77,8 @@ pub(super) fn meant(inputs: &Inputs<'_>, route: &AnyRoute<'_>, written: &ParentR
     corrected.filter(|parent| parent.listeners.is_ok()).collect()
 }
 
-/// Returns what the names of sibling listeners share, such as `shop-http` and `shop-https`, or `web-a` and `web-2`. Neither is a typo.
+/// Returns the part that sibling listeners such as `shop-http` and `shop-https`, or `web-a` and `web-2`, have in common. Names
+/// with the same stem are not taken for typos of each other.
 fn stem(name: &str) -> String {
     name.replace("https", "http")
         .replace(char::is_numeric, "")
@@ -93,12 +94,12 @@ fn meant_parent(written: &ParentReference, route: &AnyRoute<'_>) -> Option<Paren
         .find(|kind| is_typo_of(&written.kind, kind.as_str()))?;
     let group = written.group.split('/').next().unwrap_or_default();
     let corrected = ParentReference { group: GROUP.into(), kind: kind.into(), ..written.clone() };
-    // XListenerSet is a real kind.
+    // XListenerSet is a real kind, not a typo of ListenerSet.
     let is_near = group.is_empty() || is_typo_of(group, GROUP) && !written.kind.starts_with('X');
     ParentKey::named(&corrected, &route.key.namespace).filter(|_| is_near)
 }
 
-/// Refuses such a reference of a protected route. Otherwise it would count as one for another controller.
+/// Refuses a protected route's parentRef with a typo in its kind or group, which would otherwise be left to another controller.
 fn misspelled(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -201,10 +202,10 @@ fn attach_listener(listener: &Arc<ParentListener>, hostnames: &[Hostname]) -> Op
 fn allows(inputs: &Inputs<'_>, listener: &ParentListener, route: &AnyRoute<'_>) -> bool {
     let namespace = route.key.namespace.as_str();
     let labels = || inputs.get::<Namespace>(&ObjectKey::new("", namespace))?.as_ref();
-    // The TLSRoute of an Ingress may also go where its HTTPRoutes would.
+    // The TLSRoute of an Ingress may also attach to listeners that allow only HTTPRoutes.
     let is_passed_through =
         route.kind == RouteKind::Tls && route.key.is_converted() && listener.kinds.contains(&RouteKind::Http);
-    // The settings of a class are the administrator's, so the Ingresses that are made up for them need no admitted namespace.
+    // Made-up Ingresses come from the administrator's class settings, so their namespace need not be allowed.
     let is_of_class =
         inputs.settings.mode().configures_gateway && Provenance::of(&route.key.name) == Provenance::MadeUp;
     (listener.kinds.contains(&route.kind) || is_passed_through)
@@ -219,7 +220,7 @@ fn hostnames(route: &AnyRoute<'_>) -> Result<Vec<Hostname>, Refusal> {
         .map_err(|e| Reason::UnsupportedValue.because(e.to_string()))
 }
 
-/// Returns which listeners a reference names, to follow the word.
+/// Describes the listener that a parentRef names, as text that follows the word "listener" in a message.
 fn wanted(reference: &ParentReference) -> String {
     match (&reference.section_name, reference.port) {
         (Some(name), Some(port)) => format!(" named `{name}` on port {port}"),
@@ -240,7 +241,7 @@ fn no_matching_parent(
         let message = format!("{parent} is not accepted by its Gateway: see its condition Accepted");
         return Reason::NoMatchingParent.because(message);
     }
-    // What is not open to the author of the route is not for them to know.
+    // The message lists only the listeners that allow the route, since its author may not learn about the others.
     let open = listeners.iter().filter(|listener| allows(inputs, listener, route));
     let open = open.map(|listener| format!("`{}` on port {}", listener.key.name, listener.port));
     let there = match open.collect::<Vec<_>>().join(", ") {

@@ -11,9 +11,10 @@ use crate::inputs::foreign::ForeignGuard;
 use crate::inputs::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
 
-/// Rejects each rule that has such a guard on itself, its route, one of its Services, or a parent that another implementation serves.
+/// Rejects each rule for which a foreign guard targets the rule, its route, one of its Services, or a parent that another
+/// implementation serves.
 pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules) {
-    // The annotations of an Ingress have had their verdicts.
+    // The annotations of an Ingress are judged when the Ingress is translated, so they are skipped here.
     let metadata = (!route.key.is_converted()).then_some(route.metadata);
     let own = inputs.foreign_guards(route.kind.into(), route.key, metadata);
     let inherited = route.parent_refs.iter().find_map(|parent| of_other_parent(inputs, route, parent));
@@ -53,7 +54,7 @@ pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules
     rules.rejected.sort_by_key(|(index, _)| *index);
 }
 
-/// Returns the guard that closes all rules, if one does. A message need not repeat it for each.
+/// Returns the refusal if one foreign guard closes all rules, so that the status need not repeat it for each rule.
 pub(super) fn of_whole_route(rules: &Rules) -> Option<Refusal> {
     let (_, first) = rules.rejected.first().filter(|(_, it)| it.reason == Reason::ForeignGuard)?;
     let is_whole = rules.rejected.iter().all(|(_, it)| it == first) && rules.refusal().is_some();
@@ -65,7 +66,7 @@ fn can_check(guard: &ForeignGuard, route: &AnyRoute<'_>) -> bool {
     !guard.needs_http || matches!(route.kind, RouteKind::Http | RouteKind::Grpc)
 }
 
-/// Returns the guard that the route's requests pass at a parent of another implementation. Postern's parents close their listeners.
+/// Returns the foreign guard on a parent that another implementation serves. Postern's own parents close their listeners instead.
 fn of_other_parent(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -110,7 +111,7 @@ fn takes(listener: &Listener, reference: &ParentReference, route: &AnyRoute<'_>)
 }
 
 fn of_backend(inputs: &Inputs<'_>, route: &AnyRoute<'_>, backend: &BackendKey) -> Option<Refusal> {
-    // ingress-nginx serves such a Service.
+    // ingress-nginx ignores foreign guards on a Service, so its drop-in replacement does too.
     if inputs.follows_nginx() {
         return None;
     }

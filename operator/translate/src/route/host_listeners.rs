@@ -13,8 +13,8 @@ use crate::ingress::live::handshakes;
 use crate::inputs::parents::ParentListener;
 use crate::tls::certificates::Pair;
 
-/// Lets the attachments of an Ingress lead to the listeners that its hosts have to themselves. Without a hostname, they are for what
-/// the paths of `hosts` leave, and for hosts that no listener names: those that one names may be anybody's.
+/// Moves the attachments of an Ingress's route to the dedicated listeners of its hosts. A route without a hostname gets the
+/// unmatched paths of `hosts`, and the hosts that no listener names. A host that a listener names may belong to another tenant.
 pub(crate) fn attach(
     attachments: &mut Vec<Attachment>,
     listeners: &[Arc<ParentListener>],
@@ -67,7 +67,7 @@ pub(crate) fn additions(attachments: &[Attachment]) -> impl Iterator<Item = List
     })
 }
 
-/// Returns the certificates of a wildcard host, also as resources. As for an exact host, a listener that names it keeps its own.
+/// Returns the certificates of a wildcard host, also as resources. A listener that names the wildcard keeps its own.
 pub(crate) fn of_wildcard<'a>(
     gateway: &Config,
     name: &ListenerName,
@@ -83,7 +83,7 @@ pub(crate) fn of_wildcard<'a>(
     (is_wider && !all.is_empty()).then(|| (Arc::new(all.keys().cloned().collect()), resources.collect()))
 }
 
-/// Returns the listener of a host, made from those of its Gateway, and those of the `offered` certificates that it adds. It
+/// Returns a host's dedicated listener, derived from a listener of the Gateway, with the certificates and CAs that it adds. It
 /// validates `clients` unless the Gateway's listener has a validation, which no tenant may replace.
 pub(crate) fn listener<'a>(
     gateway: &Config,
@@ -116,14 +116,14 @@ pub(crate) fn listener<'a>(
     Some((Arc::new(listener), added))
 }
 
-/// The listeners of a configuration that has none for single hosts yet.
+/// An index of the listeners of a configuration, before the dedicated listeners of hosts are added.
 pub(crate) struct Listeners<'a> {
     config: &'a Config,
-    /// Their names by what tells them apart.
+    /// The listener names by port and hostname.
     names: BTreeMap<(Port, Option<&'a Hostname>), &'a ListenerName>,
 }
 
-/// Where a route wants to get requests.
+/// A port and hostname for which a route asks to get requests.
 #[derive(Debug, Eq, PartialEq)]
 pub(crate) struct Place {
     /// The port.
@@ -142,8 +142,8 @@ impl<'a> Listeners<'a> {
         Self { config, names }
     }
 
-    /// Returns where a route wants to get requests by one of its hostnames on a listener, and whether that listener gets them. If not,
-    /// one with a more specific hostname does.
+    /// Returns the port and hosts that one hostname of a route asks for on a listener, and whether their requests reach that
+    /// listener. If not, they reach a listener with a more specific hostname.
     pub(crate) fn place(&self, listener: &str, hostname: Option<&Hostname>) -> Option<(Place, bool)> {
         let parts = ListenerParts::of(listener);
         let (name, own) = (parts.origin, parts.hostname());

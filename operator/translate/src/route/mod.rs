@@ -55,7 +55,7 @@ impl Stage for RouteResults {
     }
 }
 
-/// The routes that Gateways may serve otherwise than in the last translation, by Gateway.
+/// The routes whose served form may have changed since the last translation, by Gateway.
 pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
 
 /// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
@@ -70,28 +70,28 @@ fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults)
     touched
 }
 
-/// What follows from one route.
+/// A translated route.
 #[derive(Debug, Default)]
 pub(crate) struct RouteResult {
-    /// `None` where it names no parent of ours.
+    /// The status; `None` if the route names no parent of ours.
     pub(crate) status: Option<Arc<RouteStatus>>,
     /// The route as each Gateway serves it.
     pub(crate) served: Vec<(ObjectKey, ServedRoute)>,
-    /// What its failing rules would give their backends.
+    /// The backends and identity headers that the route's failing rules would have.
     pub(crate) failed: Vec<FailedRule>,
-    /// The certificate that its host has beside those of listeners. Only an Ingress has one.
+    /// The certificate of the route's host, in addition to those of the listeners. Only an Ingress has one.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
-    /// How the clients of its host are validated. Only an Ingress decides that.
+    /// How the clients of the route's host are validated. Only an Ingress decides that.
     pub(crate) clients: Option<Arc<HostClients>>,
-    /// The same for the versions and algorithms of TLS.
+    /// The TLS versions and algorithms of the route's host. Only an Ingress decides them.
     pub(crate) tls: Option<Arc<TlsParameters>>,
-    /// Whether other Ingresses of its namespace may not serve its host, either: what it demands of all requests cannot be done.
+    /// Whether the route's Ingress has an unsupported guard for the whole host, so that no other Ingress may serve the host.
     pub(crate) refuses_hosts: bool,
-    /// Whether it is for the ordinary paths of an Ingress. It claims its host even if all of them are those of ACME challenges.
+    /// Whether the route has the ordinary paths of an Ingress. It then claims its host even if all paths are ACME challenges.
     pub(crate) is_never_solver: bool,
-    /// Whether only an annotation names its host, so that it yields the host to all that name it.
+    /// Whether only an annotation names the route's host. The route then loses the host to any object that names it in a rule.
     pub(crate) is_alias: bool,
-    /// The listeners that count it among their `attachedRoutes`.
+    /// The listeners that count the route among their `attachedRoutes`.
     pub(crate) attached_listeners: Vec<Arc<ParentListener>>,
     /// Remarks that have no place in a status.
     pub(crate) notes: Vec<Note>,
@@ -122,7 +122,7 @@ impl RouteResult {
         let status = status::status(inputs, route, &parents, &rules);
         let is_accepted = rules.refusal().is_none();
         let attachments = attach::attachments(&parents);
-        // Keep clones, whose vectors have no spare room. There may be tens of thousands.
+        // Clones are stored because their vectors have no spare capacity. There may be tens of thousands of routes.
         let mut served = Vec::with_capacity(attachments.len());
         served.extend(attachments.iter().map(|(gateway, attachments)| {
             (ObjectKey::clone(gateway), rules.served.clone().route(created, attachments.clone()))
@@ -141,12 +141,12 @@ impl RouteResult {
         Self { status: Some(Arc::new(status)), served, failed, attached_listeners, notes, ..Self::default() }
     }
 
-    /// Returns the route as it wants to be served by a Gateway.
+    /// Returns the route for a Gateway, before conflicts over hosts are settled.
     pub(crate) fn at(&self, gateway: &ObjectKey) -> Option<&ServedRoute> {
         self.served.iter().find(|(other, _)| other == gateway).map(|(_, route)| route)
     }
 
-    /// Translates the route of a host of an Ingress; `None` if the Ingress has it no more.
+    /// Translates the route of a host of an Ingress; `None` if the Ingress no longer has that host.
     fn of_ingress(
         inputs: &Inputs<'_>,
         own_filters: &OwnFilters,
@@ -165,17 +165,17 @@ impl RouteResult {
         }
         let key = name.key.ingress()?;
         inputs.depend_on_ingress(&key);
-        // A converted route has its own place in the quotas, and counts as changed when it gains or loses that.
+        // Records a dependency: a converted route counts against the quotas itself, and is marked as changed when it crosses one.
         inputs.route(name);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &*host.route, RouteObject::HttpRoute(&host.route));
         let Self { status, mut served, .. } = Self::new(inputs, own_filters, &route, Some(ingress));
         if host.is_solver {
-            // Its listeners are those of the host's owner, who is not known yet.
+            // A solver uses the listeners of the host's owner, which is not known yet.
             return Some(Self { status, served, ..Self::default() });
         }
-        // The other hosts concern only what is for all of them.
+        // Only the catch-all route needs the other hosts of its Ingress.
         let is_for_all = host.route.spec.hostnames.is_empty();
         let hosts = if is_for_all { ingress.exact_hosts() } else { Vec::new() };
         served.retain_mut(|(gateway, route)| {
@@ -185,7 +185,7 @@ impl RouteResult {
             host_listeners::attach(attachments, listeners, &hosts);
             !attachments.is_empty()
         });
-        // What else there is to say of a route is for those who write them.
+        // Notes and `attachedRoutes` are left out, because they are only for routes that users write.
         let (certificate, refuses_hosts) = (host.certificate.clone(), ingress.refuses_hosts);
         Some(Self {
             status,

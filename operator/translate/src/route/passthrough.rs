@@ -1,4 +1,4 @@
-//! `ssl-passthrough` of served Ingresses: the host gets a listener to itself that leaves TLS to the backend.
+//! `ssl-passthrough` of served Ingresses: the host gets a dedicated listener that leaves TLS to the backend.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use super::host_listeners::{self, Listeners};
 use crate::inputs::parents::ParentListener;
 use crate::refusal::{Reason, Refusal};
 
-/// Keeps the attachment to the most specific listener. Unless that is one for TLSRoutes, the host gets one that is made from it.
+/// Keeps the attachment to the most specific listener. Unless that is a TLS listener, a dedicated one is derived from it.
 pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentListener>]) {
     let found = std::mem::take(attachments).into_iter().filter_map(|attachment| {
         let listener = listeners.iter().find(|listener| listener.key.name == attachment.listener)?;

@@ -13,11 +13,11 @@ use crate::inputs::targets::{ObjectKind, Target};
 use crate::policy::Attached;
 use crate::refusal::Refusal;
 
-/// What the status of such a route adds to the cause.
+/// The sentence that the status of a protected route appends to the error.
 const CONSEQUENCE: &str = ". The route is protected, so its requests are refused and go to no other route";
 
-/// Returns whether a guard targets a route, or the route refuses requests by itself. Ask only about routes with a mistake: the
-/// result depends on policies, and takes long.
+/// Returns whether a guard targets a route, or the route refuses requests by itself. Call this only for routes with a mistake: it
+/// is slow, and makes the route depend on policies.
 pub(super) fn is_protected(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> bool {
     let target = Target { kind: ObjectKind::Route(route.kind), key: route.key.clone() };
     Attached::<AccessPolicy>::new(inputs, &target).iter().next().is_some()
@@ -25,8 +25,8 @@ pub(super) fn is_protected(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> bool {
         || unread::has_own_guard(route)
 }
 
-/// Returns a protected route with failing rules for each of its Gateways, and says so in the `refusal`. An older route that grows can
-/// push it beyond a quota while it is in use. For the route of an `ingress`, its annotations decide.
+/// Returns a protected route that exceeds a quota, with failing rules, for each of its Gateways, and extends the `refusal`.
+/// Growth of an older route can cause this while it is in use. The annotations of an `ingress` decide whether it is protected.
 pub(super) fn beyond_quota(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -48,8 +48,9 @@ pub(super) fn beyond_quota(
         .collect()
 }
 
-/// Returns a protected route with failing rules, for each Gateway at which it misses a listener because a parentRef has an unknown
-/// field or a typo, and says so in that parent's refusal. It fails on that Gateway's other listeners too, since they share its rules.
+/// Returns a protected route with failing rules for each Gateway at which a typo or an unknown field in a parentRef makes it miss
+/// a listener, and extends that parent's refusal. The route fails on the Gateway's other listeners too, since they share its
+/// rules.
 pub(super) fn closed(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

@@ -12,7 +12,7 @@ use crate::inputs::Inputs;
 use crate::policy::{Scope, levels, named_guards};
 use crate::refusal::{Reason, Refusal};
 
-/// Returns those rules by index, each with the first requirement that is not met.
+/// Returns the indexes of the rules whose required AccessPolicy is not enforced at a parent, each with the first such error.
 pub(super) fn unmet(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

@@ -23,7 +23,7 @@ pub(crate) fn status(
     RouteStatus { parents: parents.iter().map(|parent| entry(inputs, route, parent, rules)).collect() }
 }
 
-/// Returns the same of a route that no parent takes, and at which nobody looked any further.
+/// Returns the status of a route that is refused at all parents before its rules are translated.
 pub(crate) fn unserved(
     controller: &str,
     route: &AnyRoute<'_>,
@@ -86,7 +86,7 @@ pub(crate) fn refuse(parents: Vec<&mut ParentStatus>, route: &AnyRoute<'_>, why:
     }
 }
 
-/// Says of which hosts an owner was found that is not the route, at those parents that are concerned. A route that is left with none is
+/// Reports in the status of these parents which hosts the route has lost to other owners. A route that has lost all its hosts is
 /// not accepted there.
 pub(crate) fn take_hosts(
     parents: Vec<&mut ParentStatus>,
@@ -102,7 +102,7 @@ pub(crate) fn take_hosts(
     for parent in parents {
         let is = |it: &Condition, kind: ConditionType| it.kind == kind.as_str();
         let accepted = parent.conditions.iter().find(|it| is(it, ConditionType::Accepted));
-        // Another refusal comes first.
+        // A parent that refuses the route for another reason keeps that reason.
         if accepted.is_none_or(|accepted| accepted.status != ConditionStatus::True) {
             continue;
         }

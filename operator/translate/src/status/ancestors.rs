@@ -26,7 +26,7 @@ pub(super) fn of_policies<'c, P: Policy>(context: &'c Context<'_>) -> BTreeMap<&
             for (policy, refusal) in attached.verdicts(&context.inputs, section) {
                 let ancestors = all.entry(policy.key).or_default();
                 for gateway in &gateways {
-                    // A policy with several targets is refused at a Gateway if one of them does not take it.
+                    // A policy with several targets is refused at a Gateway if one of them refuses it.
                     let before = ancestors.entry(gateway).or_default();
                     *before = before.take().or_else(|| refusal.clone());
                 }
@@ -75,7 +75,7 @@ fn served_sections<'c, P: Policy>(
 /// Returns the Gateways that serve a route for at least one of its hosts.
 fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> BTreeSet<&'c ObjectKey> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
-    // The routes of Ingresses are objects, and so targets, only if they are converted.
+    // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));
     let gateways = result.into_iter().flat_map(|result| &result.served).map(|(gateway, _)| gateway);
     gateways.filter(|gateway| owners.rest(gateway, name, routes).is_some()).collect()

@@ -78,7 +78,7 @@ fn backend_traffic(context: &Context<'_>, policy: &ObjectKey, _gateway: &ObjectK
     Problems { refusal: backend_traffic::refusal(&context.inputs, policy), unresolved: None }
 }
 
-/// Only the policy that decides for a Gateway is checked there, against the parameters of that Gateway.
+/// Returns the problems of an XTelemetryPolicy at a Gateway. Only the winning policy is checked against its parameters.
 fn telemetry(context: &Context<'_>, policy: &ObjectKey, gateway: &ObjectKey) -> Problems {
     let verdict =
         context.results::<Gateways>().peek(gateway).and_then(|it| it.as_ref()?.telemetry_policy.as_ref());

@@ -38,7 +38,7 @@ impl Stage for Expiries {
 }
 
 impl Expiries {
-    /// Follows a refresh of the Gateways and one of the Ingresses.
+    /// Updates the expiry times for the Gateways and the Ingresses that have changed.
     fn refresh(&mut self, context: &Context<'_>) {
         let (gateways, of_gateways) = (context.results::<Gateways>(), context.changed::<Gateways>());
         let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());

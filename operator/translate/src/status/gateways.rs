@@ -17,7 +17,7 @@ use crate::refusal::{Reason, Refusal, quoted};
 use crate::snapshot::{Channel, Observed, ObservedGateway};
 use crate::workload::addresses::Assignment;
 
-/// Returns the status of a Gateway whose listeners have so many routes attached.
+/// Returns the status of a Gateway. `attached_routes` has the number of routes of each listener.
 pub(super) fn status(
     key: &ObjectKey,
     ours: &OurGateway,
@@ -27,7 +27,7 @@ pub(super) fn status(
 ) -> GatewayStatus {
     let (observed, mut assignment, not_yet) = observe(key, ours, observed);
     if channel == Channel::Standard {
-        // The API server would drop the field, and we would write it for ever.
+        // The API server would drop the field, and the operator would rewrite it in an endless loop.
         assignment.addresses.iter_mut().for_each(|address| address.routability = None);
     }
     let states: Vec<Option<Refusal>> = ours
@@ -51,7 +51,7 @@ pub(super) fn status(
     }
 }
 
-/// Returns what was observed of a Gateway, which addresses it has, and why nothing of it is programmed.
+/// Returns what was observed of a Gateway, which addresses it has, and why it is not programmed.
 pub(super) fn observe(
     key: &ObjectKey,
     ours: &OurGateway,
@@ -64,7 +64,7 @@ pub(super) fn observe(
     (observed, assignment, not_yet)
 }
 
-/// Returns what was observed of the Gateway, or what is assumed of one that has anything to serve.
+/// Returns what was observed of the Gateway. Without observations, a Gateway that serves anything is assumed at 127.0.0.1.
 fn observation(key: &ObjectKey, ours: &OurGateway, observed: &Observed) -> ObservedGateway {
     match observed {
         Observed::Known(gateways) => {
@@ -94,7 +94,7 @@ fn conditions(
 ) -> Vec<postern_api::types::Condition> {
     let conditions = Conditions::new(&ours.object.metadata);
     if let Some(pending) = pending(ours) {
-        // As the API server writes them by default, for a Gateway that no controller has reconciled.
+        // These match the API server's default conditions for a Gateway that no controller has reconciled.
         return conditions.pending(pending);
     }
     let invalid = names(&ours.listeners, |listener| listener.refusal.is_some());
@@ -142,7 +142,7 @@ fn conditions(
     insecure_mode(ours, conditions).sorted()
 }
 
-/// Adds the condition that clients without a valid certificate are accepted. It "is removed as soon as" they are not.
+/// Adds the condition that clients without a valid certificate are accepted. It is removed as soon as they are refused.
 fn insecure_mode(ours: &OurGateway, conditions: Conditions) -> Conditions {
     if !clients::allows_insecure_fallback(&ours.object.spec) {
         return conditions;
@@ -157,7 +157,7 @@ fn pending(ours: &OurGateway) -> Option<&Refusal> {
     ours.refusal.as_ref().filter(|refusal| refusal.reason == Reason::Pending)
 }
 
-/// Returns the names of some listeners.
+/// Returns the names of the listeners that `which` selects.
 pub(super) fn names(listeners: &[Arc<OurListener>], which: impl Fn(&OurListener) -> bool) -> Vec<&str> {
     let chosen = listeners.iter().filter(|listener| which(listener));
     chosen.map(|listener| listener.offer.key.name.as_str()).collect()
@@ -171,7 +171,7 @@ fn listeners(names: &[&str], one: &str, several: &str) -> String {
     }
 }
 
-/// Says which listeners are not valid.
+/// Returns a message that names the invalid listeners.
 pub(super) fn why(invalid: &[&str]) -> String {
     match invalid {
         [] => "the Gateway has no listeners: add one".into(),
@@ -182,7 +182,7 @@ pub(super) fn why(invalid: &[&str]) -> String {
     }
 }
 
-/// Returns why nothing of the Gateway is programmed, as far as was observed.
+/// Returns why the Gateway as a whole is not programmed, according to the observed state.
 fn not_yet(
     ours: &OurGateway,
     asked: bool,

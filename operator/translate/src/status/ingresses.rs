@@ -27,15 +27,16 @@ use crate::translation::{IngressOutcome, Statuses, Warning, WarningOrigin};
 /// The most warnings about one Ingress. Each is an Event.
 const MAX_WARNINGS: usize = 16;
 
-/// The outcome for each Ingress. One that is not ours has no address of ours, and one whose Gateway is another's is left to that one.
+/// The outcome for each Ingress. Ingresses of other classes get no address from us. An Ingress whose Gateway belongs to another
+/// controller gets no outcome.
 #[derive(Debug, Default)]
 pub(crate) struct IngressOutcomes {
     all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
-    /// The statuses of our Gateways that they were made with.
+    /// The statuses of our Gateways from which the outcomes were computed.
     gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
-    /// The same of policies, filters and XBackends.
+    /// The statuses of policies, filters and XBackends from which the outcomes were computed.
     descendants: Descendants,
-    /// The same of what Gateways publish.
+    /// The published addresses of each Gateway from which the outcomes were computed.
     publishings: BTreeMap<ObjectKey, Publishing>,
     /// The Ingresses with `ssl-passthrough`, which any change of a listener or of its policies can affect.
     passing: BTreeSet<ObjectKey>,
@@ -44,7 +45,7 @@ pub(crate) struct IngressOutcomes {
 /// The statuses of policies, filters and XBackends, by kind and name.
 type Descendants = SharedMap<ObjectRef, Arc<PolicyStatus>>;
 
-/// Leaves out the statuses of the objects that Ingresses are converted into, which no cluster has.
+/// Leaves out the statuses of the objects that Ingresses are converted into, since these objects do not exist in the cluster.
 #[derive(Debug, Default)]
 pub(crate) struct WrittenStatuses {
     all: Descendants,
@@ -52,7 +53,7 @@ pub(crate) struct WrittenStatuses {
 }
 
 impl WrittenStatuses {
-    /// Removes those statuses from a translation. It looks only at what differs from the last one.
+    /// Removes the statuses of converted objects from a translation. Only changes since the last call are examined.
     pub(crate) fn remove_converted(&mut self, statuses: &mut Statuses) {
         let before = std::mem::replace(&mut self.all, statuses.descendants.clone());
         for change in before.changes(&self.all).filter(|change| !change.key.1.is_converted()) {
@@ -77,7 +78,7 @@ impl Stage for IngressOutcomes {
 }
 
 impl IngressOutcomes {
-    /// Follows the Ingresses that changed, themselves or in their routes, and those that share a host with a changed route.
+    /// Updates the outcomes of the Ingresses that changed, whose routes changed, or that share a host with a changed route.
     fn refresh(&mut self, context: &Context<'_>) {
         let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
         let (routes, of_routes) = (context.results::<RouteResults>(), context.changed::<RouteResults>());
@@ -134,7 +135,7 @@ impl IngressOutcomes {
         names.filter(is_accepted).find_map(|name| passthrough::refusal(config, &name))
     }
 
-    /// Returns whether a Gateway publishes anything else than before.
+    /// Records the published addresses of the changed Gateways. Returns whether any of them differ from before.
     fn follow_publishings(&mut self, context: &Context<'_>) -> bool {
         let mut has_changed = false;
         for key in context.changed::<Publishings>().iter() {
@@ -208,7 +209,7 @@ impl IngressOutcomes {
     }
 }
 
-/// Adds what is not served of the hosts of an Ingress. Returns whether any is served.
+/// Adds the reasons why hosts of an Ingress are not served to `refusals` and `warnings`. Returns whether any host is served.
 fn judge(
     ingress: &OurIngress,
     gateway: &ObjectKey,
@@ -246,7 +247,8 @@ fn problems(parent: &ParentStatus) -> impl Iterator<Item = Warning> {
     problems.map(|problem| WarningOrigin::Translation.warns(&problem.reason, problem.message.clone()))
 }
 
-/// Returns whether a condition says that a BackendPolicy has lost settings to another one, without which requests are still served.
+/// Returns whether a condition says that a BackendPolicy has lost only tuning settings to another policy, not `protocol` or
+/// `tls`.
 fn only_loses_tuning(kind: Kind, condition: &Condition) -> bool {
     kind == Kind::BackendPolicy
         && [Reason::Conflicted, Reason::Overridden].iter().any(|reason| condition.reason == reason.as_str())
@@ -266,7 +268,7 @@ fn address(address: &GatewayStatusAddress) -> IngressLoadBalancerIngress {
     }
 }
 
-/// Finds the paths of some routes that an older Ingress has for the same host, by Ingress. Nobody's requests reach them.
+/// Finds the paths of the routes `of` that an older Ingress has for the same host, by Ingress. No request reaches them.
 fn repeated_paths(
     ingresses: &Ingresses,
     routes: &RouteResults,

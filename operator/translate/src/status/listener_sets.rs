@@ -14,14 +14,14 @@ use crate::inputs::parents::AttachedRoutes;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Observed, ObservedGateway};
 
-/// What the status of a ListenerSet is made of.
+/// The inputs from which the status of a ListenerSet is computed.
 #[derive(Debug, PartialEq)]
 pub(super) struct Basis {
     generation: Option<i64>,
     refusal: Option<Refusal>,
     listeners: Vec<Arc<OurListener>>,
     attached_routes: Vec<i32>,
-    /// Why nothing of it is programmed, as far as was observed.
+    /// Why the ListenerSet as a whole is not programmed, according to the observed state.
     not_yet: Option<Refusal>,
     /// Why each listener is not programmed.
     states: Vec<Option<Refusal>>,
@@ -29,7 +29,7 @@ pub(super) struct Basis {
     served: Vec<String>,
 }
 
-/// Returns what finds the basis of each ListenerSet of a Gateway.
+/// Returns a function that computes the [`Basis`] of each ListenerSet of a Gateway.
 pub(super) fn bases(
     key: &ObjectKey,
     gateway: &OurGateway,

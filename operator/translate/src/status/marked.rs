@@ -1,4 +1,4 @@
-//! Adds to the statuses of earlier stages, and looks only at those that have changed.
+//! Adds conditions to the statuses of earlier stages, and examines only the statuses that have changed.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use postern_config::SharedMap;
 /// The statuses of one kind.
 #[derive(Debug)]
 pub(super) struct Marked<K: Ord, S> {
-    /// As the earlier stages made them.
+    /// The statuses as the earlier stages made them.
     plain: SharedMap<K, Arc<S>>,
     marked: SharedMap<K, Arc<S>>,
 }

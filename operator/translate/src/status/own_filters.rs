@@ -23,12 +23,12 @@ use crate::stage::{Context, Stage};
 /// What uses a filter at a Gateway: a route, or `None` for the listeners.
 type User = Option<RouteName>;
 
-/// Which Gateways use which HTTPFilters. There may be thousands of routes, so only what a change concerns is made again.
+/// Which Gateways use which HTTPFilters. There may be thousands of routes, so only affected statuses are recomputed.
 #[derive(Debug, Default)]
 pub(crate) struct FilterStatuses {
     /// The filters that each user names at a Gateway. No set is empty.
     named: BTreeMap<(ObjectKey, User), BTreeSet<ObjectKey>>,
-    /// The same by filter and Gateway. No entry is empty.
+    /// The users by filter and Gateway: the reverse of `named`. No entry is empty.
     users: BTreeMap<ObjectKey, BTreeMap<ObjectKey, BTreeSet<User>>>,
     /// The Gateways for which each filter has a status.
     reported: BTreeMap<ObjectKey, Vec<ObjectKey>>,
@@ -77,7 +77,7 @@ impl Stage for FilterStatuses {
 }
 
 impl FilterStatuses {
-    /// Follows the Gateways and the routes that have changed. Returns the filters whose statuses may change with them.
+    /// Updates the users for the changed Gateways and routes. Returns the filters whose statuses may change with them.
     fn follow_users(&mut self, context: &Context<'_>) -> BTreeSet<ObjectKey> {
         let (gateways, routes) = (context.results::<Gateways>(), context.results::<RouteResults>());
         let (owners, mut outdated) = (context.results::<Owners>(), BTreeSet::new());
@@ -106,7 +106,7 @@ impl FilterStatuses {
         outdated
     }
 
-    /// Replaces the filters that one user names. Returns those that it has begun or ceased to name.
+    /// Replaces the filters that one user names. Returns the filters that were added or removed.
     fn set(
         &mut self,
         gateway: &ObjectKey,
@@ -157,7 +157,7 @@ impl FilterStatuses {
             let mut conditions = Conditions::new(metadata)
                 .accepted(refusal.as_ref(), "the filter is valid")
                 .resolved(unresolved);
-            // As with policies, one that is not accepted has no condition Programmed.
+            // As with policies, a filter that is not accepted has no condition Programmed.
             if refusal.is_none() {
                 let carriers = || resources(context, gateway, users);
                 let waiting = programmed::reconciling(context.observed, gateway, &name, generation, carriers);
@@ -201,7 +201,7 @@ fn of_route(route: &AnyRoute<'_>) -> BTreeSet<ObjectKey> {
     found
 }
 
-/// Returns the filters that the listeners of a Gateway name, and those of the ListenerSets that it takes.
+/// Returns the filters that the listeners of a Gateway name, including the listeners of its ListenerSets.
 fn of_listeners(key: &ObjectKey, gateway: &OurGateway) -> BTreeSet<ObjectKey> {
     let sets = gateway.listener_sets.iter().filter(|set| !set.listeners.is_empty());
     let parents = sets.map(|set| (&set.key, &set.object.spec.listeners));

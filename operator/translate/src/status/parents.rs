@@ -1,4 +1,4 @@
-//! The statuses of Gateways and ListenerSets. There may be thousands, so only those are made again that a change concerns.
+//! The statuses of Gateways and ListenerSets. There may be thousands, so only those that a change affects are recomputed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,7 +16,7 @@ use crate::route::owners::Owners;
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
 
-/// The statuses, and what they were made of beside the objects.
+/// The statuses, and the observed state and route counts from which they were computed.
 #[derive(Debug, Default)]
 pub(crate) struct ParentStatuses {
     pub(super) gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
@@ -36,13 +36,13 @@ impl Stage for ParentStatuses {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // Of the inputs, only the parents are read, which follow from the Gateways.
+        // This stage reads only the parents from the inputs, and those follow from the Gateways.
         false
     }
 }
 
 impl ParentStatuses {
-    /// Follows a refresh of the Gateways, what was observed, and the routes that are attached.
+    /// Updates the statuses of the Gateways whose translation, observed state or attached routes have changed.
     fn refresh(&mut self, context: &Context<'_>) {
         let (inputs, observed) = (&context.inputs, context.observed);
         let (gateways, refreshed) = (context.results::<Gateways>(), &*context.changed::<Gateways>());
@@ -84,7 +84,7 @@ impl ParentStatuses {
             if self.bases.get(&set.key) != Some(&basis) {
                 self.listener_sets.set(&set.key, Some(Arc::new(listener_sets::status(set, &basis))));
             }
-            // Replace an equal one, too, which would keep a second copy of its listeners.
+            // An equal basis is replaced too, because the old one would keep a second copy of the listeners in memory.
             self.bases.insert(set.key.clone(), basis);
         }
     }

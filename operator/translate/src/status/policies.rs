@@ -21,9 +21,9 @@ pub(crate) type Statuses = BTreeMap<ObjectRef, Arc<PolicyStatus>>;
 /// What is wrong with the content of a policy. Conflicts and missing sections are found for all kinds alike, and come first.
 #[derive(Clone, Default)]
 pub(crate) struct Problems {
-    /// Why it cannot be honored.
+    /// Why the policy cannot be honored.
     pub(crate) refusal: Option<Refusal>,
-    /// Why a reference of it cannot be followed.
+    /// Why a reference of the policy cannot be resolved.
     pub(crate) unresolved: Option<Refusal>,
 }
 

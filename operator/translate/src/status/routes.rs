@@ -12,7 +12,7 @@ use crate::route::{RouteResult, RouteResults, status};
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
 
-/// The totals as if no route lost a host or were refused by data planes. Few are, and those are looked at each time.
+/// The statuses and route counts, without lost hosts and refusals by data planes. Those are rare, and are added on each run.
 #[derive(Debug, Default)]
 pub(crate) struct RouteTotals {
     statuses: SharedMap<RouteName, Arc<RouteStatus>>,
@@ -35,7 +35,7 @@ impl Stage for RouteTotals {
 }
 
 impl RouteTotals {
-    /// Follows a refresh of the routes.
+    /// Updates the totals for the routes that have changed.
     fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
         for (result, more) in refreshed.balance(routes) {
             for listener in &result.attached_listeners {
@@ -46,7 +46,7 @@ impl RouteTotals {
         for name in refreshed.keys() {
             let result = routes.peek(name);
             match result.and_then(|it| it.status.clone()).filter(|_| !name.key.is_converted()) {
-                // Replace an equal one, too, which would be a second copy.
+                // An equal status is replaced too, because the old one would be a second copy in memory.
                 Some(status) => self.statuses.insert(name.clone(), status),
                 None => self.statuses.remove(name),
             };

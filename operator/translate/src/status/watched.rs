@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
-/// With more namespaces, all are watched.
+/// Beyond this number of namespaces, all namespaces are watched.
 const MAX_NAMESPACES: usize = 1024;
 
 /// The namespaces whose converted objects are examined. None is ever removed: examining more changes no status.
@@ -30,7 +30,7 @@ impl Watched {
         std::mem::take(&mut self.has_grown)
     }
 
-    /// Returns whether an object is examined. Those of users always are.
+    /// Returns whether an object is examined. Objects that users wrote always are.
     pub(super) fn covers(&self, object: &ObjectKey) -> bool {
         self.has_all || !object.is_converted() || self.namespaces.contains(&object.namespace)
     }

@@ -24,8 +24,8 @@ use crate::parameters::GatewayParameters;
 use crate::refusal::{Reason, Refusal};
 use crate::stage::Context;
 
-/// Adds the settings to the configuration of a Gateway. Returns why it is served without a collector that its parameters name, and
-/// the policy that decides for it.
+/// Adds the telemetry settings to the configuration of a Gateway. Returns why a collector that its parameters name cannot be
+/// used, and the XTelemetryPolicy that applies.
 pub(crate) fn add_to(
     config: &mut Config,
     context: &Context<'_>,
@@ -66,9 +66,9 @@ pub(crate) fn add_to(
     (unresolved, verdict)
 }
 
-/// Returns how parameters of a namespace have the requests to a Gateway traced, if they do.
+/// Returns the tracing settings that parameters in `namespace` give a Gateway; `None` if tracing is off.
 ///
-/// Fails if there is nobody who can get the spans.
+/// Fails if the collector is missing or cannot be used.
 fn tracing(
     context: &Context<'_>,
     gateway: &ObjectKey,

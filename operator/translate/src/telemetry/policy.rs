@@ -1,4 +1,4 @@
-//! XTelemetryPolicies (GEP-4768). The oldest one of a Gateway counts, and what it leaves out is as the parameters say.
+//! Translates XTelemetryPolicies (GEP-4768). The oldest one of a Gateway applies, and its unset fields come from the parameters.
 
 use std::sync::Arc;
 
@@ -41,9 +41,9 @@ impl Policy for TelemetryPolicy {
 pub(crate) struct Verdict {
     pub(crate) key: ObjectKey,
     policy: Arc<TelemetryPolicy>,
-    /// Why it has no effect.
+    /// Why the policy has no effect.
     pub(crate) refusal: Option<Refusal>,
-    /// Why its collector cannot be found.
+    /// Why the policy's collector cannot be found.
     pub(crate) unresolved: Option<Refusal>,
 }
 
@@ -76,7 +76,7 @@ fn invalid(spec: &TelemetryPolicySpec, parameters: &GatewayParameters) -> Option
     ))
 }
 
-/// Returns a field or a value of a newer API.
+/// Returns the first unknown field or enum value, which may come from a newer API.
 fn unknown(spec: &TelemetryPolicySpec) -> Option<&str> {
     let mut fields = vec![&spec.unknown];
     fields.extend(spec.target_refs.iter().map(|target| &target.unknown));
@@ -97,7 +97,7 @@ fn unknown(spec: &TelemetryPolicySpec) -> Option<&str> {
     fields.into_iter().flat_map(|fields| fields.keys()).map(String::as_str).chain(values).next()
 }
 
-/// Returns what a mode says; `None` if it leaves it to the parameters.
+/// Returns whether a mode turns a feature on; `None` if the parameters decide.
 fn is_enabled(mode: Option<&PolicyMode>) -> Option<bool> {
     mode.filter(|mode| **mode != PolicyMode::ImplementationDefault).map(|mode| *mode == PolicyMode::Enabled)
 }
@@ -123,7 +123,7 @@ impl Verdict {
             && self.policy.spec.tracing.as_ref().is_some_and(|it| is_enabled(it.mode.as_ref()).is_some())
     }
 
-    /// Returns how such a policy has requests traced, if at all. Records a collector that cannot be found.
+    /// Returns the tracing settings of a policy that decides; `None` if tracing is off. Records a collector that cannot be found.
     pub(super) fn tracing(
         &mut self,
         inputs: &Inputs<'_>,

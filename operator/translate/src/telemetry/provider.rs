@@ -35,7 +35,7 @@ pub(super) fn resolve(
         BackendKind::Service | BackendKind::ServiceImport => None,
     };
     let client_certificate = destination.and_then(|it| it.client_certificate.as_ref()).map(|(key, _)| key);
-    // Whoever has the namespace of a Gateway can read what its data planes get.
+    // The owner of a Gateway's namespace can read its data planes' configuration, so the Gateway needs a grant too.
     for credential in secret.iter().chain(client_certificate) {
         inputs.permit(
             Referrer { kind: Kind::Gateway, namespace: &gateway.namespace },
@@ -60,8 +60,8 @@ fn of_secret(inputs: &Inputs<'_>, key: &ObjectKey) -> Result<BTreeMap<String, Se
     })
 }
 
-/// Returns headers by their names in lower case; of several with one name, the first. Fails with the place of one that is malformed
-/// or that OTLP itself needs: its text may be a secret.
+/// Returns headers by their names in lower case, keeping the first of each name. Fails with the index of a header that is
+/// malformed or that OTLP itself needs, and not with its text, which may be a secret.
 pub(super) fn headers<'a>(
     all: impl Iterator<Item = (&'a str, &'a str)>,
 ) -> Result<BTreeMap<String, SecretText>, usize> {

@@ -18,35 +18,35 @@ use crate::tls::revocation::{self, REVOCATION_ENTRY};
 
 /// The entry of a ConfigMap that holds the certificates.
 pub const AUTHORITY_ENTRY: &str = "ca.crt";
-/// The longest of these entries, in bytes: all authorities that browsers trust have about 220 KiB.
+/// The longest `ca.crt`, in bytes: all CAs that browsers trust have about 220 KiB.
 pub const MAX_AUTHORITY_ENTRY: usize = 256 * 1024;
 /// The longest `spec.trustBundle` of a ClusterTrustBundle that the API server takes, in bytes.
 const MAX_TRUST_BUNDLE: usize = 1024 * 1024;
 
-/// An authority under its name in configurations.
+/// A CA, with its name in configurations.
 pub(crate) type Found = (AuthorityKey, Arc<Authority>);
 
-/// The authorities that a list of references leads to.
+/// The CAs that a list of references resolves to.
 #[derive(Debug, Default)]
 pub(crate) struct Authorities {
-    /// Those that can be used, in the order of the object.
+    /// The usable CAs, in the order of the references.
     pub(crate) found: Vec<Found>,
-    /// Why some cannot; the reason is that of the first.
+    /// Why some CAs cannot be used. It has the messages of all errors, and the reason of the first.
     pub(crate) refusal: Option<Refusal>,
-    /// The revocation lists beside those that can be used, or why they cannot be read.
+    /// The revocation lists that are stored with the usable CAs, or why they cannot be read.
     lists: Vec<Result<Found, String>>,
 }
 
-/// An authority, and the revocation lists beside it if there are any.
+/// A CA, and the revocation lists that are stored with it, if any.
 type Followed = (Found, Option<Result<Found, String>>);
 
 impl Authorities {
-    /// Returns the names of those that can be used.
+    /// Returns the names of the usable CAs.
     pub(crate) fn keys(&self) -> Vec<AuthorityKey> {
         self.found.iter().map(|(key, _)| key.clone()).collect()
     }
 
-    /// Returns the revocation lists beside the authorities. Fails if there are none, or if any cannot be read.
+    /// Returns the revocation lists of the CAs. Fails if there are none, or if any cannot be read.
     pub(crate) fn revocation_lists(&self) -> Result<Vec<Found>, Refusal> {
         let lists = match self.lists.is_empty() {
             true => Err(format!(
@@ -57,12 +57,12 @@ impl Authorities {
         lists.map_err(|problem| Reason::InvalidCACertificateRef.because(problem))
     }
 
-    /// Returns whether there are revocation lists beside them, readable or not.
+    /// Returns whether any CA has revocation lists, readable or not.
     pub(crate) fn has_revocation_lists(&self) -> bool {
         !self.lists.is_empty()
     }
 
-    /// Refuses what would trust nobody. This is the reason of the condition Accepted; ResolvedRefs has that of the reference.
+    /// Fails if no CA is usable. The error is for the condition Accepted, while ResolvedRefs gets the error of the reference.
     pub(crate) fn require_one(&self) -> Result<(), Refusal> {
         if !self.found.is_empty() {
             return Ok(());
@@ -215,7 +215,7 @@ fn trust_bundle(
     }
 }
 
-/// Parses the certificates of authorities. Fails with what is wrong with the object that holds them in `field`.
+/// Parses CA certificates. Fails with what is wrong with the object that holds them in `field`.
 pub(crate) fn parse(pem: &str, field: &str, max: usize) -> Result<Arc<Authority>, String> {
     if pem.len() > max {
         return Err(format!(

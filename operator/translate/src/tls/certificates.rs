@@ -21,12 +21,12 @@ use crate::refusal::{Reason, Refusal};
 
 /// The entries of a Secret that hold a certificate, its key, the authorities to trust, and their revocation lists.
 pub const CERTIFICATE_ENTRIES: [&str; 4] = ["tls.crt", "tls.key", "ca.crt", "ca.crl"];
-/// The longest certificate or key among these entries, in bytes: a chain has a few thousand.
+/// The longest `tls.crt` or `tls.key`, in bytes: a chain has a few thousand.
 const MAX_CERTIFICATE_ENTRY: usize = 64 * 1024;
 /// The most names of a certificate that are compared with those of other listeners.
 const MAX_NAMES: usize = 100;
 
-/// Returns the most bytes that are read of one of these entries.
+/// Returns the most bytes that are read of an entry in [`CERTIFICATE_ENTRIES`].
 pub fn max_entry(name: &str) -> usize {
     match name {
         AUTHORITY_ENTRY => MAX_AUTHORITY_ENTRY,
@@ -40,14 +40,14 @@ pub fn max_entry(name: &str) -> usize {
 pub(crate) struct Pair {
     /// Chain and key.
     pub(crate) certificate: Arc<Certificate>,
-    /// Until when it is valid. Translation has no clock, so it states the time and people compare. An expired certificate is
-    /// served: a client that minds says so itself.
+    /// When the certificate expires. Translation has no clock, so it only reports the time. An expired certificate is still
+    /// served, and clients decide whether to accept it.
     pub(crate) until: Timestamp,
     /// Whether the key is RSA, which decides the cipher suites of TLS 1.2 that it works with.
     pub(crate) is_rsa: bool,
     /// The DNS names among its subject alternative names, in lower case.
     pub(crate) names: Arc<[String]>,
-    /// Those beyond [`MAX_NAMES`], or its common name if it has none at all.
+    /// The DNS names beyond [`MAX_NAMES`], or the common name if the certificate has no DNS name.
     other_names: Arc<[String]>,
 }
 
@@ -59,7 +59,7 @@ impl Pair {
         names.any(|name| name == host || (domain.is_some() && name.strip_prefix('*') == domain))
     }
 
-    /// Returns whether the certificate is known to be for none of the hosts of a listener. A stand-in has no real name.
+    /// Returns whether the certificate is known to match no host of a listener. A placeholder certificate is never a mismatch.
     pub(crate) fn misses(&self, hostname: &Hostname) -> bool {
         let mut names = self.names.iter().chain(self.other_names.iter());
         !self.is_for(&hostname.to_string())
@@ -70,13 +70,13 @@ impl Pair {
 /// The certificates of one listener.
 #[derive(Default)]
 pub(crate) struct Certificates {
-    /// Those that could be resolved, in the order of the object.
+    /// The certificates that could be resolved, in the order of the references.
     pub(crate) found: Vec<(CertificateKey, Pair)>,
-    /// Why one could not be resolved; the first.
+    /// The error of the first certificate that could not be resolved.
     pub(crate) refusal: Option<Refusal>,
 }
 
-/// Follows the certificateRefs of a listener that terminates TLS, and that an object such as `from` has.
+/// Follows the certificateRefs of a listener that terminates TLS. `from` is the Gateway or ListenerSet of the listener.
 pub(crate) fn resolve(inputs: &Inputs<'_>, from: Referrer<'_>, tls: Option<&ListenerTls>) -> Certificates {
     let references = tls.map(|tls| tls.certificate_refs.as_slice()).unwrap_or_default();
     let mut certificates = Certificates::default();
@@ -166,7 +166,7 @@ fn refuse(message: String) -> Refusal {
     Reason::InvalidCertificateRef.because(message)
 }
 
-/// Returns why a Secret has no usable certificate and key, as the predicate of a sentence about it.
+/// Returns why a Secret has no usable certificate and key, as a phrase that follows "Secret NAME".
 pub fn certificate_problem(secret: &Secret) -> Option<String> {
     parse(secret).err()
 }
@@ -195,7 +195,7 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
     let signing = any_supported_type(&parsed_key).map_err(|_| {
         "holds an unsupported type of private key: use RSA of 2048 bits or more, ECDSA or Ed25519".to_owned()
     })?;
-    // rustls would compare the keys, but refuses certificates of X.509 version 1. It is for clients to judge those.
+    // The keys are compared here because rustls refuses X.509 version 1 certificates. Clients decide whether to accept those.
     let (_, x509) = X509Certificate::from_der(&leaf)
         .map_err(|_| "holds no usable certificate in tls.crt: it is malformed".to_owned())?;
     if signing.public_key().is_some_and(|public| public.as_ref() != x509.public_key().raw) {
@@ -204,7 +204,7 @@ fn parse(secret: &Secret) -> Result<Pair, String> {
                 .into(),
         );
     }
-    // A time that is later than can be written stands for never.
+    // An expiry beyond the range of `Timestamp` counts as never.
     let until = Timestamp::from_second(x509.validity().not_after.timestamp()).unwrap_or(Timestamp::MAX);
     let is_rsa = signing.algorithm() == rustls::SignatureAlgorithm::RSA;
     let alternatives = x509.subject_alternative_name().ok().flatten();
@@ -234,7 +234,7 @@ pub(crate) fn to_pem(certificates: &[CertificateDer<'_>]) -> String {
 
 /// Writes sections of PEM with this label.
 pub(super) fn pem_of<'a>(label: &str, sections: impl Iterator<Item = &'a [u8]>) -> String {
-    /// Makes 64 characters.
+    /// 48 bytes make a line of 64 characters in base64.
     const BYTES_PER_LINE: usize = 48;
     let mut pem = String::new();
     for section in sections {

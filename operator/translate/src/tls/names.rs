@@ -1,13 +1,13 @@
 //! Reads TLS versions, cipher suites and groups as people write them for nginx, HAProxy, Envoy and Go.
 //!
-//! Such lists usually name more than rustls has. Leaving that out only ever accepts less, so it is no error.
+//! Such lists usually name more than rustls has. Leaving those entries out only accepts fewer clients, so it is no error.
 
 use postern_config::{CipherSuite, KeyExchangeGroup, TlsVersion};
 
 /// What a list selects.
 #[derive(Debug, Eq, PartialEq)]
 pub(crate) struct Selection<'a, T> {
-    /// What is supported, in the order of the list and each once.
+    /// The supported entries, in the order of the list and each once.
     pub(crate) chosen: Vec<T>,
     /// The entries that select nothing.
     pub(crate) unsupported: Vec<&'a str>,

@@ -13,10 +13,10 @@ use super::certificates::{pem_of, without_marks};
 
 /// The entry of a ConfigMap that holds the lists.
 pub const REVOCATION_ENTRY: &str = "ca.crl";
-/// The longest of these entries, in bytes, which is all that a ConfigMap can hold: about 15,000 revoked certificates.
+/// The longest `ca.crl`, in bytes, which is all that a ConfigMap can hold: about 15,000 revoked certificates.
 pub const MAX_REVOCATION_ENTRY: usize = 1024 * 1024;
 
-/// Parses the lists. Fails with what is wrong with the ConfigMap if any of them cannot be used, since it may be the one that counts.
+/// Parses the revocation lists. Fails if any list cannot be used, since that one might revoke a client's certificate.
 pub(super) fn parse(pem: &str) -> Result<Arc<Authority>, String> {
     if pem.len() > MAX_REVOCATION_ENTRY {
         let max = MAX_REVOCATION_ENTRY / 1024;

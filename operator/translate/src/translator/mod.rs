@@ -32,12 +32,12 @@ use crate::translation::Translation;
 
 /// The stages in the order in which they run. Each may read the results of those above it.
 const STAGES: &[fn() -> Box<dyn AnyStage>] = &[
-    // What XBackends and BackendTLSPolicies ask for, wherever they are used.
+    // XBackends and BackendTLSPolicies, independently of where they are used.
     stage::<Destinations>,
     stage::<TlsSettings>,
-    // What HTTPFilters ask for, likewise.
+    // HTTPFilters, independently of where they are used.
     stage::<OwnFilters>,
-    // What AccessPolicies ask for, wherever they are attached.
+    // AccessPolicies, independently of where they are attached.
     stage::<AccessPolicies>,
     // The addresses that the Ingresses of each Gateway get.
     stage::<Publishings>,
@@ -83,21 +83,21 @@ fn stage<S: Stage>() -> Box<dyn AnyStage> {
     Box::<S>::default()
 }
 
-/// Translates what the objects say into everything that we do about it.
+/// Translates the objects into configurations, workloads and statuses.
 ///
 /// Never fails: a user's mistake becomes a condition on that user's object and leaves every other object as it was.
 pub fn translate(snapshot: &Snapshot) -> Translation {
     Translator::default().translate(snapshot)
 }
 
-/// Translates incrementally. What follows from a Gateway or a route is cached until one of its dependencies changes; the result is
+/// Translates incrementally. The result for a Gateway or a route is cached until one of its dependencies changes; the result is
 /// that of [`translate`], whatever was translated before.
 #[derive(Debug)]
 pub struct Translator {
     previous: Previous,
     /// What Ingresses are converted into, before the stages run.
     conversions: Conversions,
-    /// The statuses of descendants that are objects of their own.
+    /// The statuses of the policies, filters and XBackends that exist in the cluster, without the converted ones.
     written: WrittenStatuses,
     stages: Vec<Box<dyn AnyStage>>,
     /// The parts of the last translation that several stages update in place.
@@ -113,9 +113,9 @@ impl Default for Translator {
 }
 
 impl Translator {
-    /// Returns whether a snapshot can translate to something else than the last one did, as far as objects and settings are
-    /// concerned. Most changes of a cluster are of objects that nothing refers to, and this costs far less than to translate. What it
-    /// finds is kept for [`translate`](Self::translate), which does not compare the objects again.
+    /// Returns whether changes of objects or settings can affect the translation. Most changes in a cluster are of objects that
+    /// nothing refers to, and this check costs far less than a translation. The changes that it finds are kept for
+    /// [`translate`](Self::translate), which does not compare the objects again.
     pub fn is_affected(&mut self, snapshot: &Snapshot) -> bool {
         if self.conversions.is_outdated(snapshot) {
             return true;
@@ -134,7 +134,7 @@ impl Translator {
 
     /// Translates a snapshot, as [`translate`] does.
     pub fn translate(&mut self, snapshot: &Snapshot) -> Translation {
-        // Should anything below panic, nothing is kept, which is correct, too.
+        // If anything below panics, the caches are dropped, and the next translation starts from scratch.
         let mut taken = std::mem::take(self);
         taken.conversions.refresh(snapshot);
         let mut translation = taken.run_stages(snapshot);
@@ -148,7 +148,7 @@ impl Translator {
         translation
     }
 
-    /// Adds the objects that the Ingresses of the last translation were converted into. Its configurations name them.
+    /// Adds the objects that the Ingresses of the last translation were converted into. Configurations refer to them by name.
     pub fn add_converted(&self, snapshot: &mut Snapshot) {
         self.conversions.add_to(snapshot);
     }

@@ -1,4 +1,4 @@
-//! The stage that translates HTTPFilters. It joins the filters with the policies, whose tokens the type `Claims` verifies too.
+//! The stage that translates HTTPFilters. It is here because the type `Claims` needs the JWT code of the AccessPolicy module.
 
 use std::sync::Arc;
 

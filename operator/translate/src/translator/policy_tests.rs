@@ -50,7 +50,7 @@ impl Policy for Exclusive {
     const MERGE: Merge = Merge::Exclusive;
 }
 
-/// Its settings are the fields that an XBackendTrafficPolicy does not know.
+/// A test kind whose settings are the fields that an XBackendTrafficPolicy does not know.
 #[derive(Debug, Default)]
 struct Setting;
 

@@ -15,27 +15,28 @@ use super::addresses::{CLUSTER, HOSTNAME, Wanted};
 use super::{LONGEST, hashed, is_of, service};
 use crate::snapshot::{ServiceType, Settings};
 
-/// What the Services of a Gateway have to be.
+/// The types and addresses that the Services of a Gateway need.
 #[derive(Debug, Eq, PartialEq)]
 pub(super) struct Services {
-    /// The type of its own Service.
+    /// The type of the Gateway's main Service.
     pub(super) kind: ServiceType,
-    /// The address that its load balancer has to have.
+    /// The address to request from the load balancer.
     pub(super) balanced: Option<String>,
-    /// The addresses that the others have to have, by their names; `None` is any of the cluster.
+    /// The cluster IP that each additional Service needs, by the Service's name; `None` accepts any cluster IP.
     pub(super) others: BTreeMap<String, Option<String>>,
 }
 
 impl Services {
-    /// Returns the Services for these requests, where the own one has a name, and a type unless the requests exclude it.
+    /// Returns the Services for a Gateway's address requests. `own` names the main Service, whose type is `kind` if they allow
+    /// it.
     pub(super) fn new(own: &str, kind: ServiceType, requests: &[GatewayAddress]) -> Self {
         let wanted = || requests.iter().map(Wanted::new);
         let has_default = has_default(requests);
-        // Whoever asks for addresses of the cluster alone gets no public one, and no port of a node.
+        // A Gateway that requests only cluster addresses gets no public address and no node port.
         let kind = if has_default { kind } else { ServiceType::ClusterIp };
         let is_balanced = kind == ServiceType::LoadBalancer;
         let mut services = Self { kind, balanced: None, others: BTreeMap::new() };
-        // The own Service has an address of the cluster as well, which may be the one that the Gateway has by default.
+        // The main Service has a cluster IP too, which can satisfy one request unless it is the Gateway's default address.
         let mut has_spare = is_balanced || !has_default;
         for (index, wanted) in wanted().enumerate() {
             match wanted {
@@ -75,7 +76,7 @@ pub(super) fn has_default(requests: &[GatewayAddress]) -> bool {
     requests.is_empty() || requests.iter().map(Wanted::new).any(Wanted::is_default)
 }
 
-/// Returns a warning for a Gateway that asks for an address of the cluster beside a public one.
+/// Returns a warning for a Gateway that asks for a cluster address in addition to a public one.
 pub(crate) fn private_address_warning(
     settings: &Settings,
     gateway: &GatewaySpec,
@@ -95,13 +96,13 @@ pub(crate) fn private_address_warning(
     })
 }
 
-/// Returns the name of the Service for the request at a place, if it has one. It depends on what is asked for and not on the place.
+/// Returns the name of the additional Service for `requests[index]`. It depends on the request, so reordering changes no name.
 fn other_name(own: &str, requests: &[GatewayAddress], index: usize) -> String {
     let wanted = Wanted::new(&requests[index]);
     let same = requests[..index].iter().filter(|request| Wanted::new(request) == wanted).count();
     let value = match wanted {
         Wanted::Cluster(None) => String::new(),
-        // What may be any address has no Service like this, and must not share the name of one.
+        // A request for any default address has no additional Service, and must not get the name of another request's.
         _ => wanted.value().map_or_else(|| "-".into(), canonical),
     };
     hashed(own, &format!("{own}/{value}/{same}"), LONGEST)
@@ -119,8 +120,8 @@ pub fn other_services(own: &ObjectKey, gateway: &Gateway) -> Vec<ObjectKey> {
     (0..requests.len()).map(name).collect()
 }
 
-/// Returns the addresses that a Gateway has by its own Service without asking, and those of the cluster that it has besides. Services
-/// that do not exist or are not ours have none.
+/// Returns the default addresses of a Gateway's main Service, and the Gateway's additional cluster IPs. Services that do not
+/// exist or are not ours contribute no address.
 pub fn addresses(
     objects: &ObjectSet,
     own: &ObjectKey,
@@ -138,7 +139,7 @@ pub fn addresses(
     (addresses, further)
 }
 
-/// Returns the addresses at which clients reach a Service, and those of the cluster that it has besides.
+/// Returns the addresses at which clients reach a Service, and its additional cluster IPs.
 pub(super) fn of_service(service: &Service) -> (Vec<GatewayStatusAddress>, Vec<GatewayStatusAddress>) {
     let Some(spec) = &service.spec else { return Default::default() };
     if spec.type_.as_deref() == Some("LoadBalancer") {

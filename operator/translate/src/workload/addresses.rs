@@ -8,9 +8,9 @@ use postern_api::types::{GatewayAddress, GatewayStatusAddress};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::ObservedGateway;
 
-/// The type of addresses.
+/// The address type of IP addresses.
 pub(crate) const IP_ADDRESS: &str = "IPAddress";
-/// The type of names, which some load balancers have in place of addresses.
+/// The address type of DNS names, which some load balancers have in place of IP addresses.
 pub(crate) const HOSTNAME: &str = "Hostname";
 /// The routability of an address that is the cluster IP of a Service.
 pub(crate) const CLUSTER: &str = "Cluster";
@@ -22,13 +22,13 @@ const MAX_ADDRESSES: usize = 16;
 /// An address that a Gateway asks for.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Wanted<'a> {
-    /// Any name.
+    /// Any hostname.
     Hostname,
-    /// An address as the Service type of the Gateway gives it: this one, or any.
+    /// An address of the kind that the Gateway's Service type provides: a specific one, or any if `None`.
     Default(Option<&'a str>),
-    /// An address of the cluster: this one, or any.
+    /// A cluster IP: a specific one, or any if `None`.
     Cluster(Option<&'a str>),
-    /// What no cluster gives.
+    /// A type or routability that no cluster can provide.
     Unsupported,
 }
 
@@ -45,12 +45,12 @@ impl<'a> Wanted<'a> {
         }
     }
 
-    /// Returns whether the Service type of the Gateway decides what it gets.
+    /// Returns whether the Service type of the Gateway decides which address this request gets.
     pub(crate) fn is_default(self) -> bool {
         matches!(self, Self::Hostname | Self::Default(_))
     }
 
-    /// Returns the very address that it asks for.
+    /// Returns the specific address that is requested, if any.
     pub(crate) fn value(self) -> Option<&'a str> {
         match self {
             Self::Default(value) | Self::Cluster(value) => value,
@@ -65,12 +65,12 @@ impl<'a> Wanted<'a> {
     }
 }
 
-/// What a Gateway has of the addresses that it asks for.
+/// The result of matching a Gateway's requested addresses with those that it has.
 #[derive(Debug)]
 pub(crate) struct Assignment {
-    /// The addresses for its status.
+    /// The addresses for the Gateway's status.
     pub(crate) addresses: Vec<GatewayStatusAddress>,
-    /// Whether it is a cluster that assigns them.
+    /// Whether a cluster has assigned the addresses.
     is_assigned: bool,
     /// Whether any request is satisfied.
     is_partial: bool,
@@ -81,11 +81,11 @@ pub(crate) struct Assignment {
 /// A request that is not satisfied.
 #[derive(Debug)]
 struct Missing {
-    /// Its place in `spec.addresses`.
+    /// The index of the request in `spec.addresses`.
     index: usize,
-    /// Whether it is for one address, and for no routability.
+    /// Whether the request names a specific address and no routability.
     is_static: bool,
-    /// The fact, then what to do.
+    /// The problem, followed by the fix.
     why: String,
 }
 
@@ -113,7 +113,7 @@ impl Assignment {
         }
     }
 
-    /// Returns why the Gateway is not programmed: it has none of the addresses that it asks for, or not the very one.
+    /// Returns why the Gateway is not programmed: it lacks a specific requested address, or has no address at all.
     pub(crate) fn not_programmed(&self) -> Option<Refusal> {
         if let Some(unusable) = self.missing.iter().find(|missing| missing.is_static) {
             return Some(Reason::AddressNotUsable.because(unusable.why.as_str()));
@@ -122,7 +122,7 @@ impl Assignment {
         Some(Reason::AddressNotAssigned.because(first.why.as_str()))
     }
 
-    /// Returns the condition `AddressesAssigned`: fine, or which requests are not satisfied. There is none before there is an answer.
+    /// Returns the condition `AddressesAssigned`, with the unsatisfied requests as its error; `None` before any assignment.
     pub(crate) fn condition(&self) -> Option<Result<(), Refusal>> {
         if self.missing.is_empty() {
             return self.is_assigned.then_some(Ok(()));
@@ -153,15 +153,15 @@ fn in_order_of_listing(mut addresses: Vec<GatewayStatusAddress>) -> Vec<GatewayS
     turns.into_iter().map(|(_, address)| address).collect()
 }
 
-/// Finds an address for each request, and returns them with the places of the requests that have none. `own` are the addresses that
-/// the Gateway has without asking, `further` those that it has besides.
+/// Finds an address for each request. Returns the addresses, and the indexes of the unsatisfied requests. `own` are the Gateway's
+/// default addresses, and `further` its additional cluster IPs.
 fn assign(
     requests: &[GatewayAddress],
     mut own: Vec<GatewayStatusAddress>,
     mut further: Vec<GatewayStatusAddress>,
 ) -> (Vec<GatewayStatusAddress>, Vec<usize>) {
     let mut order = Vec::from_iter(0..requests.len());
-    // Whoever asks for one address can take no other.
+    // Requests for a specific address go first, since they cannot use any other.
     order.sort_by_key(|index| Wanted::new(&requests[*index]).value().is_none());
     let mut found = BTreeMap::new();
     for index in order {
@@ -169,7 +169,7 @@ fn assign(
     }
     let missing = Vec::from_iter((0..requests.len()).filter(|index| !found.contains_key(index)));
     let mut addresses = Vec::from_iter(found.into_values());
-    // What the network gave in place of the address that was asked for is still where the Gateway is reached.
+    // If the network gave another address than the requested one, the Gateway is still reachable there, so it is listed.
     if missing.iter().any(|index| Wanted::new(&requests[*index]).is_default()) {
         addresses.append(&mut own);
     }
@@ -192,7 +192,7 @@ fn take(
             let is_inside = |address: &GatewayStatusAddress| address.routability.as_deref() == Some(CLUSTER);
             let found = remove(further, fits)
                 .or_else(|| remove(own, |address| is_inside(address) && fits(address)))?;
-            // The value for conformance tests is reported as it was asked for.
+            // The routability is reported as requested, which matters for the sentinel of the conformance tests.
             Some(GatewayStatusAddress { routability: request.routability.clone(), ..found })
         }
     }
@@ -205,7 +205,7 @@ fn remove(
     Some(from.remove(from.iter().position(fits)?))
 }
 
-/// Returns the addresses of a Gateway that asks for none, or that no cluster assigns any: then only what no cluster gives is missing.
+/// Returns the default addresses, for a Gateway without requests or without a cluster. Only unsupported requests are missing.
 fn keep(
     requests: &[GatewayAddress],
     mut own: Vec<GatewayStatusAddress>,
@@ -216,7 +216,7 @@ fn keep(
     (own, missing)
 }
 
-/// Returns why a request is not satisfied, and what to do, given the addresses that the Gateway has without asking.
+/// Returns why a request is not satisfied, and what to do, given the Gateway's default addresses.
 fn why(wanted: Wanted<'_>, request: &GatewayAddress, own: &[GatewayStatusAddress]) -> String {
     let has = |kind: &str| own.iter().any(|address| address.kind.as_deref() == Some(kind));
     match wanted {

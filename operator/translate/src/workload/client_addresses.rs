@@ -21,7 +21,7 @@ pub fn tells_about_clients(annotation: &str) -> bool {
     ["-nlb-target-type", "-target-group-attributes", "-type"].contains(&name)
 }
 
-/// Returns whether the Gateway stands in for ingress-nginx, whose address lists judge whichever address they see.
+/// Returns whether the Gateway stands in for ingress-nginx, whose address lists check the peer even if it is a proxy.
 fn follows_nginx(parameters: &PosternParametersSpec) -> bool {
     parameters.data_plane.as_ref().is_some_and(|data_plane| data_plane.ingress_headers.is_some())
 }
@@ -30,12 +30,12 @@ fn trusts_only_for_ingresses(data_plane: &DataPlaneParameters) -> bool {
     data_plane.ingress_headers.as_ref().is_some_and(|headers| headers.trust_only_for_ingresses == Some(true))
 }
 
-/// A reason why a Gateway takes another address for that of a client.
+/// A reason why a Gateway sees another address than the client's.
 #[derive(Debug, PartialEq)]
 pub struct HiddenClients {
-    /// Whether this rests on defaults, because the input does not say what the Gateway's class sets.
+    /// Whether the reason is assumed from defaults, because the input does not say what the Gateway's class sets.
     pub(crate) is_assumed: bool,
-    /// Whether it is known, and follows from a default that the user has not confirmed. Guards then believe no address.
+    /// Whether the reason is certain, and comes from a default that the user has not confirmed. Guards then trust no address.
     pub(crate) is_unintended: bool,
     peer: Peer,
     data_plane: DataPlaneParameters,
@@ -54,15 +54,14 @@ enum Peer {
     TrustedProxies,
     /// HTTP proxies whose headers count only for Ingresses.
     ProxiesOfIngresses,
-    /// Any peer, whose header is believed to name the client.
+    /// Any peer, whose header is trusted to name the client.
     AnyByHeader,
-    /// Any peer, whose PROXY protocol is believed to name the client.
+    /// Any peer, whose PROXY protocol is trusted to name the client.
     AnyByProtocol,
 }
 
 impl HiddenClients {
-    /// Examines the `existing` Service, or else that of a workload; `None` if it preserves the addresses, or takes no connections
-    /// from outside.
+    /// Examines the `existing` Service, or else the workload's; `None` if it preserves client addresses or is not exposed.
     pub(crate) fn of(
         workload: &Workload,
         existing: Option<&Service>,
@@ -105,7 +104,7 @@ impl HiddenClients {
         })
     }
 
-    /// Returns `None` unless the parameters trust proxies, and routes do not take the client's address from their headers.
+    /// Returns a reason if the parameters trust proxies, but routes do not take the client's address from the proxies' headers.
     pub(crate) fn behind_proxies(parameters: &PosternParametersSpec) -> Option<Self> {
         let data_plane = parameters.data_plane.as_ref()?;
         data_plane.trusted_proxies.as_ref()?.first()?;
@@ -124,7 +123,7 @@ impl HiddenClients {
         Some(Self { is_assumed: false, is_unintended, peer, data_plane: data_plane.clone() })
     }
 
-    /// Returns the ways in which any peer can name a client, because the parameters trust all of them.
+    /// Returns the ways in which any peer can forge the client's address, because the parameters trust all peers.
     pub(crate) fn forged(parameters: &PosternParametersSpec) -> Vec<Self> {
         let Some(data_plane) = &parameters.data_plane else { return Vec::new() };
         let proxies = data_plane.trusted_proxies.as_deref().unwrap_or_default();
@@ -145,12 +144,12 @@ impl HiddenClients {
             .collect()
     }
 
-    /// Returns whether a client chooses the address.
+    /// Returns whether a client can forge its address.
     pub(crate) fn is_forged(&self) -> bool {
         matches!(self.peer, Peer::AnyByHeader | Peer::AnyByProtocol)
     }
 
-    /// Returns the name and the value of the header with which any client gets an address, if there is one.
+    /// Returns the name and the value of the header with which any client can claim `address`, if there is such a header.
     pub fn forged_header(&self, address: IpAddr) -> Option<(&str, String)> {
         let source = self.data_plane.client_address.as_ref().filter(|_| self.peer == Peer::AnyByHeader)?;
         let hops = source.hops.and_then(|hops| usize::try_from(hops).ok()).unwrap_or(1);
@@ -169,7 +168,7 @@ impl HiddenClients {
         }
     }
 
-    /// Returns whether the guards of a route on a listener are known to believe the wrong address.
+    /// Returns whether the guards of a route on a listener are known to trust the wrong address.
     pub fn misleads(&self, listener: &Listener, route: Option<&RouteName>) -> bool {
         !self.is_assumed
             && !self.is_unintended
@@ -177,7 +176,7 @@ impl HiddenClients {
             && !route.is_some_and(|route| self.spares(route))
     }
 
-    /// Returns the ports on which guards must not believe addresses; `None` if there are none.
+    /// Returns the ports on which guards must not trust addresses; `None` if there are none.
     pub(crate) fn ports(all: &[Self], config: &Config) -> Option<config::HiddenClients> {
         let mut ports = config::HiddenClients::default();
         for hidden in all.iter().filter(|hidden| hidden.is_unintended) {

@@ -43,7 +43,7 @@ pub(super) fn on_nodes(
         "template": template,
     });
     let daemon_set = typed(json!({ "metadata": workload.deployment.metadata, "spec": spec }));
-    // Both need an object that can be scaled, and a drain leaves the pods of DaemonSets alone.
+    // An autoscaler and a disruption budget need an object that can be scaled, and a node drain skips the pods of DaemonSets.
     Workload {
         daemon_set: Some(daemon_set),
         autoscaler: None,

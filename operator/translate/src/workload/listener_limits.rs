@@ -32,7 +32,7 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     let fields = [
         ("daemonSet", on_nodes),
         ("dataPlane", ports.map(|ports| json!(ports))),
-        // Without it, the Gateway would publish the cluster IP of its own Service.
+        // Without `existingService`, the Gateway would publish the cluster IP of its own Service.
         (
             "existingService",
             parameters.existing_service.as_ref().and_then(|existing| serde_json::to_value(existing).ok()),

@@ -1,4 +1,4 @@
-//! What runs a Gateway on a cluster: its ServiceAccount, CA bundle, Deployment and Service, and the addresses that follow.
+//! Generates the objects that run a Gateway on a cluster: its ServiceAccount, CA bundle, Deployment and Service.
 
 mod address_services;
 pub(crate) mod addresses;
@@ -47,12 +47,12 @@ use crate::snapshot::{Infrastructure, ServiceType, Settings};
 pub const GATEWAY_LABEL: &str = "gateway.networking.k8s.io/gateway-name";
 /// The label that names the class of that Gateway (GEP-1762).
 pub const CLASS_LABEL: &str = "gateway.networking.k8s.io/gateway-class-name";
-/// The label of everything that we make.
+/// The label on every generated object.
 pub const MANAGED_BY: (&str, &str) = ("app.kubernetes.io/managed-by", "postern");
 /// The annotation that tells several installations apart: the controller name.
 pub const CONTROLLER_ANNOTATION: &str = "postern.dev/controller";
-/// The annotation of a Deployment with the hash of all that is decided for many Gateways at once and shapes their pods: the release
-/// of the data planes, and the parameters of the class.
+/// The annotation of a Deployment with a hash of the pod settings that many Gateways share: the release of the data planes, and
+/// the parameters of the class.
 pub const REVISION_ANNOTATION: &str = "postern.dev/revision";
 /// The annotation of a PodDisruptionBudget that no parameters have asked for.
 pub const DEFAULT_BUDGET_ANNOTATION: &str = "postern.dev/default-budget";
@@ -66,26 +66,26 @@ pub const AUDIENCE: &str = "postern";
 /// The objects that run one Gateway. All are in its namespace, and all but `other_services` have the same name.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Workload {
-    /// Who the data planes are.
+    /// The identity of the data planes.
     pub service_account: ServiceAccount,
-    /// The certificates to trust the operator by, without the data, which only the operator knows.
+    /// The ConfigMap for the CA bundle with which data planes verify the operator. The operator fills in its data.
     pub ca: ConfigMap,
-    /// The data planes, unless there is a `daemon_set`. Then it is only what that was derived from, and is not applied.
+    /// The Deployment of the data planes. If there is a `daemon_set`, this is only its template, and is not applied.
     pub deployment: Deployment,
-    /// The data planes of a class that asks for one on each node.
+    /// The DaemonSet of the data planes, if the class asks for a pod on each node.
     pub daemon_set: Option<DaemonSet>,
-    /// What sets the number of their pods, if parameters ask for it.
+    /// The autoscaler of the pods, if parameters ask for one.
     pub autoscaler: Option<HorizontalPodAutoscaler>,
-    /// What keeps their pods from being evicted all at once, if parameters ask for it.
+    /// The budget that keeps the pods from being evicted all at once, if parameters ask for one.
     pub disruption_budget: Option<PodDisruptionBudget>,
     /// The budget for when parameters ask for none. The Gateway does not depend on it, and the operator leaves it out where it
     /// would block evictions.
     pub default_budget: Option<PodDisruptionBudget>,
-    /// Who may connect to them, if the infrastructure has policies for that.
+    /// The policy that restricts who may connect to the pods, if the operator's settings ask for one.
     pub network_policy: Option<NetworkPolicy>,
-    /// The way to them. `None` while no listener has a port: one that is there keeps its address.
+    /// The Gateway's main Service. `None` while no listener has a port: an existing Service is then kept, with its address.
     pub service: Option<Service>,
-    /// Ways to them at further addresses of the cluster, by name. `None` as above.
+    /// The Services for additional cluster IPs, by name. `None` while no listener has a port.
     pub other_services: BTreeMap<String, Option<Service>>,
 }
 
@@ -97,7 +97,7 @@ impl Workload {
             .map_or(("Deployment", &self.deployment.metadata), |it| ("DaemonSet", &it.metadata))
     }
 
-    /// Returns whether an object of this kind and name belongs to it.
+    /// Returns whether an object of this kind and name belongs to the workload.
     pub fn has(&self, kind: &str, name: &str) -> bool {
         let is_own = self.deployment.metadata.name.as_deref() == Some(name);
         match kind {
@@ -112,8 +112,8 @@ impl Workload {
     }
 }
 
-/// The objects that run a Gateway which serves `config`, as `parameters` want them. `class` are those of its class alone.
-/// `kept_name` is the name that the objects have from an earlier class.
+/// Returns the objects that run a Gateway which serves `config` with `parameters`. `class` has the parameters of its class alone.
+/// `kept_name` is the name that the objects have kept from an earlier class.
 pub(crate) fn of(
     settings: &Settings,
     infrastructure: &Infrastructure,
@@ -180,7 +180,7 @@ pub(crate) fn of(
     if on_nodes { daemon_set::on_nodes(workload, &gateway.spec.addresses, config, only) } else { workload }
 }
 
-/// The name of all objects that run a new Gateway: `<gateway>-<class>`, as far as it is a name that a Service can have.
+/// Returns the name of a new Gateway's objects: `<gateway>-<class>`, adjusted and hashed if that is no valid Service name.
 pub fn name(gateway: &str, class: &str) -> String {
     let wanted = format!("{gateway}-{class}");
     let mut name = wanted.replace('.', "-");
@@ -196,7 +196,7 @@ const LONGEST: usize = 63;
 /// Returns the hash of what the infrastructure and the parameters of a class say about pods.
 fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     let Infrastructure { image, image_pull_policy, image_pull_secrets, channel, .. } = infrastructure;
-    // The default of the shutdown delay depends on this.
+    // The default of the shutdown delay depends on whether the Service has a load balancer.
     let is_balanced = match class.and_then(|class| class.pointer("/service/type")?.as_str()) {
         Some(kind) => kind == "LoadBalancer",
         None => infrastructure.service_type == ServiceType::LoadBalancer,
@@ -229,7 +229,7 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     format!("{:016x}", hash(&all.to_string()))
 }
 
-/// A name as the value of a label.
+/// Returns a name, shortened if it is too long for the value of a label.
 pub fn label(name: &str) -> String {
     short(name, LONGEST)
 }
@@ -246,7 +246,7 @@ fn metadata(settings: &Settings, gateway: &Gateway, kept_name: Option<&str>) -> 
     let (gateway_name, class) = (of.name.clone().unwrap_or_default(), &gateway.spec.gateway_class_name);
     let name = kept_name.map_or_else(|| name(&gateway_name, class), Into::into);
     let infrastructure = gateway.spec.infrastructure.clone().unwrap_or_default();
-    // Ours win: they are how the objects are found.
+    // Our labels override the user's, because the operator finds its objects by them.
     let mut labels = infrastructure.labels;
     labels.extend(selector(&name));
     labels.extend([
@@ -278,7 +278,7 @@ fn owner_reference<S: ObjectSpec>(owner: &Object<S>) -> OwnerReference {
     }
 }
 
-/// The entries of `below`, and over them those of `above`.
+/// Merges two maps. An entry of `above` overrides that of `below`.
 fn laid_under(
     below: &BTreeMap<String, String>,
     above: Option<&BTreeMap<String, String>>,
@@ -297,8 +297,8 @@ const RESERVED: [&str; 5] = [
     "postern.dev/",
 ];
 
-/// Returns the first label or annotation of a Gateway's `infrastructure` that is not for users to set. The writer that owns it would
-/// change it back for ever.
+/// Returns the first label or annotation of a Gateway's `infrastructure` that is not for users to set. The controller that owns
+/// it and the operator would overwrite each other endlessly.
 pub(crate) fn reserved_key(infrastructure: &GatewayInfrastructure) -> Option<(&'static str, &str)> {
     let labels = infrastructure.labels.keys().map(|key| ("labels", key.as_str()));
     let annotations = infrastructure.annotations.keys().map(|key| ("annotations", key.as_str()));
@@ -312,7 +312,7 @@ fn is_reserved(key: &str) -> bool {
     })
 }
 
-/// Gives a value its type of Kubernetes. A field that is null is left out.
+/// Deserializes JSON into a Kubernetes type. A field that is null is left out.
 fn typed<T: DeserializeOwned>(value: Value) -> T {
     parse(&value).expect("what is written here is of the API's shape")
 }

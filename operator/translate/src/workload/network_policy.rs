@@ -1,4 +1,4 @@
-//! Who may connect to the data planes of a Gateway: everybody to its listeners, and chosen peers to its metrics.
+//! The NetworkPolicy of a Gateway's data planes: all peers may connect to its listeners, and chosen peers to its metrics.
 
 use k8s_openapi::api::networking::v1::NetworkPolicy;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;

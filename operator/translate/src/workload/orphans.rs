@@ -34,7 +34,7 @@ pub fn is_orphan_of(metadata: &ObjectMeta, controller: &str, gateway: &str) -> b
 pub fn is_name_for(gateway: &str, candidate: &str) -> bool {
     /// Long names keep at least so many characters before their hash.
     const KEPT: usize = 50;
-    // The class makes the name too long, so that it is cut and hashed whatever the Gateway is called.
+    // The sample class is so long that the name is cut and hashed, whatever the Gateway is called.
     let sample = name(gateway, &"x".repeat(super::LONGEST));
     let start = sample.get(..KEPT.min(gateway.len() + 1)).unwrap_or(&sample);
     // Dashes before the hash are dropped.

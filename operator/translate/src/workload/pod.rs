@@ -84,12 +84,12 @@ pub(super) fn deployment(
     let mut annotations = laid_under(&of_pod.annotations, metadata.annotations.as_ref());
     annotations.retain(|key, _| is_safe_for_pods(key));
     let mut labels = laid_under(&of_pod.labels, metadata.labels.as_ref());
-    // Istio's sidecar listens on the default admin port, too. The label would win over the annotation.
+    // Istio's sidecar is turned off, since it uses the default admin port. The label would override a user's annotation.
     if !annotations.contains_key(ISTIO_INJECTION) {
         labels.entry(ISTIO_INJECTION.into()).or_insert_with(|| "false".into());
     }
     let mut spec = json!({
-        // If unset, it is left to who scales them. The operator sets a number only when it creates the Deployment.
+        // If unset, an autoscaler or a user decides. The operator sets a number only when it creates the Deployment.
         "replicas": parameters.replicas,
         "selector": { "matchLabels": selector(&name) },
         "template": {
@@ -150,8 +150,8 @@ fn pod(
     pod
 }
 
-/// Adds the volume for the large uploads of Ingresses. The data plane stays below its limit and below that of the container,
-/// at which the kubelet evicts the pod.
+/// Adds the volume for the large uploads of Ingresses. The data plane stays below the volume's size limit and the container's
+/// storage limit, at which the kubelet would evict the pod.
 fn add_spool(pod: &mut Value, resources: Option<&Resources>) {
     let limit = format!("{}Gi", ((2 * MAX_SPOOLED_BODY) >> 30) + 1);
     if let Some(volumes) = pod["volumes"].as_array_mut() {
@@ -167,8 +167,8 @@ fn add_spool(pod: &mut Value, resources: Option<&Resources>) {
     }
 }
 
-/// The pods of one Gateway are spread over nodes unless something else is wanted. Those of an earlier template do not count,
-/// since they are about to go.
+/// Returns the spread constraints: by default, a Gateway's pods are spread over nodes. Pods of an earlier template do not count,
+/// since they are about to be replaced.
 fn spread(wanted: Option<&[TopologySpread]>, name: &str) -> Vec<Value> {
     let over_nodes = [TopologySpread {
         topology_key: "kubernetes.io/hostname".into(),
@@ -241,8 +241,8 @@ fn container(
         "env": environment(infrastructure, parameters),
         // Ports of listeners are not named here: that would restart pods when they change.
         "ports": Vec::from_iter(ports),
-        // No startupProbe: kubelet asks as soon as the container runs, and the data plane answers as soon as it has its
-        // configuration. One that waits long for the operator must wait, and not be started anew.
+        // No startupProbe: kubelet probes as soon as the container runs, and the data plane is ready as soon as it has its
+        // configuration. A pod that waits long for the operator must keep waiting, and not be restarted.
         "readinessProbe": {
             "httpGet": { "path": "/healthz/ready?serving", "port": "admin", "scheme": "HTTP" },
             "periodSeconds": 1, "failureThreshold": 3,
@@ -271,7 +271,7 @@ fn environment(infrastructure: &Infrastructure, parameters: &PosternParametersSp
     ];
     // A pod finds its CPU limit in its control group.
     let chosen = variables::of(parameters).into_iter().filter(|(name, _)| *name != variables::CPU_LIMIT);
-    // Another order would replace all pods.
+    // The order of the variables must stay the same, since changing it would replace all pods.
     let (workers, others): (Variables, Variables) = chosen.partition(|(name, _)| *name == variables::WORKERS);
     let delay = ("POSTERN_LEAVE", rollout::shutdown_delay(parameters).to_string());
     let all = own.into_iter().chain(workers).chain([delay]).chain(others);

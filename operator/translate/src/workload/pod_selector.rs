@@ -12,8 +12,8 @@ use serde_json::json;
 use super::{CONTROLLER_ANNOTATION, LONGEST, MANAGED_BY, hashed, owner_reference, typed};
 use crate::snapshot::Settings;
 
-/// Returns the Service that finds the pods of an XBackend. The hash keeps it apart from Services of users, and from those of other
-/// installations, which delete theirs when their own routes need them no more.
+/// Returns the name of the Service that selects the pods of an XBackend. The hash keeps it apart from users' Services, and from
+/// those of other installations, which delete theirs when their own routes no longer need them.
 pub fn pod_selector_name(controller: &str, x_backend: &ObjectKey) -> ObjectKey {
     let (namespace, name) = x_backend.parts();
     let service =
@@ -21,11 +21,11 @@ pub fn pod_selector_name(controller: &str, x_backend: &ObjectKey) -> ObjectKey {
     ObjectKey::new(namespace, service)
 }
 
-/// Returns that Service; `None` if the XBackend selects no pods, or has no port.
+/// Returns the Service that selects the pods of an XBackend; `None` if the XBackend selects no pods, or has no port.
 pub(crate) fn pod_selector(settings: &Settings, x_backend: &XBackend) -> Option<Service> {
     let key = pod_selector_name(&settings.controller_name, &kinds::key(&x_backend.metadata));
     let port = x_backend.spec.port.number?;
-    // Without labels, Kubernetes would leave the endpoints to whoever writes them.
+    // For a Service without a selector, Kubernetes would let any other writer supply the endpoints.
     let labels = &x_backend.spec.endpoint_selector.as_ref()?.match_labels;
     if labels.is_empty() {
         return None;

@@ -11,7 +11,7 @@ use crate::snapshot::ServiceType;
 
 /// The default of `dataPlane.shutdownDelaySeconds` where only kube-proxy has to drop the pod.
 const DELAY: i32 = 3;
-/// The same behind a load balancer.
+/// The default of `dataPlane.shutdownDelaySeconds` behind a load balancer.
 const BALANCED_DELAY: i32 = 45;
 /// The default of `rollout.minReadySeconds` behind a load balancer.
 const BALANCED_MIN_READY: i32 = 40;

@@ -1,4 +1,4 @@
-//! What sets the number of pods of a Gateway, and what keeps them from being evicted all at once.
+//! The HorizontalPodAutoscaler and the PodDisruptionBudget of a Gateway.
 
 use k8s_openapi::api::autoscaling::v2::HorizontalPodAutoscaler;
 use k8s_openapi::api::policy::v1::PodDisruptionBudget;
@@ -8,16 +8,16 @@ use serde_json::json;
 
 use super::{DEFAULT_BUDGET_ANNOTATION, selector, typed};
 
-/// The CPU that a pod uses on average when their number is right, unless parameters say otherwise.
+/// The autoscaler's default target for the average CPU use of a pod.
 const CPU: &str = "500m";
 
-/// Returns what scales the Deployment of the same name.
+/// Returns the autoscaler for the Deployment of the same name.
 pub(super) fn autoscaler(
     parameters: &AutoscalingParameters,
     metadata: ObjectMeta,
 ) -> HorizontalPodAutoscaler {
     let cpu = parameters.cpu.as_ref().map_or_else(|| CPU.into(), ToString::to_string);
-    // An amount and no percentage of the request: by default, pods request next to nothing.
+    // The target is an absolute amount instead of a percentage of the request, because the default request is tiny.
     let target = json!({ "type": "AverageValue", "averageValue": cpu });
     let spec = json!({
         "scaleTargetRef": { "apiVersion": "apps/v1", "kind": "Deployment", "name": metadata.name },

@@ -27,7 +27,7 @@ pub(super) fn service(
     let udp = all.iter().filter(|port| port.transport == Transport::Udp);
     let taken = BTreeSet::from_iter(udp.filter_map(|port| node_port(*port, parameters)));
     let ports = Vec::from_iter(all.into_iter().map(|port| {
-        // Whatever leads clients to the node port of HTTPS finds HTTP/3 under the same number.
+        // HTTP/3 gets the same node port as HTTPS, so that a forwarder to that port needs no second number.
         let of_https = || {
             node_port(port.number.into(), parameters)
                 .filter(|fixed| of_http3.contains(&port.number) && !taken.contains(fixed))

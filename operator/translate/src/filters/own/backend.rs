@@ -1,4 +1,4 @@
-//! Translates HTTPFilters of the type Backend. Data planes do not get them as filters: they change what a backendRef leads to.
+//! Translates HTTPFilters of the type Backend. Data planes do not get them as filters: they change how a backendRef connects.
 
 use postern_api::types::{BackendFilterSettings, BackendFilterTls, BackendHttpVersion, HttpFilter, Secret};
 use postern_config::{AppProtocol, BackendRef, CertificateKey, Hostname, ObjectKey, RouteKind, Target};
@@ -12,7 +12,7 @@ use crate::refusal::{Reason, Refusal, invalid};
 use crate::tls::authorities::{self, Found};
 use crate::tls::certificates::{self, Pair};
 
-/// What such a filter asks for.
+/// A translated HTTPFilter of the type Backend.
 #[derive(Debug)]
 pub(crate) struct BackendFilter {
     key: ObjectKey,
@@ -20,11 +20,11 @@ pub(crate) struct BackendFilter {
     has_sessions: bool,
     pub(crate) tls: Option<FilterTls>,
     pub(crate) uses_cluster_ip: bool,
-    /// Whether it has all that its Ingress asks of a port, so that the TLS of other Ingresses does not apply.
+    /// Whether the filter has all of its Ingress's settings for a port, so that the TLS of other Ingresses does not apply.
     pub(crate) overrides_ingresses: bool,
 }
 
-/// Its `tls`.
+/// The `tls` of a Backend filter.
 #[derive(Debug)]
 pub(crate) struct FilterTls {
     pub(crate) hostname: Option<Hostname>,
@@ -55,7 +55,7 @@ impl BackendFilter {
         })
     }
 
-    /// Separates the first valid one from the other filters of a backendRef. Any other one makes the rule fail.
+    /// Separates the first valid Backend filter from a backendRef's other filters. A further Backend filter makes the rule fail.
     pub(crate) fn split<'f>(
         inputs: &Inputs<'_>,
         all: &'f OwnFilters,
@@ -74,7 +74,7 @@ impl BackendFilter {
         (found.map(|(_, filter)| filter), rest)
     }
 
-    /// Changes a backendRef of a route of this kind.
+    /// Applies the filter to a backendRef of a route of kind `route`.
     pub(crate) fn apply(&self, reference: &mut BackendRef, route: RouteKind) {
         reference.protocol = self.protocol.filter(|_| route != RouteKind::Grpc).unwrap_or(reference.protocol);
         if !self.has_sessions {
@@ -111,7 +111,7 @@ fn tls(inputs: &Inputs<'_>, filter: &ObjectKey, wanted: &BackendFilterTls) -> Re
         authorities.require_one().map_err(unresolved)?;
         tls.authorities = authorities.found;
     }
-    // Without the drop-in switch, an Ingress that verifies nothing is served without the client certificate that it cannot get.
+    // Without the drop-in switch, an Ingress that does not verify its backend is served even if this Secret is unavailable.
     let is_optional = filter.is_converted() && !inputs.settings.mode().separates_backends;
     let permitted = inputs.permit(from, Kind::Secret, &key);
     if is_optional && (permitted.is_err() || inputs.object::<Secret>(&key).is_none()) {

@@ -35,8 +35,8 @@ pub(super) fn translate(
     })
 }
 
-/// Returns an entry of a Secret without the whitespace around it, such as the newline that ends a file. Fails with the predicate
-/// of a sentence about the Secret.
+/// Returns an entry of a Secret without the whitespace around it, such as the newline that ends a file. An error is a phrase that
+/// follows "Secret NAME", such as "has no key".
 fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str, String> {
     let secret = opaque(inputs, name, "credential")?;
     // The operator drops longer entries, so it cannot tell them from missing ones.
@@ -50,7 +50,7 @@ fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str,
     }
 }
 
-/// Returns a Secret that can hold credentials, which messages call `content`. Fails with the predicate of a sentence about it.
+/// Returns a Secret that can hold credentials, which messages call `content`. An error is a phrase to follow "Secret NAME".
 pub(crate) fn opaque<'a>(inputs: &Inputs<'a>, name: &ObjectKey, content: &str) -> Result<&'a Secret, String> {
     let secret = inputs.get::<Secret>(name).ok_or_else(|| inputs.why_no_secret(name))?;
     if secret.type_.as_deref() == Some(TLS_SECRET_TYPE) {

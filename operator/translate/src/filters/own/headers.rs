@@ -93,7 +93,7 @@ fn condition(field: &str, wanted: &HeaderCondition) -> Result<AttributeCondition
     Ok(AttributeCondition { attribute, pattern: pattern(&format!("{field}.pattern"), &wanted.pattern)? })
 }
 
-/// Returns an expression for an attribute of requests, if data planes can use it.
+/// Returns a regular expression for a request attribute, if data planes can compile it.
 pub(crate) fn pattern(field: &str, wanted: &str) -> Result<String, Refusal> {
     match check_regex(text(field, wanted)?) {
         Ok(()) => Ok(wanted.into()),

@@ -24,23 +24,23 @@ const MAX_ENTRIES: usize = 64;
 /// The longest pattern, template, header name, header value or other text in a filter, in bytes.
 const MAX_TEXT: usize = 4096;
 
-/// What all HTTPFilters ask for.
+/// The translated HTTPFilters, by name.
 pub(crate) type OwnFilters = Memo<ObjectKey, TranslatedFilter>;
 
-/// Translates the settings of a Claims filter in a namespace. They are those of an AccessPolicy, whose module is above this one.
+/// Translates the settings of a Claims filter. It is passed in, because the AccessPolicy module that does so imports this one.
 pub(crate) type TranslateClaims = fn(&Inputs<'_>, &str, &ClaimsSettings) -> Result<ClaimsFilter, Refusal>;
 
-/// What an HTTPFilter asks for.
+/// A translated HTTPFilter.
 #[derive(Debug)]
 pub(crate) struct TranslatedFilter {
     /// The filter as data planes get it, or why it cannot be used. The reason is `ReferenceUnresolved` if that is because of a
     /// Secret, a ConfigMap or a backend.
     pub(crate) filter: Result<Option<Filter>, Refusal>,
-    /// What takes the place of `filter` for the type Backend.
+    /// The translation of a filter of the type Backend, for which `filter` holds `None`.
     pub(crate) backend: Option<BackendFilter>,
     /// Why the earlier content of a ConfigMap is in use.
     pub(crate) stale: Option<Refusal>,
-    /// The bytes that it adds to a route or a listener on the channel.
+    /// The bytes that the filter adds to a route or a listener on the channel.
     size: usize,
 }
 
@@ -58,7 +58,7 @@ impl TranslatedFilter {
             Ok::<_, Refusal>((filter, size))
         };
         let result = check(inputs, key, spec).and_then(|()| match spec.r#type {
-            // These refer to nothing.
+            // These types refer to no other object, so the result depends only on the spec.
             OwnFilterType::RegexRedirect | OwnFilterType::RegexRewrite | OwnFilterType::SetHeaders => {
                 inputs.once(spec, sized)
             }
@@ -69,8 +69,8 @@ impl TranslatedFilter {
     }
 }
 
-/// Fails with the reason if a converted filter or its computed headers would be refused, so that the verdict of the conversion tells
-/// what requests get.
+/// Fails with the reason if translation would refuse a converted filter or a policy's computed headers. The conversion checks
+/// this so that its verdict matches what requests get.
 pub fn check_settings(kind: Kind, spec: &Value) -> Result<(), String> {
     let checked = match kind {
         Kind::OwnFilter => parse(spec).ok().map(|filter| check_alone(&filter)),

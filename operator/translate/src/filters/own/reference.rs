@@ -99,9 +99,9 @@ fn misplaced(
         (Filter::DirectResponse(_), _, Position::Backend) => {
             ("DirectResponse", "a backendRef", "move it to the rule")
         }
-        // Which requests need a token must not be a matter of chance.
+        // A backendRef is chosen at random, and chance must not decide which requests need a token.
         (Filter::Claims(_), _, Position::Backend) => ("Claims", "a backendRef", "move it to the rule"),
-        // Whoever may attach a route would get the secret.
+        // Every tenant who may attach a route to the listener would receive the secret.
         (Filter::Credential(_), _, Position::Listener) => {
             ("Credential", "a listener", "move it to the rules whose backends need it")
         }

@@ -12,7 +12,7 @@ use crate::refusal::Refusal;
 
 /// The most texts that are replaced in a body. Each is searched by itself.
 const MAX_BODY_TEXTS: usize = 32;
-/// The longest of them in bytes, as in nginx. A response holds back less than that.
+/// The longest text that is replaced in a body, in bytes, as in nginx. A streamed response buffers less than this.
 const MAX_BODY_TEXT: usize = 255;
 
 /// Translates a DirectResponse. Sets `stale` if the earlier content of a ConfigMap is in use.
@@ -92,7 +92,7 @@ fn body_rewrite(wanted: &BodyRewriteSettings) -> Result<BodyRewrite, Refusal> {
     })
 }
 
-/// Translates the replacement of a prefix. Without any text in its place, the rest of a path could become a URL.
+/// Translates the replacement of a prefix. `to` must not be empty, or the rest of a path could become a URL.
 fn prefix(field: &str, wanted: &TextReplacement, forbidden: &str) -> Result<Replacement, Refusal> {
     Ok(Replacement {
         from: visible(&format!("{field}.from"), &wanted.from, forbidden)?,

@@ -63,7 +63,7 @@ fn gateway(inputs: &Inputs<'_>, class: &IngressClass) -> Result<ObjectKey, Refus
     Ok(gateway)
 }
 
-/// Returns whether a listener of a Gateway takes the Ingresses of a namespace.
+/// Returns whether a listener of a Gateway allows the Ingresses of a namespace.
 pub(super) fn admits(inputs: &Inputs<'_>, gateway: &ObjectKey, namespace: &str) -> bool {
     let labels = || inputs.get::<Namespace>(&ObjectKey::new("", namespace))?.as_ref();
     let listeners = inputs.get::<Gateway>(gateway).into_iter().flat_map(|spec| &spec.listeners);

@@ -1,4 +1,4 @@
-//! The validation of client certificates that `auth-tls-secret` asks of the listener that a host has to itself.
+//! The client certificate validation that `auth-tls-secret` sets on the dedicated listener of a host.
 //!
 //! Where a certificate is required, the converted routes have an AccessPolicy that requires this very validation, so they refuse
 //! requests wherever it is not in force.
@@ -14,7 +14,7 @@ use crate::kinds::Kind;
 use crate::refusal::Refusal;
 use crate::tls::authorities::Found;
 
-/// What an Ingress asks of the clients of its hosts.
+/// The client certificate settings of an Ingress, from its `auth-tls-*` annotations.
 #[derive(Clone, Debug)]
 pub(crate) struct ClientCa {
     /// The namespace of the Ingress.
@@ -36,9 +36,9 @@ enum Mode {
 /// The validation as data planes get it.
 #[derive(Clone, Debug)]
 pub(crate) struct HostClients {
-    /// The part of the listener.
+    /// The validation settings of the host's listener.
     pub(crate) validation: ClientValidation,
-    /// The CAs and the revocation lists that it names.
+    /// The CAs and the revocation lists that `validation` names.
     pub(crate) authorities: Vec<Found>,
 }
 
@@ -61,7 +61,7 @@ impl ClientCa {
         self.mode != Mode::Off
     }
 
-    /// Returns whether they need one, which an AccessPolicy of the routes enforces.
+    /// Returns whether clients need a certificate, which an AccessPolicy of the routes enforces.
     pub(super) fn is_required(&self) -> bool {
         self.mode == Mode::On
     }

@@ -1,4 +1,4 @@
-//! The TLS versions and algorithms that an Ingress asks of the listener that its host has to itself.
+//! The TLS versions and algorithms that an Ingress sets on the dedicated listener of its host.
 
 use std::collections::BTreeMap;
 
@@ -23,7 +23,7 @@ pub(super) fn of_host(
     };
     let (wanted, _) = tls_parameters::read(|name| options.get(name), &[])
         .map_err(|(_, problem)| refuse(&format!("have a list that {problem}")))?;
-    // A list without the post-quantum group keeps no weaker client out.
+    // A list that lacks only the post-quantum group excludes no weak client, so it is not a restriction.
     let is_allowed = |group: &KeyExchangeGroup| {
         *group == KeyExchangeGroup::X25519MlKem768 || groups(&wanted).contains(group)
     };
@@ -52,7 +52,7 @@ pub(super) fn of_host(
     Ok(Some(wanted))
 }
 
-/// Returns whether the options that the Gateway's owner has written leave no client to a host.
+/// Returns whether the `tls.options` of the Gateway's listener have no group or no cipher suite in common with a host's.
 fn excludes(listener: &Listener, wanted: &TlsParameters) -> bool {
     tls_parameters::read(|name| listener.tls.as_ref()?.options.get(name), &[]).is_ok_and(|(offered, _)| {
         !groups(wanted).iter().any(|group| groups(&offered).contains(group))
@@ -60,7 +60,7 @@ fn excludes(listener: &Listener, wanted: &TlsParameters) -> bool {
     })
 }
 
-/// Returns what both a listener and a host accept. Where the ConfigMap leaves them nothing in common, the host decides.
+/// Returns the TLS parameters that both a listener and a host accept. If they have none in common, the host's apply.
 pub(crate) fn narrowed(listener: &TlsParameters, host: &TlsParameters) -> TlsParameters {
     fn common<T: Copy + PartialEq>(offered: &[T], wanted: &[T]) -> Vec<T> {
         let both = Vec::from_iter(wanted.iter().copied().filter(|item| offered.contains(item)));

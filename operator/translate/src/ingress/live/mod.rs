@@ -1,4 +1,4 @@
-//! Ingresses as routes: each host of one is an HTTPRoute that wants to attach to the ports 80 and 443 of a Gateway.
+//! Ingresses as routes: each host of an Ingress becomes an HTTPRoute for the ports 80 and 443 of a Gateway.
 //!
 //! Where annotations are turned on, `converted` has made the routes, except for those of cert-manager's solvers.
 
@@ -30,10 +30,10 @@ use crate::stage::{Context, Stage};
 use crate::tls::certificates;
 use crate::tls::certificates::Pair;
 
-/// The name in a certificate that stands in for one that was not read. It is taken to be for the hosts that name it.
+/// The DNS name in the placeholder certificate for a Secret that was not read. It counts as valid for any host that names it.
 pub const UNREAD_HOST: &str = "unread.invalid";
 
-/// All Ingresses by name, with what follows from those that are ours.
+/// All Ingresses by name, with the translation of those that are ours.
 pub(crate) type Ingresses = Memo<ObjectKey, Option<OurIngress>>;
 
 impl Stage for Ingresses {
@@ -43,7 +43,7 @@ impl Stage for Ingresses {
         let conversions = context.results::<Conversions>();
         let Context { inputs, changes, .. } = context;
         let refreshed = self.refresh(inputs, changes, changes.objects::<Ingress>(), |key| {
-            // An Ingress that is converted is not among the objects, but counts as changed when its conversion does.
+            // A converted Ingress is not among the input objects, but counts as changed when its conversion changes.
             match inputs.object::<Ingress>(key) {
                 Some(ingress) => Some(resolve(inputs, key, ingress)),
                 None => {
@@ -61,10 +61,10 @@ impl Stage for Ingresses {
     }
 }
 
-/// An Ingress of a class of ours.
+/// A translated Ingress of one of our IngressClasses.
 #[derive(Debug, Default)]
 pub(crate) struct OurIngress {
-    /// The Gateway that serves it; `None` if nothing of it is served.
+    /// The Gateway that serves the Ingress; `None` if no part of it is served.
     pub(crate) gateway: Option<ObjectKey>,
     /// Its hosts, by the names of their routes.
     pub(crate) hosts: BTreeMap<ObjectKey, IngressHost>,
@@ -72,13 +72,13 @@ pub(crate) struct OurIngress {
     pub(crate) refuses_hosts: bool,
     /// The Ingress, if it has been converted.
     converted: Option<Arc<Ingress>>,
-    /// What of it is not served.
+    /// Warnings about the parts of the Ingress that are not served.
     pub(crate) warnings: Vec<Refusal>,
-    /// What it has been converted into, if annotations are turned on.
+    /// The objects that the Ingress has been converted into, if annotations are turned on.
     pub(crate) share: Option<Arc<Share>>,
 }
 
-/// A host of an Ingress, or all that have no paths of their own.
+/// One host of an Ingress, or the catch-all for hosts that have no paths of their own.
 #[derive(Debug)]
 pub(crate) struct IngressHost {
     /// The route for its paths.
@@ -87,13 +87,13 @@ pub(crate) struct IngressHost {
     pub(crate) is_solver: bool,
     /// Whether only an annotation names the host.
     pub(crate) is_alias: bool,
-    /// The port on which the route has to be served, if any. On the other one, it is served where the Gateway has a listener.
+    /// The port, 80 or 443, on which the route has to be served, if any. The other port is used if the Gateway listens on it.
     pub(crate) needed_port: Option<u16>,
-    /// The certificate that the Ingress names for it, if that can be used.
+    /// The certificate that the Ingress names for the host, if it can be used.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
     /// How its clients are validated, if annotations ask for it and that can be done.
     pub(crate) clients: Option<Arc<HostClients>>,
-    /// The versions and algorithms that its clients may use, unless those are all.
+    /// The TLS versions and algorithms that the host's clients may use; `None` allows all.
     pub(crate) tls: Option<Arc<TlsParameters>>,
 }
 
@@ -103,15 +103,15 @@ impl OurIngress {
         self.hosts.keys().map(|key| RouteName { key: key.clone(), kind: RouteKind::Http })
     }
 
-    /// Returns the hosts whose unmatched paths go to its route for all hosts: its own, but for wildcards and for those that it only
-    /// answers challenges for. A conversion has rules for such paths in the routes of each host.
+    /// Returns the hosts whose unmatched paths go to the Ingress's catch-all route: all its hosts except wildcards and those with
+    /// only ACME challenges. A converted Ingress has none, because each host's routes have rules for such paths.
     pub(crate) fn exact_hosts(&self) -> Vec<Hostname> {
         let hosts = self.hosts.values().filter(|host| !host.is_solver && self.share.is_none());
         let hosts = hosts.flat_map(|host| &host.route.spec.hostnames);
         hosts.filter_map(|host| host.parse().ok()).filter(|host: &Hostname| !host.is_wildcard()).collect()
     }
 
-    /// Returns whether it has been converted, and may keep clients out.
+    /// Returns whether the Ingress has been converted, and has an annotation that may refuse clients.
     pub(crate) fn is_guarded(&self) -> bool {
         self.converted.as_deref().is_some_and(quotas::is_guarded)
     }
@@ -231,7 +231,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     let (mut rules, challenges) =
         if demands.is_canary { Default::default() } else { paths::rules(inputs, key, ingress) };
     if !demands.protective.is_empty() || !demands.foreign_guards.is_empty() {
-        // Without a backend, the answer is 500.
+        // A rule without a backend responds with 500.
         rules.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
     }
     let mut ours = OurIngress::with_solvers(inputs, ingress, &gateway, challenges);
@@ -270,7 +270,7 @@ fn of_conversion(
     ours
 }
 
-/// Says what annotations of ingress-nginx ask for in vain.
+/// Returns warnings about the annotations that have no effect while conversion is off.
 fn unserved(demands: &Demands) -> Vec<Refusal> {
     let because = |message: String| Reason::UnsupportedValue.because(message);
     if demands.is_canary {
@@ -316,7 +316,8 @@ fn candidates(ingress: &ObjectKey, spec: &IngressSpec, host: &str) -> Vec<Object
     names.map(|name| ObjectKey::new(ingress.namespace.as_str(), name)).collect()
 }
 
-/// Returns the first certificate that is for a host. If none is, ingress-nginx presents its default one instead of the named one.
+/// Returns the first certificate that is valid for a host. If none is, ingress-nginx presents its default certificate instead of
+/// the named one.
 fn fitting(
     inputs: &Inputs<'_>,
     named: Option<(CertificateKey, Pair)>,
@@ -328,7 +329,7 @@ fn fitting(
     found.or(named.filter(|(_, pair)| !inputs.settings.mode().copies_details || pair.is_for(UNREAD_HOST)))
 }
 
-/// Returns the certificate that a host is to have, or why it cannot. One for all hosts would hide that of the Gateway.
+/// Returns the certificate for a host. Fails for the catch-all host, whose certificate would hide the Gateway's.
 fn certificate(
     inputs: &Inputs<'_>,
     secret: &ObjectKey,

@@ -23,15 +23,15 @@ pub(crate) const HTTPS: u16 = 443;
 
 /// The label of the Ingresses that cert-manager creates for challenges.
 const SOLVER_LABEL: &str = "acme.cert-manager.io/http01-solver";
-/// How the names of its Services for them begin. With `http01-edit-in-place`, there is no other sign.
+/// The name prefix of cert-manager's solver Services. With `http01-edit-in-place`, nothing else identifies a solver.
 const SOLVER_SERVICE: &str = "cm-acme-http-solver-";
 
-/// The rules of each host. An empty host is for all that have no paths of their own, and for what the paths of the others leave: so is
-/// the default backend, which "should handle requests that don't match any rule".
+/// The rules of each host. The empty host gets the requests for unknown hosts, and the unmatched paths of the other hosts. It
+/// also has the default backend, which "should handle requests that don't match any rule".
 pub(super) type Rules = BTreeMap<String, Vec<HttpRouteRule>>;
 
-/// Returns the rules for all paths but those of ACME challenges, and the rules for these. Where annotations are turned on, only
-/// cert-manager's are set apart.
+/// Returns the ordinary rules of an Ingress, and separately the rules for ACME challenges. Where annotations are turned on, only
+/// cert-manager's challenges are separated.
 pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> (Rules, Rules) {
     let Some(spec) = &ingress.spec else { return Default::default() };
     let is_apart =
@@ -52,7 +52,7 @@ pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> 
         }
     }
     if let Some(backend) = &spec.default_backend {
-        // Without paths, a host has nothing else, and still belongs to the Ingress.
+        // A host without paths gets only the default backend, and still belongs to the Ingress.
         for host in spec.rules.iter().flatten().map(fields::host).filter(|host| !host.is_empty()) {
             rules.entry(host).or_insert_with(|| vec![rule(inputs, key, PathMatch::default(), backend)]);
         }
@@ -61,28 +61,28 @@ pub(super) fn rules(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> 
     (rules, challenges)
 }
 
-/// Returns the match of a path that is that of an ACME challenge. cert-manager writes it as Exact, or as ImplementationSpecific where its
-/// feature ACMEHTTP01IngressPathTypeExact is off.
+/// Returns the match for a path, if it is an ACME challenge. cert-manager writes it as Exact, or as ImplementationSpecific where
+/// its feature ACMEHTTP01IngressPathTypeExact is off.
 fn challenge(path: &HTTPIngressPath) -> Option<PathMatch> {
     let (text, _) = fields::path(path);
     (path.path_type != "Prefix" && acme::is_challenge(text)).then(|| PathMatch::Exact(text.into()))
 }
 
-/// Returns whether a path is that of a challenge which cert-manager solves. Any tenant can write these signs, so the path has to be that
-/// of one token all the same.
+/// Returns whether a path is a challenge that cert-manager solves. Any tenant can write the label and the Service name, so the
+/// path must also be that of a single token.
 pub(super) fn is_of_solver(ingress: &Ingress, path: &HTTPIngressPath) -> bool {
     let has_label = ingress.metadata.labels.as_ref().is_some_and(|all| all.contains_key(SOLVER_LABEL));
     let has_service = path.backend.service.as_ref().is_some_and(|it| it.name.starts_with(SOLVER_SERVICE));
     (has_label || has_service) && challenge(path).is_some()
 }
 
-/// Returns whether an Ingress has such a path.
+/// Returns whether an Ingress has a challenge path of cert-manager.
 pub(super) fn has_solver(ingress: &Ingress) -> bool {
     let rules = ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten());
     rules.flat_map(|rule| &rule.http).flat_map(|http| &http.paths).any(|path| is_of_solver(ingress, path))
 }
 
-/// Makes all rules of a route respond with 500, which those without a backend do.
+/// Makes all rules of a route respond with 500, by removing their filters and backends.
 pub(super) fn close(route: &mut HttpRoute) {
     for rule in &mut route.spec.rules {
         rule.filters.clear();
@@ -146,9 +146,9 @@ pub(crate) fn conflict(path: &str, host: &str, older: &ObjectKey) -> Refusal {
     ))
 }
 
-/// Returns the listeners on the ports of Ingresses that a namespace has added to a Gateway.
+/// Returns the listeners on ports 80 and 443 that the ListenerSets of a namespace add to a Gateway.
 ///
-/// They take their hosts from all Ingresses, but an issuer's solver is still an Ingress after the host has been converted. The
+/// Such a listener takes its host away from all Ingresses, but cert-manager's solver is still an Ingress after a migration. The
 /// references have no port, so that a listener for another host is no reason for a warning.
 pub(super) fn own_listeners(
     inputs: &Inputs<'_>,

@@ -1,4 +1,4 @@
-//! Keeps the requests of a guarded Ingress beyond a quota from open paths: those of its host, of a wildcard, or for all hosts.
+//! Handles guarded Ingresses that exceed a quota, so that their requests do not fall through to another, unguarded path.
 
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ pub(super) fn closed_hosts(
         all.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
         return all.into_iter().map(|(host, rules)| closed(&host, rules)).collect();
     }
-    // The quota takes all Ingresses of a host, and annotations can make a path match more than it says.
+    // One rule closes each host: the quota drops all Ingresses of a host, and annotations can widen the match of a path.
     let named = ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(fields::host);
     let mut all = BTreeMap::from_iter(aliases(ingress).take(MAX_ALIASES).map(|alias| (alias, true)));
     all.extend(named.map(|host| (host, false)));

@@ -17,7 +17,7 @@ pub(crate) struct ParentGuards<'a> {
 }
 
 impl<'a> ParentGuards<'a> {
-    /// Finds those of a `parent`, which is the `gateway` or one of its ListenerSets.
+    /// Finds the guards of a `parent`, which is the `gateway` or one of its ListenerSets.
     pub(crate) fn new(inputs: &Inputs<'a>, parent: &ParentKey, gateway: &ObjectKey) -> Self {
         let object = inputs.object::<Gateway>(gateway);
         let mut guards = inputs.foreign_guards(Kind::Gateway, gateway, object.map(|it| &it.metadata));
@@ -30,11 +30,11 @@ impl<'a> ParentGuards<'a> {
         Self { guards, listeners: set.map_or(&[], |it| &it.spec.listeners) }
     }
 
-    /// Returns why a listener is closed: first if it has to fail requests, and second if it has to refuse connections.
+    /// Returns why a listener is closed: the first refusal fails HTTP requests, and the second refuses layer 4 connections.
     pub(crate) fn close(&self, listener: &Listener) -> (Option<Refusal>, Option<Refusal>) {
         let is_http = matches!(listener.protocol, ProtocolType::Http | ProtocolType::Https);
         let closes = |guard: &&ForeignGuard| {
-            // A login for a whole Gateway is not meant for its other ports.
+            // An HTTP-only guard, such as a login, that targets a whole Gateway is not meant for its TCP, TLS and UDP listeners.
             (is_http || !guard.needs_http || guard.section.as_ref() == Some(&listener.name))
                 && guard.covers(Some(&listener.name), self.listeners.iter().map(|it| it.name.as_str()))
         };

@@ -1,4 +1,4 @@
-//! The guards of other implementations, by the objects that they are meant to protect. Postern cannot apply them, so it closes those.
+//! Indexes the guards of other implementations by their targets. Postern cannot apply these guards, so their targets fail closed.
 
 mod listeners;
 
@@ -21,19 +21,20 @@ use super::targets::ObjectKind;
 use super::{Changes, Inputs};
 use crate::refusal::{Reason, Refusal};
 
-/// A guard on one object.
+/// Another implementation's guard on one object.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ForeignGuard {
-    /// The listener, rule or port that it names; `None` is the whole object.
+    /// The listener, rule or port that the guard names; `None` is the whole object.
     pub(crate) section: Option<String>,
-    /// Whether it can only check HTTP requests.
+    /// Whether the guard can only check HTTP requests.
     pub(crate) needs_http: bool,
-    /// Names the guard and the way out.
+    /// The error for the target's status, which names the guard and the fix.
     pub(crate) refusal: Refusal,
 }
 
 impl ForeignGuard {
-    /// Returns whether it covers a section of its object, which has `all` these. If it names none of them, it may be meant for any.
+    /// Returns whether the guard covers `section`, out of `all` sections of its target. A guard for an unknown section covers
+    /// all.
     pub(crate) fn covers<'a>(&self, section: Option<&str>, mut all: impl Iterator<Item = &'a str>) -> bool {
         self.section.as_deref().is_none_or(|own| Some(own) == section || all.all(|name| name != own))
     }
@@ -44,7 +45,7 @@ impl ForeignGuard {
 pub(super) struct ForeignGuards(SharedMap<(ObjectKey, Kind), Arc<[ForeignGuard]>>);
 
 impl ForeignGuards {
-    /// Follows the changes between two states of all objects. A target whose guards differ counts as changed.
+    /// Updates the index from the old to the new objects. A target whose guards differ counts as changed.
     pub(super) fn refresh(&mut self, states @ [_, objects]: [&ObjectSet; 2], changes: &mut Changes) {
         let namespaces = outdated_namespaces(states, changes);
         if namespaces.is_empty() {
@@ -120,7 +121,7 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
     outdated
 }
 
-/// Returns the guards of a namespace. `by_policies` is what the policies of Postern replace.
+/// Returns the guards of a namespace. `by_policies` lists the guards that Postern's policies replace.
 fn of_namespace(
     objects: &ObjectSet,
     namespace: &str,

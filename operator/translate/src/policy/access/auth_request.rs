@@ -72,7 +72,7 @@ fn cache(wanted: &AuthCacheSettings) -> Result<AuthCache, String> {
     Ok(AuthCache { key: template("authRequest.cache.key", &wanted.key)?, lifetimes })
 }
 
-/// The message does not quote the text, since the value of a header may be a credential.
+/// Parses a template. The error does not quote the text, since the value of a header may be a credential.
 fn template(field: &str, text: &str) -> Result<Template, String> {
     text.parse().map_err(|why| format!("`{FIELD}.{field}` is not a valid template: {why}"))
 }

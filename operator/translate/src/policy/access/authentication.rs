@@ -16,7 +16,7 @@ use postern_config::{
 use super::{Draft, each, headers, jwt, oidc, secrets};
 use crate::tls::authorities;
 
-/// Returns the methods. One is left out only if `draft` has the reason.
+/// Returns the authentication methods. An invalid method is left out, and its error is recorded in `draft`.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettings) -> Vec<Authentication> {
     if wanted.any_of.is_empty() {
         draft.refuse("`authentication.anyOf` is empty: add a method, or remove `authentication`".into());
@@ -47,7 +47,7 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettin
 
 fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod) -> Option<Authentication> {
     let AuthenticationMethod { basic, api_key, client_certificate, jwt, oidc } = wanted;
-    // Headers come first: exempt requests reach the backend even if the method is invalid, and must not carry them.
+    // Identity headers are recorded first, so that exempt requests lose them even if the method is invalid.
     let [user, client, principal] = [
         ("basic", basic.as_ref().and_then(|it| it.header.as_deref())),
         ("apiKey", api_key.as_ref().and_then(|it| it.header.as_deref())),
@@ -103,7 +103,7 @@ fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod)
     })
 }
 
-/// Returns the further settings of a method for certificates, if it has any.
+/// Returns the additional settings of a `clientCertificate` method, if it has any.
 fn certificate_rules(
     draft: &mut Draft<'_, '_>,
     field: &str,

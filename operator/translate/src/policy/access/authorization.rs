@@ -26,7 +26,7 @@ pub(super) fn translate(
             "`authorization.allow[{index}]` has no condition: add `claims`, `methods`, `paths`, `headers` or `addresses`"
         ));
     }
-    // An identity from another policy is checked where the two meet.
+    // If another policy authenticates, the claims are checked later, at the rules to which both policies apply.
     let has_only_name = identity.is_some_and(|methods| {
         methods.any_of.iter().all(|method| method.jwt.is_none() && method.oidc.is_none())
     });
@@ -124,7 +124,7 @@ fn header(
     Ok(HeaderCondition { name, any_of })
 }
 
-/// Refuses a rule on a header that the policy writes. The client's value is removed, and the policy's own comes after the rules.
+/// Refuses a rule on a header that the policy writes. The client's value is removed, and the policy sets its own only later.
 pub(super) fn check_headers(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
     let mut names =
         spec.rules().flat_map(|rule| &rule.headers).map(|header| header.name.to_ascii_lowercase());

@@ -21,10 +21,10 @@ use crate::policy::backend::values::{is_http_url, positive_duration};
 use crate::refusal::Refusal;
 use crate::risks::RiskKind;
 
-/// The longest time for which an admission is reused.
+/// The longest time for which the service's decision to allow a request is cached.
 const LONGEST_ADMISSION: Duration = Duration::from_secs(3600);
 
-/// Returns the check; `None` only if `draft` has the reason.
+/// Returns the external check. After an error, returns `None` and records the error in `draft`.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorization) -> Option<ExternalCheck> {
     let ExternalAuthorization { backend_ref, forward_auth, http, grpc, forward_body, .. } = wanted;
     let forwarded =
@@ -102,7 +102,7 @@ pub(super) fn is_alternative(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec)
     true
 }
 
-/// Returns which admissions are reused, if any.
+/// Returns the settings of the cache for the service's decisions to allow requests, if there is one.
 pub(super) fn cache(service: &ExternalAuthorization) -> Result<Option<AdmissionCache>, String> {
     let Some(wanted) = &service.cache else { return Ok(None) };
     if service.forward_auth.as_ref().is_some_and(|settings| settings.auth_request.is_some()) {

@@ -41,7 +41,7 @@ pub(crate) fn claims_filter(
     }
 }
 
-/// Returns the tokens that are accepted; `None` only if `draft` has the reason.
+/// Returns the settings that decide which tokens are accepted. After an error, returns `None` and records the error in `draft`.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &JwtSettings) -> Option<Jwt> {
     if wanted.issuer.is_empty() {
         draft.refuse(format!("`{field}.issuer` is empty: use the value of the claim `iss`"));

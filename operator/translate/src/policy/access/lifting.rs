@@ -1,5 +1,5 @@
-//! Policies without a check. Such a policy lifts a `replaceable` one, or else it has lost its check to a misspelled field, which an
-//! API server drops.
+//! Checks AccessPolicies that have no check. Such a policy is meant to cancel a `replaceable` one, or else its check had a
+//! misspelled field name, which the API server has dropped.
 
 use postern_api::types::{AccessPolicy, AccessPolicySpec, ListenerSet};
 use postern_config::ObjectKey;
@@ -35,7 +35,7 @@ pub(super) fn check(draft: &mut Draft<'_, '_>, key: &ObjectKey, spec: &AccessPol
     }
 }
 
-/// Returns a target and the objects above it, each with the listener that leads to the target if only one does.
+/// Returns a target with its parent ListenerSets and Gateways, each with the listener that the parentRef names, if any.
 fn at_and_above<'a>(inputs: &Inputs<'a>, target: &Target) -> Vec<(Target, Option<&'a str>)> {
     let mut all = vec![(target.clone(), None)];
     if let Some(route) = target.route_name().and_then(|name| inputs.route(&name)) {

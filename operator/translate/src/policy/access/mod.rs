@@ -1,7 +1,7 @@
-//! AccessPolicy: what each one asks for, wherever it is attached.
+//! Translates AccessPolicies, independently of where they are attached.
 //!
-//! A policy with any mistake has a `fault` instead of its checks. Leaving out only the wrong part could admit more than its author
-//! meant.
+//! A policy with any mistake has a `fault` instead of its checks. Leaving out only the wrong part could admit more than its
+//! author meant.
 
 mod auth_request;
 mod authentication;
@@ -54,7 +54,7 @@ impl Policy for AccessPolicy {
     }
 }
 
-/// What all AccessPolicies ask for.
+/// The translated AccessPolicies, by name.
 pub(crate) type AccessPolicies = Memo<ObjectKey, TranslatedAccess>;
 
 impl OfObject for TranslatedAccess {
@@ -65,24 +65,24 @@ impl OfObject for TranslatedAccess {
     }
 }
 
-/// What an AccessPolicy asks for.
+/// A translated AccessPolicy.
 #[derive(Debug)]
 pub(crate) struct TranslatedAccess {
-    /// Its checks, or a `fault` if it is `invalid` or `unresolved`.
+    /// The policy's checks, or a `fault` if the policy is `invalid` or `unresolved`.
     pub(crate) settings: Arc<config::AccessPolicy>,
-    /// The domain of its login's cookies. Browsers keep sending them while the policy has a fault.
+    /// The domain of the OIDC login's cookies. Browsers keep sending them while the policy has a fault.
     pub(crate) cookie_domain: Option<String>,
-    /// What is wrong with its fields.
+    /// The errors in the policy's fields.
     pub(crate) invalid: Option<Refusal>,
     /// Why references cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
-    /// What is valid, and can only refuse more than its author expects. What could admit more is a risk.
+    /// Warnings about valid settings that may refuse more than their author expects. Settings that may admit more are `risks`.
     pub(crate) warnings: Vec<String>,
-    /// Its risks, wherever the policy is attached.
+    /// The risks that the policy has wherever it is attached.
     pub(crate) risks: Vec<Risk>,
 }
 
-/// A policy while it is translated, with what has been found out about it.
+/// A policy during its translation, with the errors, warnings and risks found so far.
 struct Draft<'i, 'a> {
     inputs: &'i Inputs<'a>,
     /// The kind of the object, as ReferenceGrants name it.
@@ -102,7 +102,7 @@ impl<'i, 'a> Draft<'i, 'a> {
         Self { inputs, kind, namespace, invalid, unresolved, warnings, risks, written }
     }
 
-    /// Returns a valid value. Otherwise it records the message, which makes the policy invalid.
+    /// Returns the value of a result, or records its error, which makes the policy invalid.
     fn valid<T>(&mut self, result: Result<T, String>) -> Option<T> {
         result.map_err(|message| self.refuse(message)).ok()
     }
@@ -118,7 +118,7 @@ impl<'i, 'a> Draft<'i, 'a> {
     }
 }
 
-/// Translates the entries of a list, each with its place, as in `exempt[2]`. Fails with the first mistake.
+/// Translates the entries of a list, each with its field path, as in `exempt[2]`. Fails with the first mistake.
 pub(super) fn each<W, T>(
     field: &str,
     wanted: &[W],
@@ -167,7 +167,7 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
         is_replaceable: spec.replaceable == Some(true),
         exempt,
         exempts_solvers: spec.exempt_acme_solvers == Some(true),
-        // Also with a fault, or a mistake would make the policy replace the login that it relies on.
+        // This is set despite a fault too. Otherwise a mistake would make the policy replace the login that it relies on.
         inherits_identity: spec.authentication.is_none() && spec.rules().any(|rule| !rule.claims.is_empty()),
         written_headers: draft.written.into_iter().collect(),
         ..fault.map_or(checks, |refusal| config::AccessPolicy::failing(refusal.into()))

@@ -14,7 +14,7 @@ use crate::policy::backend::values::positive_duration;
 
 const DEFAULT_TTL: Duration = Duration::from_secs(24 * 3600);
 
-/// The parameters that the flow sets, and those that would replace them or change how the code comes back.
+/// The query parameters that the OIDC flow sets itself, and those that would override them or change how the code is returned.
 const RESERVED_PARAMETERS: [&str; 12] = [
     "client_id",
     "client_secret",
@@ -30,7 +30,7 @@ const RESERVED_PARAMETERS: [&str; 12] = [
     "state",
 ];
 
-/// Returns the login; `None` only if `draft` has the reason.
+/// Returns the OIDC login. After an error, returns `None` and records the error in `draft`.
 pub(super) fn translate(draft: &mut Draft<'_, '_>, field: &str, wanted: &OidcSettings) -> Option<Oidc> {
     let way = wanted.provider.as_ref();
     let of_issuer = format!("{field}.issuer");
@@ -151,7 +151,7 @@ fn callback(field: &str, wanted: &OidcSettings) -> Result<Option<(String, String
     } else if let Some(origin) = origin.filter(|origin| *text == format!("{origin}{}", url.path_and_query)) {
         return Ok(Some((origin, url.path_and_query)));
     } else {
-        // Providers compare the text, so it is not changed silently.
+        // Providers compare the callback URL literally, so it is refused instead of silently normalized.
         "write one host in lower case, without the default port of its scheme"
     };
     Err(format!("`{field}` is `{text}`: {fix}"))

@@ -10,7 +10,7 @@ use crate::inputs::last_good::MAX_BODY;
 use crate::refusal::Reason;
 use crate::tls::authorities::{self, AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 
-/// Returns the provider of the method in `field`; `None` only if `draft` has the reason.
+/// Returns the provider of the method in `field`. After an error, returns `None` and records the error in `draft`.
 pub(super) fn translate(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -52,7 +52,7 @@ pub(super) fn translate(
 fn trusted(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> Option<String> {
     let (name, key) = (ObjectKey::new(draft.namespace, wanted.name.as_str()), wanted.key.as_deref());
     let key = key.unwrap_or(AUTHORITY_ENTRY);
-    // The operator cuts other entries short.
+    // The operator truncates all other ConfigMap entries after `MAX_BODY`.
     let max = if key == AUTHORITY_ENTRY { MAX_AUTHORITY_ENTRY } else { MAX_BODY };
     let parsed = match draft.inputs.get::<ConfigMap>(&name) {
         Some(data) => {
@@ -64,8 +64,8 @@ fn trusted(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> O
     parsed.map(|it| it.certificates.clone()).map_err(|why| draft.unresolved.push(refusal(why))).ok()
 }
 
-/// Checks a URL that data planes fetch, or that of an issuer, below which its OpenID configuration is. `parse` says which of the two
-/// it is. Whoever can change its response can forge identities.
+/// Checks a URL that data planes fetch, or an issuer's URL, which is the base of its OpenID configuration. `parse` says which of
+/// the two it is. The checks are strict, because an attacker who can change the response can forge identities.
 pub(super) fn check_url(
     draft: &Draft<'_, '_>,
     field: &str,
@@ -78,7 +78,7 @@ pub(super) fn check_url(
         return Ok(());
     }
     let host = parsed.host.trim_end_matches('.');
-    // As for XBackends: such a name would lead past Services and ReferenceGrants.
+    // As for XBackends, a cluster-internal name is refused because it would bypass Services and ReferenceGrants.
     if host.ends_with(".cluster.local") || host.ends_with(".svc") {
         return Err(format!(
             "`{field}` is `{url}`, which is inside the cluster: name its Service in `provider.backendRef`"

@@ -13,7 +13,7 @@ use crate::inputs::Inputs;
 use crate::policy::variables;
 use crate::refusal::one_of;
 
-/// Returns the valid exemptions. One with a mistake is left out whole, because its other conditions alone would exempt more.
+/// Returns the valid exemptions. An invalid one is dropped entirely, because its other conditions alone would exempt more.
 pub(super) fn exemptions(draft: &mut Draft<'_, '_>, wanted: &[ExemptionSettings]) -> Vec<Exemption> {
     let translate =
         |(index, wanted)| draft.valid(exemption(draft.inputs, &format!("exempt[{index}]"), wanted));
@@ -44,7 +44,7 @@ pub(in crate::policy) fn request_match(
     effect: &str,
 ) -> Result<RouteMatch, String> {
     let RequestMatch { path: wanted_path, method, headers, query_params } = wanted;
-    // This is what remains of an entry with a misspelled field once the API server has pruned it.
+    // An entry without conditions is what remains once the API server has pruned a misspelled field.
     if !has_condition(wanted) {
         return Err(format!(
             "`{field}` has no condition, so it would {effect} all requests: add one, such as `path`"

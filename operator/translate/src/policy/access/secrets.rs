@@ -55,7 +55,7 @@ pub(super) fn users(
             let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);
             format!("has no key {keys} with an htpasswd file: add it, under the key `auth` if it has more than {limit} KiB")
         })?;
-        // nginx refuses every password then. With any hash, it might accept one that Postern cannot check.
+        // nginx refuses every password if no line has a hash. With any hash, nginx might accept one that Postern cannot check.
         let lacks_hash = |line: &[u8]| {
             line.split(|byte| *byte == b':').nth(1).is_none_or(|hash| hash.trim_ascii().is_empty())
         };
@@ -191,9 +191,9 @@ pub(super) fn session_keys(
 /// What a policy does with a Secret.
 #[derive(Clone, Copy, Eq, PartialEq)]
 enum Use<'a> {
-    /// Each entry is a key that admits whoever knows it.
+    /// Each entry is a key that admits any client that knows it.
     Keys,
-    /// It sends this entry to a provider, which refuses a wrong one.
+    /// The policy sends this entry to an identity provider, which refuses a wrong value.
     Sent(&'a str),
 }
 
@@ -214,8 +214,8 @@ fn check_variables(draft: &mut Draft<'_, '_>, field: &str, name: &str, used: Use
     }
 }
 
-/// Returns what `parse` makes of a Secret, or records why it is unresolved. `parse` fails with the predicate of a sentence about
-/// the Secret.
+/// Returns the result of `parse` for a Secret, or records why the Secret is unresolved. An error of `parse` is a phrase that
+/// follows "Secret NAME".
 fn read<T>(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -226,7 +226,7 @@ fn read<T>(
     read_permitted(draft, field, &secret, parse)
 }
 
-/// Does the same for a Secret of any namespace, to which the policy is known to have access.
+/// Like [`read`], for a Secret of any namespace. The caller has checked that the policy may refer to it.
 fn read_permitted<T>(
     draft: &mut Draft<'_, '_>,
     field: &str,

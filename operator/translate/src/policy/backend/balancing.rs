@@ -8,7 +8,7 @@ use super::values;
 /// The most attributes in `hashOn`. Data planes look up each of them in every request.
 const MAX_HASHED_ATTRIBUTES: usize = 16;
 
-/// Fails with the field that is invalid, and the fix.
+/// Translates `loadBalancing`. An error names the invalid field and the fix.
 pub(super) fn translate(wanted: &LoadBalancingSettings) -> Result<LoadBalancing, String> {
     let slow_start = values::duration("loadBalancing.slowStart", wanted.slow_start.as_deref())?;
     let slow_start = slow_start.filter(|time| !time.is_zero());

@@ -7,7 +7,7 @@ use super::values::{duration, positive_count, positive_duration};
 
 const DEFAULT_PENDING: u32 = 1024;
 
-/// Fails with the field that is invalid, and the fix.
+/// Translates `limits`. An error names the invalid field and the fix.
 pub(super) fn limits(wanted: &BackendLimitSettings) -> Result<BackendLimits, String> {
     Ok(BackendLimits {
         connections: positive_count("limits.connections", wanted.connections)?,
@@ -18,7 +18,7 @@ pub(super) fn limits(wanted: &BackendLimitSettings) -> Result<BackendLimits, Str
     })
 }
 
-/// Fails with the field that is invalid, and the fix.
+/// Translates `connection`. An error names the invalid field and the fix.
 pub(super) fn connection(wanted: &BackendConnectionSettings) -> Result<ConnectionSettings, String> {
     Ok(ConnectionSettings {
         connect_timeout: positive_duration("connection.connectTimeout", wanted.connect_timeout.as_deref())?,

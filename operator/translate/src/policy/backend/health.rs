@@ -24,19 +24,19 @@ const DEFAULT_FAILURES: u32 = 3;
 const DEFAULT_SUCCESSES: u32 = 2;
 const DEFAULT_STATUSES: StatusRange = StatusRange { first: 200, last: 399 };
 
-/// What the defaults of a check take from the backend that is checked.
+/// The facts about a backend from which a health check takes its defaults.
 #[derive(Default)]
 pub(super) struct CheckedBackend {
-    /// Its DNS name.
+    /// The backend's DNS name.
     host: String,
-    /// What the port that gets the traffic speaks.
+    /// The HTTP version of the port that gets the traffic.
     protocol: AppProtocol,
-    /// The number of that port at the endpoints, unless the Service only names it.
+    /// The number of that port on the endpoints; `None` if the Service's `targetPort` is a name.
     endpoint_port: Option<i32>,
 }
 
 impl CheckedBackend {
-    /// Looks up a backend. What is missing of it has the defaults. `protocol` is that of its policies.
+    /// Looks up a backend, and uses defaults if it is missing. `protocol` is the one that its BackendPolicies set.
     pub(super) fn new(inputs: &Inputs<'_>, key: &BackendKey, protocol: Option<AppProtocol>) -> Self {
         let authority = key.authority();
         let host = authority.rsplit_once(':').map_or(authority.as_str(), |(host, _)| host).to_owned();
@@ -62,7 +62,7 @@ impl CheckedBackend {
     }
 }
 
-/// Fails with the field that is invalid, and the fix.
+/// Translates `health`. An error names the invalid field and the fix.
 pub(super) fn translate(wanted: &HealthSettings, backend: &CheckedBackend) -> Result<Health, String> {
     Ok(Health {
         active: wanted.active.as_ref().map(|active| active_check(active, backend)).transpose()?,

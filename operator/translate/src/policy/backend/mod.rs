@@ -35,7 +35,7 @@ impl Policy for BackendPolicy {
     const MERGE: Merge = Merge::Settings;
 }
 
-/// Follows a reference for HTTP requests. The `protocol` of a BackendPolicy takes precedence over what the backend says of itself.
+/// Follows a reference for HTTP requests. The `protocol` of a BackendPolicy takes precedence over the backend's `appProtocol`.
 pub(crate) fn resolve(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -44,7 +44,7 @@ pub(crate) fn resolve(
     resolve_filtered(inputs, from, reference, None)
 }
 
-/// Does the same for a backendRef that may have a Backend filter.
+/// Like [`resolve`], for a backendRef that may have a Backend filter.
 pub(crate) fn resolve_filtered(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -64,8 +64,8 @@ fn protocol(spec: &BackendPolicySpec) -> Option<AppProtocol> {
     })
 }
 
-/// Returns the settings that BackendPolicies give a backend, without `fallback`, and of `tls` and `protocol` only the origin;
-/// `None` if they give it none. A UDP port gets only `loadBalancing`, since the others are about connections and requests.
+/// Returns the settings that BackendPolicies give a backend, if any. `fallback` is left out, and `tls` and `protocol` appear only
+/// in `origins`. A UDP port gets only `loadBalancing`, since the others are about connections and requests.
 pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendSettings> {
     let policies = effective::<BackendPolicy>(inputs, &Scope::port(inputs, key));
     if policies.is_empty() {

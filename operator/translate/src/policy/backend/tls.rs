@@ -67,8 +67,8 @@ fn for_missing_port<P: Policy>(
 ) -> Option<Refusal> {
     let attached = Attached::<P>::new(inputs, target);
     let missing = attached.missing_sections(inputs);
-    // The policy of an Ingress has the port of its route, which fails by itself.
-    // The port of a lingering policy has been removed, and was no typo.
+    // Converted and lingering policies do not count. An Ingress's policy names the port of its route, which fails by itself. A
+    // lingering policy's port has been removed, and was no typo.
     let is_written = |key: &ObjectKey| !key.is_converted() && !is_lingering(&key.name);
     let mut written = attached.iter().filter(|policy| has_tls(policy.object) && is_written(policy.key));
     written.find_map(|policy| {
@@ -104,7 +104,7 @@ pub(crate) fn forbidden(parameters: BackendParameters) -> Option<Refusal> {
     })
 }
 
-/// Returns the warning for the status of a policy whose setting applies at a Gateway. Fails if its `parameters` forbid the setting.
+/// Returns the warning for a policy with `tls.verify: None`. Fails if the Gateway's `parameters` forbid unverified TLS.
 pub(crate) fn caveat(
     wanted: &UnverifiedTlsSettings,
     parameters: impl FnOnce() -> BackendParameters,
@@ -116,7 +116,7 @@ pub(crate) fn caveat(
     forbidden(parameters()).map_or_else(|| Ok(Some(warning.into())), |refusal| Err(refusal.message))
 }
 
-/// Returns the server name that a setting has, and its check. Fails with the field that is invalid, and how to fix it.
+/// Returns the server name and the certificate check of a `tls` setting. An error names the invalid field and the fix.
 pub(super) fn translate(wanted: &UnverifiedTlsSettings) -> Result<(Option<Hostname>, LeafCheck), String> {
     let check = match (wanted.verify, wanted.fingerprints.len()) {
         (CertificateCheck::None, 0) => LeafCheck::None,
@@ -173,7 +173,7 @@ fn server_name(text: &str) -> Option<Hostname> {
     text.parse().ok().filter(|hostname| matches!(hostname, Hostname::Exact(_)))
 }
 
-/// Returns the DNS name of a backend. That of a Service has no cluster domain, which Postern does not know.
+/// Returns the DNS name of a backend. A Service's name has no cluster domain, which Postern does not know.
 pub(crate) fn default_hostname(inputs: &Inputs<'_>, key: &BackendKey) -> Result<Hostname, String> {
     let (namespace, name) = key.object.parts();
     let external = || Some(inputs.get::<XBackend>(&key.object)?.external_hostname.as_ref()?.hostname.clone());

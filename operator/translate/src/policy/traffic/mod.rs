@@ -1,4 +1,4 @@
-//! TrafficPolicy: what each one asks for, wherever it is attached.
+//! Translates TrafficPolicies, independently of where they are attached.
 
 mod error_responses;
 mod settings;
@@ -30,7 +30,7 @@ impl Policy for TrafficPolicy {
     const MERGE: Merge = Merge::Settings;
 }
 
-/// What all TrafficPolicies ask for.
+/// The translated TrafficPolicies, by name.
 pub(crate) type TrafficPolicies = Memo<ObjectKey, TranslatedPolicy>;
 
 impl OfObject for TranslatedPolicy {
@@ -38,7 +38,7 @@ impl OfObject for TranslatedPolicy {
 
     fn translate(Context { inputs, .. }: &Context<'_>, key: &ObjectKey, policy: &Arc<TrafficPolicy>) -> Self {
         let make = || translate(inputs, &key.namespace, &policy.spec);
-        // No other setting refers to an object.
+        // Only `errorResponses` refers to other objects. Without it, policies with equal settings can share one result.
         if policy.spec.error_responses.is_some() {
             return inputs.on_behalf_of(key, make);
         }
@@ -46,10 +46,10 @@ impl OfObject for TranslatedPolicy {
     }
 }
 
-/// What a TrafficPolicy asks for.
+/// A translated TrafficPolicy.
 #[derive(Clone, Debug)]
 pub(crate) struct TranslatedPolicy {
-    /// Its valid settings.
+    /// The policy's valid settings.
     pub(crate) settings: Arc<config::TrafficPolicy>,
     /// Why other settings are left out.
     pub(crate) invalid: Option<Refusal>,
@@ -100,7 +100,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
         invalid.add("until then, requests with a body get 413".into());
     }
     if spec.cache.is_some() && settings.cache.is_none() {
-        // It may have been meant to turn off an inherited cache.
+        // The invalid `cache` may have been meant to turn off an inherited cache, so nothing is cached.
         settings.cache = Some(config::ResponseCache::default());
         invalid.add("until then, nothing is cached".into());
     }

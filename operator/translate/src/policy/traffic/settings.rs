@@ -34,7 +34,7 @@ pub(super) fn timeouts(wanted: &PolicyTimeouts) -> Result<DefaultTimeouts, Strin
     Ok(DefaultTimeouts { of_rule: Timeouts { request, backend_request }, idle })
 }
 
-/// As in a rule, a `backoff` of zero is the default one.
+/// Translates `retry`. As in an HTTPRoute rule, a `backoff` of zero means the default backoff.
 pub(super) fn retry(wanted: &PolicyRetry) -> Result<DefaultRetry, String> {
     let backoff = duration("retry.backoff", wanted.backoff.as_deref())?.filter(|pause| !pause.is_zero());
     let codes: BTreeSet<u16> = wanted.codes.iter().copied().collect();
@@ -128,7 +128,7 @@ pub(super) fn compression(wanted: &CompressionSettings) -> Result<Compression, S
 }
 
 pub(super) fn cache(wanted: &CacheSettings) -> Result<ResponseCache, String> {
-    // It may narrow who shares a response.
+    // An unknown field might restrict which clients share a cached response.
     if let Some(name) = wanted.unknown.keys().next() {
         return Err(format!("the field `cache.{name:.200}` is not known: remove it"));
     }

@@ -1,8 +1,8 @@
 //! Claims of hosts, and which of them lose.
 //!
-//! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared as they are written, but
-//! for one rule: what is below an older wildcard of another namespace is refused. A host that only an annotation names, which is called
-//! an alias here, is claimed after all others. A TLSRoute claims its hosts against other namespaces only.
+//! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared literally, except
+//! that a host below an older wildcard of another namespace is refused. A host that only an annotation names, which is called an
+//! alias here, is claimed after all others. A TLSRoute claims its hosts against other namespaces only.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -19,17 +19,17 @@ use crate::route::host_listeners::{self, Listeners, Place, wildcards_above};
 use crate::route::rules::ServedRoute;
 use crate::route::{RouteResult, RouteResults};
 
-/// What a route does not get at a Gateway.
+/// The hosts that a route loses to other owners at a Gateway.
 #[derive(Debug)]
 pub(crate) struct Loss {
-    /// Why, for each host. Empty where the route is only attached to other listeners than it names.
+    /// The reason for each lost host. Empty if the route is only moved to other listeners than those it names.
     pub(crate) refusals: Vec<Refusal>,
     /// What is left of the route, if anything.
     pub(super) rest: Option<ServedRoute>,
 }
 
 impl Loss {
-    /// Returns the loss of a route that is left with some attachments, or `None` if these are its own.
+    /// Returns the loss of a route that keeps only `attachments`, or `None` if those are unchanged.
     pub(super) fn new(
         route: &Route,
         attachments: Vec<Attachment>,
@@ -45,7 +45,7 @@ impl Loss {
         Some(Self { refusals, rest })
     }
 
-    /// Returns the loss of a route, from that of the form that [`claiming`] gave it.
+    /// Converts the loss of the stand-in that [`claiming`] returned into the loss of the real route.
     pub(super) fn of(mut self, route: &ServedRoute) -> Self {
         if let (ServedRoute::Layer4(route), Some(ServedRoute::Http(rest))) = (route, &self.rest) {
             let rest = Layer4Route { attachments: rest.attachments.clone(), ..Layer4Route::clone(route) };
@@ -83,7 +83,7 @@ pub(super) fn claiming(name: &RouteName, route: &ServedRoute, hosts: Sharing) ->
     }
 }
 
-/// Whose claims stand together: the routes of a namespace, its Ingresses, their aliases, or its TLSRoutes.
+/// A group whose claims win or lose together, as `(is_route, is_alias, is_tls, namespace)`.
 type Claimant<'a> = (bool, bool, bool, &'a str);
 
 /// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
@@ -95,13 +95,13 @@ pub(super) struct Claim<'a> {
     pub(super) name: &'a RouteName,
 }
 
-/// The oldest claim of each claimant, by host. `None` is all hosts that nobody names.
+/// The oldest claim of each claimant, by host. `None` is the catch-all host.
 type Claims<'a> = BTreeMap<Option<Hostname>, BTreeMap<Claimant<'a>, Claim<'a>>>;
 
-/// The Ingresses that demand something of all requests for a host that cannot be done, by host and claimant.
+/// The Ingresses with an unsupported annotation that protects a whole host, by host and claimant.
 type Protected<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Claim<'a>>;
 
-/// The claims that lose, with why.
+/// The claims that lose, each with the reason.
 type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
 
 impl<'a> Claim<'a> {
@@ -117,21 +117,20 @@ impl<'a> Claim<'a> {
         (self.is_route, self.is_alias, is_tls(self.name), self.namespace())
     }
 
-    /// Returns whether a claim of a wildcard comes before one of a host below it. That of an alias reserves nothing against the hosts
-    /// that others name.
+    /// Returns whether this claim of a wildcard precedes a claim of a host below it. An alias's wildcard precedes only aliases.
     fn reserves(&self, below: &Self) -> bool {
         let age = |it: &Self| (it.created, it.is_route, it.name);
         age(self) < age(below) && (below.is_alias || !self.is_alias)
     }
 
-    /// Returns whether another claim for the same host is excluded. Their rules of precedence differ, so Ingresses and routes never
-    /// share a host. A TLSRoute has listeners of its own, so it gets in the way of neither.
+    /// Returns whether this claim excludes another for the same host. Ingresses and routes never share a host, because their
+    /// rules of precedence differ. A TLSRoute has its own listeners, so it conflicts with neither within its namespace.
     fn excludes(&self, other: &Self, hosts: Sharing) -> bool {
         let differs = self.is_route != other.is_route || self.is_alias != other.is_alias;
         differs && !is_tls(self.name) && !is_tls(other.name) || self.is_strange_to(other, hosts)
     }
 
-    /// Returns whether a claim is of another namespace, with which nothing is shared.
+    /// Returns whether another claim is from a different namespace that may not share hosts with this one.
     pub(super) fn is_strange_to(&self, other: &Self, hosts: Sharing) -> bool {
         let have_owners = if self.is_route { hosts.have_owners } else { !hosts.shares_ingresses };
         let is_apart = self.is_route != other.is_route || have_owners && !hosts.cross_namespace_paths;
@@ -151,7 +150,7 @@ impl<'a> Claim<'a> {
         reason.because(format!("{host} belongs to {owner}, which is older: remove it from one of the two"))
     }
 
-    /// Refuses a host of which another Ingress of the namespace protects all paths.
+    /// Refuses a host that another Ingress of the namespace protects as a whole with an unsupported annotation.
     fn refuse_open(&self, host: Option<&Hostname>, protective: &Self) -> Option<Refusal> {
         let is_other = self.name.key.ingress() != protective.name.key.ingress();
         let host = host.filter(|_| is_other)?;
@@ -179,7 +178,7 @@ impl fmt::Display for Claim<'_> {
     }
 }
 
-/// Returns what the routes of a Gateway do not get, and the guards that their hosts need.
+/// Returns the hosts that the routes of a Gateway lose, and the ACME challenge guards that their hosts need.
 pub(super) fn losses(
     hosts: Sharing,
     gateway: &ObjectKey,
@@ -197,7 +196,8 @@ pub(super) fn losses(
     for (name, route) in &routes {
         let claim = Claim { is_alias: is_alias(name), ..Claim::new(name, route) };
         for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
-            // Who cannot be reached at a host keeps it from nobody. Nor does a TLSRoute for all names own the requests for all hosts.
+            // A route that no request for a host reaches does not claim the host. A catch-all TLSRoute does not claim the
+            // catch-all.
             if let Some((place, true)) = listeners.place(&attachment.listener, hostname)
                 && (place.hosts.is_some() || !is_tls(name))
                 && is_contested(&place, hosts)
@@ -236,8 +236,8 @@ pub(super) fn losses(
     (losses, guards.unwrap_or_default())
 }
 
-/// Returns whether claims count at a place. A route for all hosts on a port without Ingresses stands for a separate server of nginx,
-/// which leaves them their catch-all and the health check.
+/// Returns whether claims count at a port and host. A catch-all route on a port other than 80 and 443 stands for a separate nginx
+/// server, which does not take the catch-all and the health check away from Ingresses.
 fn is_contested(place: &Place, hosts: Sharing) -> bool {
     !hosts.shares_ingresses
         || hosts.have_owners
@@ -259,7 +259,7 @@ fn winners<'a>(
     winners
 }
 
-/// Returns what a route does not get, if anything.
+/// Returns the hosts that a route loses, if any.
 fn loss(
     claim: &Claim<'_>,
     route: &Route,
@@ -307,7 +307,7 @@ pub(super) fn hostnames(attachment: &Attachment) -> impl Iterator<Item = (&Attac
     attachment.hostnames.iter().map(Some).chain(all).map(move |hostname| (attachment, hostname))
 }
 
-/// Refuses a host of an Ingress that a listener has which does not take it.
+/// Refuses a host of an Ingress whose requests reach a more specific listener, which does not allow the Ingress.
 pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     let host = host.map_or_else(|| "all hosts".into(), |host| format!("`{host}`"));
     Reason::NotAllowedByListeners.because(format!(
@@ -316,11 +316,11 @@ pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     ))
 }
 
-/// Returns the claims that lose, with why.
+/// Returns the claims that lose, each with the reason.
 fn settle<'a>(hosts: Sharing, claims: &Claims<'a>) -> Lost<'a> {
     let mut lost = Lost::new();
     let mut owners: BTreeMap<Hostname, Claim<'a>> = BTreeMap::new();
-    // A wildcard comes before what is below it.
+    // Wildcards are settled before the hosts below them.
     let mut sorted: Vec<_> = claims.iter().collect();
     sorted.sort_by_key(|(host, _)| host.as_ref().map(|host| (host.characters(), !host.is_wildcard())));
     for (host, claims) in sorted {
@@ -350,7 +350,7 @@ fn settle<'a>(hosts: Sharing, claims: &Claims<'a>) -> Lost<'a> {
     lost
 }
 
-/// Returns the hosts that a route claims, and its hostnames as they are written. `None` is all hosts that nobody names.
+/// Returns the hosts that a route claims, and its hostnames as they are written. `None` is the catch-all host.
 pub(super) fn hosts(route: &Route, listeners: &Listeners<'_>) -> Vec<Option<Hostname>> {
     let mut all = BTreeSet::new();
     for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {

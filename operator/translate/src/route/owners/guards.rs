@@ -1,7 +1,8 @@
-//! Keeps the ACME challenges for a host that has an owner from the wildcards of other namespaces.
+//! Prevents wildcard routes of other namespaces from answering the ACME challenges for a host that has an owner.
 //!
-//! Requests that the routes of a host do not match go on to the wildcards above it, and whoever answers a challenge there gets a
-//! certificate for the host. A guard is a route for the host that ends these requests with 500. The exact paths of solvers precede it.
+//! Requests that the routes of a host do not match go on to the wildcards above it, and any tenant that answers a challenge there
+//! gets a certificate for the host. A guard is a route for the host that ends these requests with 500. The exact paths of solvers
+//! precede it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,12 +22,12 @@ const HTTP: u16 = 80;
 /// The port to which an ACME server follows a redirect.
 const HTTPS: u16 = 443;
 
-/// The guards of a Gateway, each by the oldest route of its hosts.
+/// The ACME challenge guards of a Gateway, keyed by the oldest route of the hosts that each one guards.
 pub(super) type Guards = BTreeMap<RouteName, ServedRoute>;
 
 /// Returns the name under which the guard for the hosts of a route is served. No object has a colon in its name.
 pub(crate) fn name(route: &RouteName) -> RouteName {
-    // A guard takes requests, so it cannot be a TLSRoute.
+    // A guard handles HTTP requests, so the guard of a TLSRoute is an HTTPRoute.
     let (kind, suffix) =
         if is_tls(route) { (RouteKind::Http, "tls-challenges") } else { (route.kind, "challenges") };
     let key = ObjectKey::new(route.key.namespace.as_str(), format!("{}:{suffix}", route.key.name));
@@ -55,7 +56,7 @@ pub(super) fn of_owners(
     let mut guarded: BTreeMap<RouteName, BTreeMap<ListenerName, Vec<Hostname>>> = BTreeMap::new();
     for (hosts, claims) in owners {
         let (Some(host), Some(owner)) = (Option::as_ref(*hosts), claims.first()) else { continue };
-        // Such a host of an Ingress has listeners to itself.
+        // An exact host of an Ingress has dedicated listeners, so its requests never reach a wildcard.
         if !owner.is_route && !is_tls(owner.name) && !host.is_wildcard() {
             continue;
         }
@@ -65,7 +66,7 @@ pub(super) fn of_owners(
             if at(Some(host.clone())).is_some_and(|(_, takes_all)| takes_all) {
                 continue;
             }
-            // If the nearest wildcard may answer, what it does not match meets the guard of that wildcard.
+            // Only the nearest wildcard counts: the challenges that it does not match reach that wildcard's own guard.
             let Some((next, _)) = wildcards_above(host).map(Some).chain([None]).find_map(at) else {
                 continue;
             };

@@ -25,7 +25,7 @@ use crate::stage::{Context, Stage};
 struct Sharing {
     have_owners: bool,
     cross_namespace_paths: bool,
-    /// Whether those of Ingresses do, whatever holds for routes.
+    /// Whether the Ingresses of different namespaces share hosts, whatever holds for routes.
     shares_ingresses: bool,
 }
 
@@ -37,11 +37,11 @@ pub(crate) struct Owners(BTreeMap<ObjectKey, OfGateway>);
 struct OfGateway {
     /// The hosts of each route.
     hosts: BTreeMap<RouteName, Vec<Option<Hostname>>>,
-    /// The routes of each host. No entry is without a route, which is where those of a host begin.
+    /// The routes of each host. `None` is never stored as a route: it is the lower bound of range queries.
     routes: BTreeSet<(Option<Hostname>, Option<RouteName>)>,
     /// How many of the routes are made from Ingresses.
     ingresses: usize,
-    /// What routes do not get. Those that get everything are not here.
+    /// The hosts that each route loses. Routes that lose nothing have no entry.
     losses: BTreeMap<RouteName, Loss>,
     /// The routes that keep ACME challenges from the wildcards of other namespaces.
     guards: Guards,
@@ -60,7 +60,7 @@ impl Stage for Owners {
             shares_ingresses: context.inputs.settings.mode().shares_namespaces,
         };
         let mut touched = super::touched(&context.changed::<RouteResults>(), routes);
-        // With other listeners, the same routes claim other hosts.
+        // When a Gateway's listeners change, the same routes may claim different hosts.
         for (key, previous) in context.changed::<Gateways>().keys().filter_map(|key| self.0.remove_entry(key))
         {
             touched.entry(key).or_default().extend(previous.hosts.into_keys());
@@ -81,12 +81,12 @@ impl Stage for Owners {
 }
 
 impl Owners {
-    /// Returns what a route does not get at a Gateway, if anything.
+    /// Returns the hosts that a route loses at a Gateway, if any.
     pub(crate) fn loss(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&Loss> {
         self.0.get(gateway)?.losses.get(route)
     }
 
-    /// Returns what a Gateway serves of a route.
+    /// Returns a route as a Gateway serves it, without the hosts that it has lost.
     pub(crate) fn rest<'a>(
         &'a self,
         gateway: &ObjectKey,
@@ -101,7 +101,7 @@ impl Owners {
         self.0.get(gateway)?.guards.get(route)
     }
 
-    /// Returns everything that routes do not get.
+    /// Returns the losses of all routes, each with its Gateway and route.
     pub(crate) fn losses(&self) -> impl Iterator<Item = (&ObjectKey, &RouteName, &Loss)> {
         self.0
             .iter()
@@ -132,7 +132,7 @@ impl OfGateway {
     ) {
         let served = |name: &RouteName| routes.peek(name)?.at(gateway);
         let route = |name: &RouteName| claims::claiming(name, served(name)?, hosts);
-        // Where there are routes alone, they may share all hosts.
+        // Without Ingresses and without host ownership, routes share all hosts.
         let is_shared = |of: &Self| !hosts.have_owners && of.ingresses == 0;
         let (was_shared, mut changed) = (is_shared(self), self.hosts_of(touched));
         for name in &*touched {
@@ -157,7 +157,7 @@ impl OfGateway {
         let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
         let rivals = Vec::from_iter(rivals);
         let rivals = rivals.iter().map(|(name, route)| (*name, route));
-        // Only those that are touched have met all of their rivals.
+        // Only the touched routes are updated, because only they have been compared with all of their rivals.
         let (mut losses, mut guards) =
             claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), routes);
         for name in &*touched {

@@ -1,7 +1,7 @@
-//! Routes that only answer ACME challenges. They claim no host, and are served beside whoever owns it.
+//! Solvers: routes that only answer ACME challenges. They claim no host, and are served alongside the host's owner.
 //!
-//! Whoever answers a challenge gets a certificate for the host. So a solver has to come from a namespace that has the host already: as
-//! its owner, or by a listener.
+//! A tenant that answers a challenge gets a certificate for the host. So a solver has to come from a namespace that has the host
+//! already: as its owner, or by a listener.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,7 @@ use crate::route::host_listeners::{Listeners, wildcards_above};
 /// The port on which clients get the certificate that a challenge is for.
 const HTTPS: u16 = 443;
 
-/// What the other routes of a Gateway have settled among themselves.
+/// The ownership of hosts, as settled among the routes of a Gateway that are not solvers.
 pub(super) struct Settled<'a> {
     pub(super) hosts: Sharing,
     /// The namespace of the Gateway.
@@ -24,12 +24,12 @@ pub(super) struct Settled<'a> {
     pub(super) listeners: &'a Listeners<'a>,
     /// The claims that have won, by host, from the oldest on.
     pub(super) owners: BTreeMap<&'a Option<Hostname>, BTreeSet<Claim<'a>>>,
-    /// The listeners that hosts of Ingresses have to themselves.
+    /// The dedicated listeners of the hosts of Ingresses.
     pub(super) host_listeners: BTreeSet<&'a ListenerName>,
 }
 
 impl Settled<'_> {
-    /// Returns how a solver is served, where that is not as it is written.
+    /// Returns the changed attachments and lost hosts of a solver; `None` if it is served as written.
     pub(super) fn loss(&self, name: &RouteName, route: &Route) -> Option<Loss> {
         let solver = Claim::new(name, route);
         let (mut refusals, mut attached) = (Vec::new(), BTreeMap::<ListenerName, Vec<Hostname>>::new());
@@ -46,7 +46,7 @@ impl Settled<'_> {
             }
             reached.push(place);
         }
-        // A listener that gets no requests for a host is no loss to a route, and must not make a refused one look accepted.
+        // A route keeps a listener that gets no requests for its host, unless that would make a refused route look accepted.
         let is_refused = attached.is_empty() && !refusals.is_empty();
         for (listener, hostname, place) in hidden {
             if solver.is_route && !is_refused {
@@ -61,8 +61,8 @@ impl Settled<'_> {
         Loss::new(route, attachments.collect(), refusals)
     }
 
-    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A solver never brings a listener for its
-    /// host into being, which would take all other requests from the host's routes.
+    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A solver never creates a
+    /// dedicated listener for its host, which would take all other requests from the host's routes.
     fn taker(&self, listener: &ListenerName, hostname: Option<&Hostname>) -> ListenerName {
         let own = hostname.map(|host| ListenerParts::join(listener, host));
         own.filter(|own| self.host_listeners.contains(own)).unwrap_or_else(|| listener.clone())
@@ -81,7 +81,7 @@ impl Settled<'_> {
         }
         let reason = if solver.is_route { Reason::HostnameConflict } else { Reason::PathConflict };
         if hosts.as_ref().is_none_or(Hostname::is_wildcard) {
-            // Requests that the routes of a host leave go on to the wildcards above it.
+            // Requests that a host's routes do not match fall through to the wildcards above it.
             if self.hosts.have_owners && !self.hosts.cross_namespace_paths {
                 return Some(reason.because(
                     "only routes in the listener's namespace may answer ACME challenges for a wildcard or for all hosts: use \

@@ -1,4 +1,4 @@
-//! What rules that fail would give their backends. A broken guard must not let other rules pass forged identities on.
+//! Records the backends and identity headers of failing rules. A broken guard must not let other rules pass forged identities on.
 
 use postern_api::types::{HttpFilter, OwnFilter};
 use postern_config::{BackendKey, BackendRef, Filter, ObjectKey, RouteRule, RuleAction};
@@ -11,7 +11,7 @@ use crate::inputs::Inputs;
 pub(crate) struct FailedRule {
     pub(crate) index: usize,
     pub(crate) backends: Vec<BackendKey>,
-    /// The headers in which its filters would give them a verified identity, in lower case.
+    /// The headers in which the rule's filters would give the backends a verified identity, in lower case.
     pub(crate) identity_headers: Vec<String>,
 }
 

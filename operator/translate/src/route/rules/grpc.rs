@@ -41,7 +41,7 @@ fn route_match(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &Grpc
     }
 }
 
-/// The path of `/service/method`. A service alone is a prefix of it, so that longer services come first, as the
+/// Returns the path match for `/service/method`. A service alone becomes a prefix, so that longer services come first, as the
 /// specification asks; a method alone is an expression, which comes after all services.
 fn path_match(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &GrpcMethodMatch) -> PathMatch {
     unknown(refusals, &wanted.unknown);

@@ -39,7 +39,7 @@ pub(super) fn drafts<'a>(check: RegexCheck<'_>, spec: &'a HttpRouteSpec) -> Vec<
     drafts.collect()
 }
 
-/// Refuses fields that we do not know: what they mean may narrow what the rule is for.
+/// Refuses unknown fields, because they might restrict which requests the rule matches.
 pub(super) fn unknown(refusals: &mut Vec<Refusal>, fields: &UnknownFields) {
     refusals.extend(not_understood(fields).map(|message| Reason::UnsupportedValue.because(message)));
 }
@@ -65,9 +65,8 @@ fn route_match(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &Http
     }
 }
 
-/// Reads a condition on the path. What stands for one that cannot be read takes at least what the user can have meant,
-/// and no more than can be helped: the start of an expression as far as it is plain text, or else the prefix `/`, which
-/// comes after all that is more specific.
+/// Reads a condition on the path. An invalid one is replaced by the narrowest match that covers what the user can have meant: the
+/// literal beginning of an expression, or else the prefix `/`, which ranks below all more specific matches.
 fn path_match(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &HttpPathMatch) -> PathMatch {
     unknown(refusals, &wanted.unknown);
     let mut value = wanted.value.clone().unwrap_or_else(|| "/".into());
@@ -96,7 +95,7 @@ fn path_match(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &HttpP
     }
 }
 
-/// Every path that an expression can be for that begins like this one, which cannot be read.
+/// Returns a match for all paths that start with the literal beginning of an unusable expression.
 pub(super) fn plain_start(pattern: &str) -> PathMatch {
     let (flags, pattern) = split_flags(pattern.strip_prefix('^').unwrap_or(pattern));
     let (mut plain, mut rest) =
@@ -160,7 +159,7 @@ pub(super) fn headers(
     conditions
 }
 
-/// Reads conditions on query parameters; of a name, which is case-sensitive, the first counts.
+/// Reads conditions on query parameters. Names are case-sensitive, and only the first condition for each name counts.
 fn query(check: RegexCheck<'_>, refusals: &mut Vec<Refusal>, wanted: &[HttpHeaderMatch]) -> Vec<HeaderMatch> {
     let mut seen = BTreeSet::new();
     let first = wanted.iter().filter(|parameter| seen.insert(parameter.name.as_str()));
@@ -194,7 +193,7 @@ pub(super) fn regex(check: RegexCheck<'_>, what: &str, pattern: &str) -> Result<
     })
 }
 
-/// The value, or nothing once its refusal is kept.
+/// Returns the value of a result, or adds its error to `refusals`.
 fn keep<T>(refusals: &mut Vec<Refusal>, result: Result<T, Refusal>) -> Option<T> {
     result.map_err(|refusal| refusals.push(refusal)).ok()
 }

@@ -27,24 +27,24 @@ use crate::{filters, policy};
 
 /// The rules of one route.
 pub(crate) struct Rules {
-    /// What data planes get of them.
+    /// The rules as data planes get them.
     pub(crate) served: ServedRules,
-    /// Those that cannot be honored, by index. They are served all the same, and answer 500.
+    /// The rules that cannot be honored, by index. They are still served, and respond with 500.
     pub(crate) rejected: Vec<(usize, Refusal)>,
-    /// What those that fail would give their backends.
+    /// The backends and identity headers that the failing rules would have.
     pub(crate) failed: Vec<FailedRule>,
     /// References that cannot or may not be followed, by index of the rule.
     pub(crate) unresolved: Vec<(usize, Refusal)>,
     /// The indexes of the served rules that have an ExternalAuth without `allowedResponseHeaders`.
     without_response_headers: Vec<usize>,
-    /// The first served rule with a filter that does something in vain, and what that is.
+    /// The index of the first served rule with a filter setting that has no effect, and a description of that setting.
     idle_part: Option<(usize, String)>,
 }
 
 /// Rules as data planes get them, in the order of the object.
 #[derive(Clone)]
 pub(crate) enum ServedRules {
-    /// Those of a route that carries HTTP.
+    /// The rules of an HTTPRoute or a GRPCRoute.
     Http(Vec<RouteRule>),
     /// The backends of the only rule of a route that forwards connections.
     Layer4(Vec<WeightedTarget>),
@@ -58,7 +58,7 @@ pub(crate) enum ServedRoute {
 }
 
 impl ServedRoute {
-    /// Returns the backends that it needs. Some may be there twice.
+    /// Returns the backends that the route needs. A backend may appear twice.
     pub(crate) fn backends(&self) -> Vec<&BackendKey> {
         match self {
             Self::Http(route) => route.rules.iter().flat_map(RouteRule::backends).collect(),
@@ -123,7 +123,7 @@ impl Rules {
         }
     }
 
-    /// Returns what is valid in the rules, but may not do what their author expects.
+    /// Returns a warning about the parts of the rules that are valid, but may not do what their author expects.
     pub(crate) fn warning(&self) -> Option<String> {
         let ignored = self.idle_part.as_ref().map(|(index, what)| format!("rule {index} {what}"));
         let place = match self.without_response_headers.as_slice() {
@@ -144,7 +144,7 @@ impl Rules {
     }
 }
 
-/// Lists refusals for a message, with the numbers of their rules. Only the first few: a message is for reading.
+/// Lists refusals for a message, with the numbers of their rules. Only the first few are listed, to keep it readable.
 pub(crate) fn numbered(refusals: &[(usize, Refusal)]) -> String {
     const FEW: usize = 8;
     let few = refusals.iter().take(FEW).map(|(index, refusal)| format!("rule {index}: {}", refusal.message));
@@ -209,7 +209,7 @@ type RegexCheck<'a> = &'a dyn Fn(&str) -> Result<(), String>;
 struct RuleDraft<'a> {
     index: usize,
     name: Option<&'a String>,
-    /// What the rule takes; everything, if there is none. Where `refusals` has an entry, it takes at least what the user meant.
+    /// The rule's matches; empty matches everything. If `refusals` has an entry, they match at least what the user meant.
     matches: Vec<RouteMatch>,
     filters: &'a [HttpFilter],
     backends: &'a [HttpBackendRef],
@@ -222,7 +222,7 @@ struct RuleDraft<'a> {
 
 impl RuleDraft<'_> {
     fn session_persistence(&mut self, route: &AnyRoute<'_>) -> Option<config::SessionPersistence> {
-        // The name of a rule stays the same when another one is put before it.
+        // The name is preferred to the index, which changes when another rule is inserted before this one.
         let rule = self.name.cloned().unwrap_or_else(|| self.index.to_string());
         let rule = format!("{}/{}/{rule}", route.kind, route.key);
         let translated = session_persistence::translate(self.session_persistence?, &rule);

@@ -1,7 +1,7 @@
 //! Keeps the precedence of matches that cannot be read.
 //!
-//! A rule with such a match fails, and takes at least the requests that its author meant. But a wider match ranks lower, so an open
-//! rule could still win them. The rules of protected routes therefore also get matches that rank as the intended one would.
+//! A rule with such a match fails, and takes at least the requests that its author meant. But a wider match ranks lower, so an
+//! unguarded rule could win them. The rules of protected routes therefore also get matches that rank as the intended one would.
 
 use postern_api::kinds::RouteObject;
 use postern_api::types::{
@@ -13,10 +13,10 @@ use super::RuleDraft;
 use super::http::plain_start;
 use crate::inputs::Inputs;
 
-/// An expression that matches the empty text. It makes another one longer, and the longer expression wins.
+/// An expression that matches the empty text. It pads other expressions, because the longer expression wins.
 const PADDING: &str = "(?:)";
 
-/// Adds those matches to a rule that is refused.
+/// Adds matches with the intended precedence to a rule that is refused.
 pub(super) fn keep(inputs: &Inputs<'_>, route: RouteObject<'_>, rule: &mut RuleDraft<'_>) {
     let ranked: Vec<RouteMatch> = match route {
         RouteObject::HttpRoute(route) => {

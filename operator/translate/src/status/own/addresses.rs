@@ -20,16 +20,16 @@ use crate::workload::client_addresses::HiddenClients;
 /// A field that decides by the client's address.
 pub(super) struct AddressUse {
     field: &'static str,
-    /// Whether it favors a private network. Nodes are in such networks, so it would favor every client.
+    /// Whether the field allows or exempts a private network. Nodes are in such networks, so it would favor every client.
     favors_private: bool,
-    /// Whether it applies to TCP, TLS and UDP too.
+    /// Whether the field applies to TCP, TLS and UDP too.
     covers_layer4: bool,
-    /// What becomes of it where the address is hidden by default.
+    /// The kind of risk that the field is where a default setting hides the client's address.
     if_hidden: RiskKind,
 }
 
 impl AddressUse {
-    /// Returns those of an AccessPolicy.
+    /// Returns the fields of an AccessPolicy that decide by the client's address.
     pub(super) fn of_access(spec: &AccessPolicySpec) -> impl Iterator<Item = Self> {
         let refusing = if spec.mode == Some(GuardMode::Audit) {
             RiskKind::ForeignAddress
@@ -69,7 +69,7 @@ impl AddressUse {
         lists.into_iter().chain(trusted).chain(rules)
     }
 
-    /// Returns that of a RateLimitPolicy, if a limit counts or exempts by address.
+    /// Returns the field `limits` of a RateLimitPolicy, if a limit counts or exempts by address.
     pub(super) fn of_limits(RateLimitPolicy { limits, .. }: &RateLimitPolicy) -> Option<Self> {
         let address = KeyPart::Request(RequestAttribute::ClientAddress);
         let is_used =
@@ -90,7 +90,7 @@ impl AddressUse {
     ) -> Option<Risk> {
         context.inputs.depend_on_serving(&Target::gateway(gateway));
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
-        // A guess is worth a warning only where it would open the policy to everyone.
+        // If the hiding is only assumed, warn only where it would open the policy to every client.
         let mut causes =
             ours.plan.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
         let served = (gateway, &*ours.plan.config);

@@ -1,6 +1,7 @@
 //! The stage that marks the direct targets of policies with a condition such as `postern.dev/TrafficPolicyAffected` (GEP-713).
 //!
-//! What only inherits a policy is not marked: one edit of a Gateway's policy would write the statuses of all of its routes.
+//! An object that only inherits a policy is not marked: one edit of a Gateway's policy would write the statuses of all of its
+//! routes.
 
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
@@ -28,7 +29,7 @@ const FEW: usize = 8;
 pub(crate) trait Marking: OwnPolicy {
     /// The type of the condition.
     const CONDITION: &str;
-    /// What several such policies are called.
+    /// The plural of the kind, for messages.
     const PLURAL: &str;
 }
 

@@ -52,7 +52,7 @@ impl Stage for BackendTlsMarks {
     }
 }
 
-/// The policies of served Ingresses do not count, since they are not read from the cluster.
+/// Returns the Gateways for whose backends a BackendPolicy turns on TLS. Converted policies, which no cluster has, do not count.
 fn affected_gateways(context: &Context<'_>) -> BTreeSet<ObjectKey> {
     let has_tls =
         |key: &ObjectKey| context.inputs.get::<BackendPolicy>(key).is_some_and(|spec| spec.tls.is_some());

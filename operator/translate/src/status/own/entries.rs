@@ -1,4 +1,4 @@
-//! Puts the findings about a policy into words: one entry of its status for each Gateway.
+//! Turns the findings about a policy into its status, with one entry for each Gateway.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -64,7 +64,7 @@ pub(super) fn report<P: OwnPolicy>(
     let mut ancestors = programmed::within_bounds(inputs, entries.collect());
     let has_target = || targets.iter().any(|it| exists::<P>(inputs, it));
     if ancestors.is_empty() && !has_target() {
-        // No Gateway leads to it, so the policy stands in for its ancestor.
+        // Without a target the policy has no Gateway, so it names itself as its ancestor.
         let itself = ParentReference {
             group: OWN_GROUP.into(),
             kind: P::Object::KIND.into(),
@@ -93,14 +93,14 @@ struct Subject<'s, 'c> {
     context: &'s Context<'c>,
     key: &'s ObjectKey,
     metadata: &'s ObjectMeta,
-    /// Why some of its targets cannot be any.
+    /// The errors of targets whose kind is not supported, and of invalid selectors.
     unsupported: Vec<Refusal>,
     /// A message for each of its targets that does not exist.
     missing: Vec<String>,
 }
 
 impl Subject<'_, '_> {
-    /// Returns whether it applies in full at a Gateway, without any warning.
+    /// Returns whether the policy applies in full at a Gateway, without any warning.
     fn is_flawless<P: OwnPolicy>(&self, gateway: &ObjectKey, findings: &[&Finding]) -> bool {
         let Problems { refusal, unresolved } = P::problems(self.context, self.key, Some(gateway));
         findings == [&Finding::Attached, &Finding::Decides]
@@ -109,7 +109,7 @@ impl Subject<'_, '_> {
             && self.missing.is_empty()
     }
 
-    /// `waiting` is why the data planes of the Gateway do not have the policy yet.
+    /// Returns the policy's conditions at a Gateway. `waiting` is why the Gateway's data planes do not have the policy yet.
     fn at_gateway<P: OwnPolicy>(
         &self,
         gateway: &ObjectKey,
@@ -134,7 +134,7 @@ impl Subject<'_, '_> {
         let warning = |texts: Vec<String>| (!texts.is_empty()).then(|| texts.join("; "));
         // GEP-713: a policy that is not accepted has no condition Programmed.
         if let Some(Refusal { reason, message }) = joined(&refusals) {
-            // The message of a guard or a stand-in says itself what becomes of the requests.
+            // The message of a guard or of an unreadable policy already says what happens to the requests.
             let rest = if decides && P::MERGE != Merge::Guards && !message.contains("cannot be read") {
                 ". The rest of the policy applies"
             } else {
@@ -216,7 +216,7 @@ fn overridden(findings: &[&Finding]) -> Option<String> {
         true => format!("policy `{rival}` enforces {} at a higher level", quoted(settings)),
         false => format!("policy `{rival}` sets {} at a lower level", quoted(settings)),
     });
-    // A count would change the status whenever any team adds a policy.
+    // The message has no count, which would change the status whenever any team adds a policy.
     let more = (rivals.len() > FEW).then(|| "further policies override settings too".to_owned());
     let superseding = findings.iter().filter_map(|it| match it {
         Finding::Superseded { by, setting } => Some(format!("{by} takes precedence over `{setting}`")),

@@ -1,4 +1,4 @@
-//! Finds out what becomes of the policies of one target: where their settings decide, and to which policies they give way.
+//! Examines the policies of one target: where their settings apply, and which other policies override them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,16 +35,16 @@ pub(super) enum Finding {
     Warning(String),
     /// The policy protects less than it seems to.
     Risk(Risk),
-    /// This policy at a lower level takes the place of a guard.
+    /// The named policy, which is at a lower level, replaces this guard.
     Replaced(PolicyName),
     /// The policy decides a setting, or is a guard in force.
     Decides,
 }
 
-/// What follows from the policies that cover the requests of one target. These include the policies of the levels above it.
+/// The findings about the policies that cover the requests of one target, including the policies of the levels above it.
 #[derive(Debug, Default)]
 pub(crate) struct Findings {
-    /// Each with the policy and the Gateway.
+    /// All findings, as (policy, Gateway, finding).
     pub(super) all: BTreeSet<(ObjectKey, ObjectKey, Finding)>,
     /// The policies that name the target and decide a setting there, each with the Gateway and the section that it names.
     pub(super) affecting: BTreeSet<(ObjectKey, Option<String>, ObjectKey)>,
@@ -91,7 +91,7 @@ impl Findings {
         self.all.extend(all.into_iter().map(|finding| (policy.clone(), gateway.clone(), finding)));
     }
 
-    /// Adds what follows from the levels of policies that some requests pass.
+    /// Adds the findings for one chain of policy levels that requests pass.
     fn add<P: OwnPolicy>(
         &mut self,
         context: &Context<'_>,
@@ -151,7 +151,7 @@ pub(super) fn unserved<P: OwnPolicy>(
     missing.or_else(|| without_http(policy.target, policy.section)).map(Finding::NoSection)
 }
 
-/// Returns why a policy for listeners has no effect. One for a port or a rule that a Gateway does not use is no concern of it.
+/// Returns why a policy for listeners has no effect. Returns `None` for ports and rules, which a Gateway need not use.
 fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
     let named = section.map(|name| format!(" named `{name}`")).unwrap_or_default();
     matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet).then(|| {
@@ -173,7 +173,7 @@ pub(super) fn places<'c, P: OwnPolicy>(context: &'c Context<'_>, target: &'c Tar
     }
 }
 
-/// Returns the Gateway that has the listeners of a Gateway or a ListenerSet, and how their names begin there.
+/// Returns the Gateway that has the listeners of a Gateway or a ListenerSet, and the prefix of their names in its configuration.
 pub(super) fn gateway_of<'c>(
     context: &'c Context<'_>,
     target: &'c Target,
@@ -197,7 +197,7 @@ fn of_listeners<'c>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> 
 /// Returns the rules of a route that carries HTTP, each on each of its listeners.
 pub(super) fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
-    // The routes of Ingresses are objects, and so targets, only if they are converted.
+    // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));
     let places = result.into_iter().flat_map(|result| &result.served).filter_map(|(gateway, _)| {
         let route = owners.rest(gateway, name, routes)?.http()?;

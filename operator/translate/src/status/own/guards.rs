@@ -1,4 +1,4 @@
-//! Finds out what becomes of the AccessPolicies of one target: where they are in force, replaced, or cannot be checked.
+//! Examines the AccessPolicies of one target: where they are in force, replaced, or cannot be checked.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -25,14 +25,14 @@ use crate::status::risks::solvers;
 /// The policies that some traffic passes, from the highest level to the lowest.
 type Levels<'c> = Vec<Vec<AttachedPolicy<'c, AccessPolicy>>>;
 
-/// The Gateways that serve a target, each with the ways through the target, and what each carries.
+/// The Gateways that serve a target, each with the chains of policies that its traffic passes, and the kind of that traffic.
 type Places<'c> = BTreeMap<&'c ObjectKey, Vec<(Levels<'c>, Traffic)>>;
 
-/// What a way through a target carries.
+/// The kind of traffic that passes a chain of policies.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 enum Traffic {
     Requests,
-    /// Requests, with those of ACME servers among them.
+    /// HTTP requests that include ACME challenges.
     Challenges,
     Layer4,
 }
@@ -56,7 +56,7 @@ impl OwnPolicy for AccessPolicy {
             for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
                 let message = match policy.section.and_then(|name| missing.get(name)) {
                     Some(refusal) => refusal.message.clone(),
-                    // A rule that this Gateway does not serve is no concern of it.
+                    // A rule that this Gateway does not serve needs no finding here.
                     None if matches!(target.kind, ObjectKind::Route(_)) => continue,
                     None => {
                         let named = policy.section.map(|name| format!(" named `{name}`")).unwrap_or_default();
@@ -101,7 +101,7 @@ impl OwnPolicy for AccessPolicy {
     }
 }
 
-/// Adds what follows from the levels of policies that some traffic passes.
+/// Adds the findings for one chain of policy levels that traffic passes.
 fn add(
     findings: &mut Findings,
     context: &Context<'_>,
@@ -153,7 +153,7 @@ fn add(
     }
 }
 
-/// The policy is valid, since it has one to replace on another listener or at another target.
+/// Returns the risk of a policy without a check. The policy is valid, since it replaces one on another listener or target.
 fn without_check() -> Risk {
     Risk {
         path: "spec".into(),
@@ -172,7 +172,7 @@ fn without_identity() -> Risk {
     }
 }
 
-/// Returns the risk of a policy that covers a listener of layer 4, if it has checks that need HTTP. For a route, they make it invalid.
+/// Returns the risk of a policy with HTTP checks on a layer 4 listener. On a layer 4 route, such checks make it invalid.
 fn without_http(
     attached: &AttachedPolicy<'_, AccessPolicy>,
     settings: &postern_config::AccessPolicy,

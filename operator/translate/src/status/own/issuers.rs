@@ -4,7 +4,8 @@ use postern_api::types::{AccessPolicySpec, ExternalFailure};
 
 use crate::risks::{Risk, RiskKind};
 
-/// Issuers that all customers of a provider share, without the scheme and a trailing slash. Those of one tenant have other URLs.
+/// Issuers that all customers of a provider share, without the scheme and a trailing slash. Single-tenant issuers have other
+/// URLs.
 const PUBLIC_ISSUERS: &[&str] = &[
     "accounts.google.com",
     "agent.buildkite.com",

@@ -1,4 +1,4 @@
-//! Finds out what becomes of RateLimitPolicies: where they are attached, and which of their limits are in force.
+//! Examines RateLimitPolicies: where they are attached, and which of their limits are in force.
 
 use std::collections::BTreeSet;
 

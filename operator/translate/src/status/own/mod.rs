@@ -1,7 +1,7 @@
-//! The statuses of Postern's own policies (GEP-713). There may be thousands, so only those are made again that a change concerns.
+//! The statuses of Postern's own policies (GEP-713). There may be thousands, so only those that a change affects are recomputed.
 //!
-//! Each target yields findings about the policies that cover it. The status of a policy follows from the findings of all targets, from
-//! its own content, and from what data planes have acknowledged.
+//! Each target yields findings about the policies that cover it. The status of a policy follows from the findings of all targets,
+//! from its own content, and from what data planes have acknowledged.
 
 mod addresses;
 mod affected;
@@ -38,19 +38,19 @@ use crate::route::owners::Owners;
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
 
-/// A kind of Postern's own policies. The defaults are for those whose settings are inherited.
+/// A kind of Postern's own policies. The default methods are for kinds whose settings are inherited.
 pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
     /// Returns the names of the valid settings of a policy, each with whether the policy enforces it.
     fn settings(_context: &Context<'_>, _policy: &ObjectKey) -> BTreeMap<&'static str, bool> {
         BTreeMap::new()
     }
 
-    /// Returns the risks in those settings.
+    /// Returns the risks in the settings of a policy.
     fn risks(_context: &Context<'_>, _policy: &ObjectKey) -> Vec<Risk> {
         Vec::new()
     }
 
-    /// Adds the namespaces in which the latest changes may give converted policies or routes a part in a status.
+    /// Adds the namespaces whose converted policies and routes may need a status after the latest changes.
     fn watch(_context: &Context<'_>, watched: &mut Watched) {
         watched.add_all();
     }
@@ -111,7 +111,7 @@ impl OwnPolicy for TrafficPolicy {
         policy.map_or_else(Vec::new, |policy| patterns::of_traffic(&policy.settings))
     }
 
-    /// A valid converted policy applies in full, unless a user has one for the same route or for its listeners.
+    /// A valid converted policy needs no status, unless a user has a policy for the same route or for its listeners.
     fn watch(context: &Context<'_>, watched: &mut Watched) {
         let mut targets = context.changes.policy_targets::<Self>();
         if targets.any(|target| matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet)) {
@@ -201,10 +201,10 @@ pub(crate) struct OwnStatuses<P> {
 /// What is reported of a policy.
 #[derive(Debug)]
 struct Reported {
-    /// `None` if its targets exist and no Gateway of ours serves them, or if it is converted and has no problem.
+    /// The status; `None` if no Gateway of ours serves the existing targets, or if the policy is converted and has no problem.
     status: Option<Arc<PolicyStatus>>,
     generation: i64,
-    /// All Gateways that it reaches, of which a status has room for only some.
+    /// All Gateways that the policy reaches. A status may have room for only some of them.
     gateways: Vec<ObjectKey>,
     risks: Vec<Arc<ObjectRisk>>,
 }
@@ -265,7 +265,7 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
 }
 
 impl<P> OwnStatuses<P> {
-    /// Follows a refresh of the targets. Returns the policies that have gained or lost a finding.
+    /// Updates the tallies from the examined targets. Returns the policies that have gained or lost a finding.
     fn count(&mut self, examined: &Refreshed<Target, Findings>) -> BTreeSet<ObjectKey> {
         let mut balance = BTreeMap::new();
         for (findings, more) in examined.balance(&self.targets) {
@@ -288,7 +288,7 @@ impl<P> OwnStatuses<P> {
     }
 }
 
-/// Adds the targets that Gateways may serve otherwise than before to the changes.
+/// Marks as changed the targets that Gateways may now serve differently.
 fn note_served(context: &mut Context<'_>) {
     let (gateways, routes, backends) =
         (context.changed::<Gateways>(), context.changed::<Owners>(), context.changed::<Plans>());

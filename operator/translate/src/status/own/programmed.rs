@@ -15,8 +15,8 @@ use crate::snapshot::{Observed, ObservedGateway};
 use crate::stage::Context;
 use crate::translation::Translation;
 
-/// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the resources that bring it
-/// to them. The objects that Ingresses are converted into are not followed, since nobody sees their statuses.
+/// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the resources that
+/// deliver the object. The objects that Ingresses are converted into are not tracked, since nobody sees their statuses.
 pub(in crate::status) fn reconciling(
     observed: &Observed,
     gateway: &ObjectKey,
@@ -39,7 +39,7 @@ pub(in crate::status) fn reconciling(
     })
 }
 
-/// Returns the objects of a kind for which [`reconciling`] may return something else than it did with the observations `before`.
+/// Returns the objects of a kind for which [`reconciling`] may have changed since the observations `before`.
 pub(in crate::status) fn concerned(
     context: &Context<'_>,
     kind: Kind,
@@ -81,8 +81,8 @@ pub(in crate::status) fn set_generation(
     }
 }
 
-/// Returns the entries for Gateways as far as a status has room. If it has not, the last entry is for the GatewayClass, and sums up all
-/// Gateways that have none: each of its conditions is the worst of theirs.
+/// Limits the entries to what a status has room for. If they do not fit, the last entry names the GatewayClass and sums up the
+/// remaining Gateways: each of its conditions is the worst of theirs.
 pub(in crate::status) fn within_bounds(
     inputs: &Inputs<'_>,
     mut entries: Vec<AncestorStatus>,
@@ -98,7 +98,7 @@ pub(in crate::status) fn within_bounds(
     let worst = |kind: ConditionType| {
         let all = rest.iter().flat_map(|entry| entry.conditions.iter().map(move |it| (entry, it)));
         let of_kind = all.filter(|(_, it)| it.kind == kind.as_str());
-        // A condition that is as it should be has its type as its reason.
+        // A healthy condition has its type as its reason.
         let (entry, worst) =
             of_kind.min_by_key(|(_, it)| (it.status == ConditionStatus::True, it.reason == it.kind))?;
         let place = if worst.reason == worst.kind {

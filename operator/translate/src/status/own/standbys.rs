@@ -25,7 +25,7 @@ pub(super) fn examine(context: &Context<'_>, target: &Target, findings: &mut Fin
     }
 }
 
-/// The messages do not name the target, because a policy may select thousands.
+/// Returns the finding about a standby. The messages do not name the target, because a policy may select thousands.
 fn finding(standby: &Standby<'_>, is_only_standby: bool, may_get_http: bool) -> Option<Finding> {
     let name = &standby.fallback.backend;
     Some(match (standby.flaw, is_only_standby) {

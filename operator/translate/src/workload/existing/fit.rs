@@ -46,7 +46,7 @@ pub(crate) fn examine(
             let subject = format!("port {} of Service `{key}`", port.port);
             match pods.target(port) {
                 Ok(target) if pods.open.contains(&target) => {}
-                // Its clients fall back to TCP, so this must not keep the pods from starting.
+                // HTTP/3 clients fall back to TCP, so this must not keep the pods from starting.
                 Ok((number, protocol)) if protocol == "UDP" && is_https(config, number) => warnings.push(format!(
                     "{subject} leads to UDP port {number}, where the Gateway does not offer HTTP/3: set `dataPlane.http3` and see the \
                      status of the listener, or remove the port"
@@ -64,7 +64,7 @@ pub(crate) fn examine(
                 Err(name) if *key == named => warnings.push(format!(
                     "{subject} does not reach the Gateway's pods: add its `targetPort` `{name}` to `existingService.ports`"
                 )),
-                // Kubernetes leaves out the pods that lack the name, which keeps an admission webhook with the other proxy.
+                // Kubernetes skips pods that lack the named port, so an admission webhook's traffic stays with the other proxy.
                 Err(_) => {}
             }
         }
@@ -90,7 +90,7 @@ fn is_https(config: &Config, port: i32) -> bool {
 /// The ports of the pods of a Gateway.
 struct Pods<'w> {
     declared: Vec<&'w ContainerPort>,
-    /// Those that accept traffic, each with its protocol.
+    /// The ports that accept traffic, each with its protocol.
     open: BTreeSet<(i32, String)>,
 }
 

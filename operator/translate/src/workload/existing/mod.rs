@@ -52,8 +52,8 @@ pub(crate) fn addresses(
 
 /// Changes a workload so that the Service selects its pods.
 ///
-/// The Service's labels replace those by which our own objects usually select the pods. They use two others then, which the pods of
-/// the other proxy do not have.
+/// The Service's labels replace the labels by which our own objects usually select the pods. Those objects then select by two
+/// other labels, which the pods of the other proxy do not have.
 pub(super) fn join(workload: &mut Workload, existing: &ExistingServiceParameters) {
     let usual = Some(selector(workload.deployment.metadata.name.as_deref().unwrap_or_default()));
     let own = BTreeMap::from([

@@ -88,7 +88,7 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
         let Some(fields) = entry.as_object().filter(|_| !entry[key].is_null()) else {
             return Err(format!("`{place}` needs the field `{key}`, which is the merge key of this list"));
         };
-        // A Gateway may have the same port for TCP and for UDP. Both cannot have one name, which then is that of TCP.
+        // A Gateway may have the same port for TCP and UDP. Names are unique, so a named entry without a protocol means TCP.
         let tcp = Value::from("TCP");
         let names_tcp = entry["protocol"].is_null()
             && fields.contains_key("name")
@@ -104,7 +104,7 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
             }
         } else {
             let new = merged(Value::Null, fields, &place)?;
-            // One patch is for all Gateways of a class. A port without a name only changes those that have the port.
+            // One patch is for all Gateways of a class, so a port without a name is not added: it only changes an existing port.
             if is_replaced || !path.ends_with(SERVICE_PORTS) || fields.contains_key("name") {
                 list.push(new);
             }

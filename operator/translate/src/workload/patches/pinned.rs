@@ -1,4 +1,5 @@
-//! What a patch must leave as it is: what the operator finds its objects by, and all that the chart's admission policy demands.
+//! The fields that a patch must not change: those by which the operator finds its objects, and those that the chart's admission
+//! policy demands.
 
 use postern_api::types::is_safe_for_pods;
 use serde_json::Value;
@@ -7,9 +8,9 @@ use crate::workload::{CLASS_LABEL, GATEWAY_LABEL, MANAGED_BY, is_reserved};
 
 /// A field that a patch must not have changed.
 pub(super) struct Violation {
-    /// Its path in the object.
+    /// The field's path in the object.
     pub(super) field: String,
-    /// The rest of the sentence: why not, and what to do.
+    /// The text that follows the path in the message: why the change is refused, and the fix.
     pub(super) why: &'static str,
 }
 

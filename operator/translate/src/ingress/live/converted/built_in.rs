@@ -29,7 +29,7 @@ use crate::installation::streams::{Streams, listener_name};
 /// The spec of the HTTPFilter that responds to health checks.
 const HEALTHY: &str = r#"{ "type": "DirectResponse", "directResponse": { "statusCode": 200 } }"#;
 
-/// Returns that Ingress for a class of ours. It is younger than all, so that it takes nothing from them.
+/// Returns the made-up Ingress for one of our classes. It is younger than all real ones, so it loses every conflict.
 pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     let gateway = postern_api::ingress::gateway_of(class)?;
     let metadata = ObjectMeta {
@@ -42,7 +42,7 @@ pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     Some(Ingress { metadata, spec: Some(spec), status: None })
 }
 
-/// Returns the objects of a Gateway, if a group consists of such Ingresses. They go to that of its first class.
+/// Returns the built-in objects of a Gateway, if a group consists of the made-up Ingresses. The first of those owns them.
 pub(super) fn objects(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) -> Option<Read> {
     let (&owner, ingress) = members.first_key_value().filter(|(key, _)| MadeUpIngress::BuiltIn.is(key))?;
     let path = installation::of(inputs, gateway).and_then(|class| class.health_check_path.as_deref());
@@ -106,7 +106,7 @@ fn stream_route(
     }
 }
 
-/// Returns an object without an age, so that no route of a user takes the port of a service.
+/// Returns an object without a creation time. It counts as oldest, so no user's route takes a TCP or UDP service's port.
 fn named<S: ObjectSpec>(owner: &ObjectKey, part: &str, spec: S) -> Arc<types::Object<S>> {
     let name = Some(ConvertedObject::BuiltIn(part).name(&owner.name));
     let metadata = ObjectMeta { namespace: Some(owner.namespace.clone()), name, ..ObjectMeta::default() };

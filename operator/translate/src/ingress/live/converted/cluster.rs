@@ -65,7 +65,7 @@ impl<'i, 'a> Visible<'i, 'a> {
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
                 if kind == Kind::Secret {
-                    // Later stages do not know the class of an Ingress, and permit what the ConfigMap of any class does.
+                    // Later stages do not know the class of an Ingress, so they permit a Secret if any class's ConfigMap does.
                     let converted =
                         annotated::referrers(kind).iter().map(|kind| Referrer { kind: *kind, ..from });
                     if is_shared && converted.chain([from]).all(|from| permit(from).is_err()) {
@@ -79,7 +79,7 @@ impl<'i, 'a> Visible<'i, 'a> {
                 }
             }
         }
-        // The converter does not say for which Ingress it asks.
+        // The converter does not say for which Ingress it reads a ConfigMap, so a refusal for one hides it from all.
         config_maps.retain(|map| !refused.contains(map));
         config_maps.extend(
             class

@@ -25,14 +25,14 @@ type Scope = (ObjectKey, String);
 /// The Ingresses of a group, without the paths of cert-manager's solvers.
 pub(super) type Members<'a> = BTreeMap<&'a ObjectKey, Arc<Ingress>>;
 
-/// An Ingress of a class of ours.
+/// An Ingress of one of our IngressClasses.
 #[derive(Debug)]
 pub(crate) struct Member {
-    /// The Ingress.
+    /// The Ingress as it was read.
     pub(crate) ingress: Arc<Ingress>,
-    /// The Gateway that serves it, or why none does.
+    /// The Gateway that serves the Ingress, or why none does.
     pub(crate) gateway: Result<ObjectKey, Refusal>,
-    /// `None` if there is nothing to convert.
+    /// What can put the Ingress into a group with others; `None` if there is nothing to convert.
     links: Option<Links>,
 }
 
@@ -40,14 +40,14 @@ pub(crate) struct Member {
 #[derive(Debug, PartialEq)]
 struct Links {
     scope: Scope,
-    /// The hosts that it may get routes for. An empty one is all hosts.
+    /// The hosts that the Ingress may get routes for. An empty string stands for all hosts.
     hosts: BTreeSet<String>,
     /// The domains of its wildcard hosts that may be served with TLS, each with the dot before it.
     certified: Vec<String>,
     /// The Services of its paths.
     services: BTreeSet<ObjectKey>,
     is_canary: bool,
-    /// Whether it asks for another protocol than plain HTTP, which then holds for all users of a Service's port.
+    /// Whether the Ingress asks for a backend protocol other than plain HTTP, which then holds for all users of the port.
     sets_protocol: bool,
 }
 
@@ -120,7 +120,7 @@ impl Links {
 /// Ingresses that are converted together.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) struct Group {
-    /// Their names, in order.
+    /// The names of the Ingresses, in order.
     pub(super) ingresses: Arc<[ObjectKey]>,
     /// The Gateway that serves them.
     pub(super) gateway: ObjectKey,
@@ -131,7 +131,7 @@ pub(super) struct Group {
 pub(super) struct Partition(BTreeMap<Scope, BTreeSet<Group>>);
 
 impl Partition {
-    /// Follows a refresh of the Ingresses. Returns the groups that have ended, and those that have begun.
+    /// Updates the groups after a refresh of the Ingresses. Returns the groups that were removed, and those that were added.
     pub(super) fn refresh(
         &mut self,
         refreshed: &Refreshed<ObjectKey, Option<Member>>,
@@ -176,8 +176,8 @@ fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> 
     let certified = grouped(
         links().flat_map(|(index, it)| it.certified.iter().map(move |domain| (domain.as_str(), index))),
     );
-    // The Services whose users affect each other, whichever hosts they have: by the protocol, or by a canary, which gets a share of
-    // all requests for the Service that it stands beside.
+    // The Services whose Ingresses affect each other, whichever hosts they have: through the backend protocol, or through a
+    // canary, which gets a share of all requests for its primary Service.
     let mut shared =
         BTreeSet::from_iter(links().filter(|(_, it)| it.sets_protocol).flat_map(|(_, it)| &it.services));
     for (host, sharing) in &by_host {
@@ -212,7 +212,7 @@ mod tests {
         })
     }
 
-    /// Returns the groups as the places of their Ingresses.
+    /// Returns the groups, each written as the indexes of its Ingresses.
     fn grouping(ingresses: &[Value]) -> Vec<String> {
         let gateway = ObjectKey::new("infra", "web");
         let all = ingresses.iter().enumerate().map(|(place, value)| {

@@ -23,11 +23,11 @@ pub(crate) struct Host {
     pub(crate) is_alias: bool,
     /// The Secret with the host's certificate, if the route is for HTTPS.
     pub(crate) secret: Option<ObjectKey>,
-    /// The Secrets to try if that one is not for the host.
+    /// The Secrets to try if the certificate in `secret` is not valid for the host.
     pub(crate) candidates: Vec<ObjectKey>,
-    /// What the host asks of its clients.
+    /// The host's settings for client certificates.
     pub(crate) client_ca: Option<ClientCa>,
-    /// The options for the versions and algorithms that it accepts.
+    /// The `tls.options` for the TLS versions and algorithms that the host accepts.
     pub(crate) tls_options: BTreeMap<String, String>,
 }
 

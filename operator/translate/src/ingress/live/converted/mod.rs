@@ -1,7 +1,8 @@
-//! Ingresses with their annotations: converts them as `from-ingress` does, and adds the result to the objects that all stages read.
+//! Ingresses with their annotations: converts them as `from-ingress` does, and adds the result to the objects that all stages
+//! read.
 //!
 //! This runs before the stages, on inputs of its own. `groups` finds the Ingresses that affect each other, `shares` converts each
-//! group, and the result stays cached until something changes that it was made from.
+//! group, and the result stays cached until one of its inputs changes.
 
 mod built_in;
 mod cluster;
@@ -63,7 +64,7 @@ impl Stage for Conversions {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // It has inputs of its own: see `is_outdated`.
+        // Conversion tracks its own inputs: see `is_outdated`.
         false
     }
 }
@@ -155,7 +156,7 @@ impl Conversions {
         all.for_each(|it| self.objects.copy_to(snapshot, &it.object));
     }
 
-    /// Returns an Ingress as it is converted, or `Some(None)` if it is not ours.
+    /// Returns an Ingress with its Gateway and links, or `Some(None)` if it is not ours.
     pub(crate) fn member(&self, ingress: &ObjectKey) -> Option<&Option<Member>> {
         self.members.peek(ingress)
     }
@@ -171,7 +172,7 @@ fn are_wanted(settings: &Settings) -> bool {
     settings.hosts.ingresses && settings.annotations.is_some()
 }
 
-/// Returns what conversion reads, with the Ingresses for the default backend and for what is built in.
+/// Returns the snapshot that conversion reads. It includes made-up Ingresses for the default backend and built-in routes.
 fn own_inputs(snapshot: &Snapshot) -> Snapshot {
     let settings = &snapshot.settings;
     for_conversion(snapshot, |name, class, services| {
@@ -186,8 +187,8 @@ fn own_inputs(snapshot: &Snapshot) -> Snapshot {
     })
 }
 
-/// Returns an Ingress that sends the requests for unknown hosts to the default backend. No real Ingress can have its name, and it is
-/// younger than all, so that it takes nothing from them.
+/// Returns an Ingress that sends the requests for unknown hosts to the default backend. No real Ingress can have its name, and it
+/// is younger than all real ones, so it loses every conflict.
 fn for_unknown_hosts(class: &str, service: &ObjectKey, port: u16) -> Ingress {
     let port = Some(ServiceBackendPort { number: Some(port.into()), name: None });
     let backend = IngressServiceBackend { name: service.name.clone(), port };

@@ -23,11 +23,11 @@ use crate::refusal::{Reason, Refusal};
 /// An object that an Ingress has been converted into.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Object {
-    /// The kind.
+    /// The kind of `object`.
     pub(crate) kind: Kind,
-    /// The object.
+    /// The parsed object.
     pub(crate) object: AnyObject,
-    /// If it affects more than the routes of Ingresses: the routes of which one has to be served for it to be in force.
+    /// Set if the object affects more than the routes of Ingresses. It is then in force only while one of these routes is served.
     pub(super) needs: Option<Vec<RouteName>>,
     /// What an HTTPRoute was made from, for metrics and the access log.
     pub(crate) origin: Option<Arc<RouteOrigin>>,
@@ -92,7 +92,7 @@ fn invalid(kind: &str, error: &str) -> Refusal {
     ))
 }
 
-/// Returns a value in which the names of converted objects are such as Kubernetes accepts.
+/// Returns a copy in which the names of converted objects are replaced by valid Kubernetes names, for validation.
 fn with_valid_names(value: &Value) -> Value {
     match value {
         Value::Array(items) => items.iter().map(with_valid_names).collect(),
@@ -114,7 +114,7 @@ fn with_valid_names(value: &Value) -> Value {
 #[derive(Default)]
 struct Routes<'v> {
     all: BTreeSet<ObjectKey>,
-    /// By the names of their backends, mirrors and authorization services.
+    /// The routes by the names of their backends, mirrors and authorization services.
     by_backend: BTreeMap<ObjectKey, BTreeSet<ObjectKey>>,
     by_host: BTreeMap<&'v str, BTreeSet<ObjectKey>>,
 }

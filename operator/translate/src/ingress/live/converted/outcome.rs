@@ -18,10 +18,10 @@ use crate::refusal::Refusal;
 pub(super) struct Outcome {
     /// The objects, each with its Ingress.
     pub(super) objects: Vec<(ObjectKey, Object)>,
-    /// Why objects are invalid, each with an Ingress whose paths respond with 500 for that.
+    /// The errors of invalid objects, each with an Ingress whose paths respond with 500 as a result.
     pub(super) refusals: Vec<(ObjectKey, Refusal)>,
     pub(super) findings: Vec<Finding>,
-    /// The routes whose hosts need `tls.options`, with those.
+    /// The routes whose hosts need `tls.options`, each with those options.
     pub(super) tls_options: Vec<(ObjectKey, BTreeMap<String, String>)>,
 }
 

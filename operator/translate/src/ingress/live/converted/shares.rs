@@ -46,26 +46,26 @@ impl Common {
 /// What one Ingress has been converted into.
 #[derive(Debug)]
 pub(crate) struct Share {
-    /// The Gateway that serves it.
+    /// The Gateway that serves the Ingress.
     pub(super) gateway: ObjectKey,
     /// Its objects, including its routes.
     pub(crate) objects: Vec<Object>,
     /// Its HTTPRoutes.
     pub(crate) hosts: Vec<Host>,
-    /// What is not served, apart from the [differences](Self::differences).
+    /// Warnings about the parts that are not served, apart from the [differences](Self::differences).
     pub(crate) warnings: Vec<Refusal>,
     /// The verdicts of the conversion.
     pub(crate) findings: Vec<Finding>,
     /// The warning about the ConfigMap.
     unapplied: Option<Refusal>,
-    /// If it has no routes of its own, as a canary has not: a route of another Ingress for each of its hosts.
+    /// For an Ingress without routes of its own, such as a canary: a route of another Ingress for each of its hosts.
     pub(crate) hosted_by: Vec<RouteName>,
-    /// The Ingresses that have one of its routes in `hosted_by`.
+    /// The Ingresses whose `hosted_by` names a route of this Ingress.
     pub(crate) guests: Vec<ObjectKey>,
 }
 
 impl Share {
-    /// Returns the warnings about what the converter does not keep.
+    /// Returns the warnings about behavior that differs from ingress-nginx after the conversion.
     pub(crate) fn differences(&self) -> impl Iterator<Item = Warning> {
         let all = self.findings.iter().filter_map(warning).chain(self.unapplied.clone());
         all.map(|Refusal { reason, message }| WarningOrigin::Converter.warns(reason.as_str(), message))
@@ -148,7 +148,7 @@ fn converted(
     let options = annotations.options(class, installation::config_map(inputs, class)?);
     let ingresses = members.iter().map(|(key, ingress)| (*key, &**ingress));
     let visible = Visible::new(inputs, ingresses, class, &options.config_map);
-    // Any other host has listeners to itself, on which no other route gets the requests that its paths leave.
+    // Only wildcard hosts count. An exact host has dedicated listeners, on which no other route gets its unmatched requests.
     let has_catch_all = members.values().flat_map(|it| hosts(it)).any(|host| host.starts_with('*'));
     let target = Target::Live { gateway: gateway.clone(), has_catch_all };
     let inherits_retry = visible.has_retry(gateway);

@@ -1,7 +1,7 @@
 //! Converts Ingresses of the same [`Shape`] once, and gives each a copy of the result with its own names.
 //!
-//! A template is kept only if its first copy equals the conversion of the real Ingress. That rules out all whose names end up in
-//! another place or form than those that are restored here.
+//! A template is kept only if its first copy equals the conversion of the real Ingress. That rules out shapes whose names end up
+//! in a field or form that this module does not restore.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -39,7 +39,7 @@ struct OfShape {
 /// The conversion of an Ingress with placeholders.
 struct Template {
     outcome: Outcome,
-    /// What the converter has read for it.
+    /// The objects that the converter read while it made the template.
     answers: Vec<(ObjectKey, Answer)>,
 }
 
@@ -51,7 +51,7 @@ enum Answer {
     MissingSecret(Option<String>),
 }
 
-/// Shows the real objects to the conversion of a shape, and records them.
+/// A [`Cluster`] that resolves a shape's placeholder names to the real objects, and records each lookup.
 struct Recorder<'a> {
     cluster: &'a dyn Cluster,
     shape: &'a Shape,
@@ -91,7 +91,7 @@ impl Templates {
 }
 
 impl Template {
-    /// Converts a shape; `None` if a path fails, or an ExternalName is followed, which may be the name of the Ingress's namespace.
+    /// Converts a shape. Returns `None` if a path fails, or a Service has an ExternalName, which may contain the real namespace.
     fn new(shape: &Shape, options: &Options, cluster: &dyn Cluster) -> Option<Self> {
         let key = kinds::key(&shape.ingress.metadata);
         let members = Members::from([(&key, Arc::new(shape.ingress.clone()))]);
@@ -106,7 +106,7 @@ impl Template {
         (!has_alias && !fails && outcome.refusals.is_empty()).then_some(Self { outcome, answers })
     }
 
-    /// Returns whether the converter would read the same for the names of a shape.
+    /// Returns whether the template's recorded lookups give the same results for the real names behind `shape`.
     fn fits(&self, shape: &Shape, cluster: &dyn Cluster) -> bool {
         self.answers.iter().all(|(key, answer)| {
             let key = restored(shape, key);
