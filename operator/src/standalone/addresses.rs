@@ -36,8 +36,8 @@ impl FromStr for Bind {
     }
 }
 
-/// Assigns addresses to the ports of all Gateways. An assignment lasts for as long as the Gateway has the
-/// port, and in production asks for the same address.
+/// Assigns addresses to the ports of all Gateways. An assignment lasts for as long as the Gateway has the port and, in
+/// production, requests the same address.
 #[derive(Debug, Default)]
 pub struct Addresses {
     binds: Vec<Bind>,
@@ -51,7 +51,7 @@ pub struct Addresses {
 pub struct PortConflict {
     /// The Gateway that has to use another port.
     pub gateway: ObjectKey,
-    /// Its listener port.
+    /// The Gateway's listener port.
     pub port: Port,
     /// The address that is taken.
     pub taken: SocketAddr,
@@ -72,8 +72,8 @@ impl Addresses {
         })
     }
 
-    /// Assigns addresses to these ports, keeps earlier assignments, and returns the conflicts. `requested` has the
-    /// addresses that Gateways ask for in production. The ports of the others then get none, unless they have a `--bind`.
+    /// Assigns addresses to these ports, keeps earlier assignments, and returns the conflicts. `requested` has the addresses that
+    /// Gateways ask for in production. The ports of other Gateways then get no address, unless they have a `--bind`.
     pub fn assign(
         &mut self,
         wanted: &BTreeSet<(ObjectKey, Port)>,
@@ -105,7 +105,7 @@ impl Addresses {
         own.map(|((_, port), address)| (*port, *address)).collect()
     }
 
-    /// Returns whether a port is opened where its Gateway asks for.
+    /// Returns whether a port is opened at the address that its Gateway requests.
     pub fn follows_gateway(&self, gateway: &ObjectKey, port: Port) -> bool {
         self.is_production && self.bind(gateway, port).is_none()
     }

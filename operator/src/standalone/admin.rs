@@ -36,13 +36,13 @@ pub struct Pages {
 /// Whether the process should get requests.
 #[derive(Clone, Copy, Debug)]
 pub enum Readiness {
-    /// It should.
+    /// The process should get requests.
     Ready,
     /// The port of a listener is not open.
     LacksPort,
     /// Errors make every rule fail.
     FailsEverywhere,
-    /// A signal has told it to stop.
+    /// A signal has told the process to stop.
     Stopping,
 }
 

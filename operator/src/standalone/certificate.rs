@@ -50,7 +50,7 @@ impl SelfSigned {
     }
 }
 
-/// Returns for each Secret of listeners whether one of them takes all hosts. In other certificates, `localhost` would only overlap.
+/// Returns for each Secret whether a listener without a hostname uses it. In other Secrets, `localhost` would cause overlaps.
 fn serves_localhost(snapshot: &Snapshot) -> BTreeMap<ObjectKey, bool> {
     let mut secrets = BTreeMap::new();
     for (_, parent, listener) in listeners(snapshot) {

@@ -24,17 +24,17 @@ use super::state::sessions::SessionKeys;
 use super::watch::Trigger;
 use crate::output::notice::Notice;
 
-/// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` counts.
+/// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` applies.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long connections stay after `serve` has closed its ports. The next process cannot start before this one has ended.
 const CLOSING_TIMEOUT: Duration = Duration::from_secs(1);
-/// How often a stop looks whether the last requests have ended.
+/// How often a shutdown checks whether the last requests have ended.
 const IDLE_INTERVAL: Duration = Duration::from_millis(10);
-/// Requests that take no longer than this can be left to the time in which the ports are closed.
+/// Requests shorter than this need not keep the ports open during a shutdown: they can finish after the ports have closed.
 const QUICK: Duration = Duration::from_millis(500);
-/// The further time for the last log lines and spans.
+/// The extra time at shutdown for the last log lines and spans.
 const LAST_RECORDS: Duration = Duration::from_millis(400);
-/// How often we look whether the machine has got an address that a Gateway waits for.
+/// How often to check whether the machine has got an address that a Gateway waits for.
 const ADDRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Gets whole lines of a Gateway's access log, on the thread that writes the log.
@@ -43,15 +43,15 @@ pub type LogReader = Arc<dyn Fn(&ObjectKey, &[u8]) + Send + Sync>;
 /// The running data planes by Gateway.
 pub struct DataPlanes {
     planes: BTreeMap<ObjectKey, Running>,
-    /// The drains of those that are gone or replaced.
+    /// The drain tasks of the data planes that are removed or replaced.
     draining: JoinSet<()>,
-    /// Their requests, each with the end of its drain. A stop adds those of the others.
+    /// The open requests of those data planes, each with its drain deadline. A shutdown adds those of the running ones.
     retired: Vec<(Arc<OpenRequests>, Instant)>,
-    /// Tells all drains that a stop has waited long enough.
+    /// Tells all drains that the shutdown has waited long enough.
     cutoff: watch::Sender<bool>,
-    /// What HTTP/3 connections of the Gateways that are gone still have bound.
+    /// The UDP sockets that draining HTTP/3 connections of removed Gateways still hold.
     left_sockets: Vec<DrainingSocket>,
-    /// The waits for addresses that the machine lacks.
+    /// The tasks that wait for addresses that the machine lacks.
     awaited_addresses: JoinSet<()>,
     budgets: ProcessBudgets,
     trigger: Trigger,
@@ -82,7 +82,7 @@ pub struct AppliedPlans {
     pub without_http3: BTreeMap<ObjectKey, BTreeMap<Port, String>>,
     /// How many of the failed ports lack the address that their Gateway asks for.
     pub without_address: usize,
-    /// Warnings about further addresses that Gateways ask for.
+    /// Warnings about the additional addresses that Gateways request and do not get.
     pub unserved: Vec<Notice>,
     /// Whether each listener port is open, or only waits for a drain.
     pub is_ready: bool,
@@ -137,7 +137,7 @@ impl DataPlanes {
     ) -> io::Result<AppliedPlans> {
         let gone = Vec::from_iter(self.planes.extract_if(.., |gateway, _| !plans.contains_key(gateway)));
         for (_, running) in gone {
-            // A Gateway that takes its place needs the addresses.
+            // The ports close at once, because a Gateway that replaces this one needs the addresses.
             running.plane.close_ports().await;
             self.left_sockets.extend(running.plane.draining_sockets().await);
             self.retire(running);
@@ -159,15 +159,15 @@ impl DataPlanes {
                 self.planes.insert(gateway.clone(), next);
             }
             let plane = &self.planes[gateway].plane;
-            // No port has room for this offset, so one that was assigned no address stays closed.
+            // This offset overflows every port number, so a port without an assigned address stays closed.
             let overrides = self.addresses.for_gateway(gateway);
             plane.rebind(Binds { overrides, offset: u16::MAX, ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(self.config(gateway, plan)).await);
         }
         let (mut without_http3, mut is_ready) = (BTreeMap::new(), true);
-        // Before the last attempt, so that none closes unnoticed after it has been in the way.
+        // The sockets are listed before the last attempt, so that one which blocks that attempt cannot close unnoticed.
         let sockets = self.draining_sockets().await;
-        // An address that moves to another Gateway may have become free only after that one has tried it.
+        // A second attempt: an address that moves between Gateways may have become free only after its new Gateway tried it.
         for (gateway, plan) in plans {
             if let Some(result) = applied.get_mut(gateway).filter(|result| !result.failed.is_empty()) {
                 *result = self.planes[gateway].plane.apply(self.config(gateway, plan)).await;
@@ -211,8 +211,8 @@ impl DataPlanes {
         conflicts
     }
 
-    /// Counts the failed ports that lack the address of their Gateway. Says so in their messages, and has a reload open them
-    /// when the address appears: that of a VPN may come up after `serve` has started.
+    /// Counts the ports that failed because the machine lacks their Gateway's address, and explains that in their messages.
+    /// Triggers a reload when the address appears, since a VPN may come up after `serve` has started.
     fn await_addresses(
         &mut self,
         applied: &mut BTreeMap<ObjectKey, Applied>,
@@ -251,7 +251,7 @@ impl DataPlanes {
         sockets
     }
 
-    /// Returns the failed ports that wait for one of `sockets`. Says so in their messages, and has a reload open them.
+    /// Returns the failed ports that one of `sockets` blocks, explains that in their messages, and reloads once it closes.
     fn retry_after_drains(
         &self,
         gateway: &ObjectKey,
@@ -297,8 +297,8 @@ impl DataPlanes {
         all
     }
 
-    /// Returns a future that waits until no slow request is open. The ports stay open meanwhile, because no replica takes their
-    /// clients. It ends in time for the requests that it has let in to finish.
+    /// Returns a future that waits until no slow request is open. The ports stay open meanwhile, because no other replica takes
+    /// new clients. The wait ends early enough for the requests that arrive meanwhile to finish.
     pub fn await_slow_requests(&mut self) -> impl Future<Output = ()> + use<> {
         let now = Instant::now();
         self.retired
@@ -306,7 +306,7 @@ impl DataPlanes {
         let closing = |end: &Instant| now + open_time(end.saturating_duration_since(now));
         let all = Vec::from_iter(self.retired.iter().map(|(open, end)| (Arc::clone(open), closing(end))));
         for (open, end) in &all {
-            // Silence is noticed with a delay, and has to be known by the time that the ports close.
+            // A silent connection is detected only after a delay, which has to end before the ports close.
             open.ignore_silent(end.saturating_duration_since(now).max(CLOSING_TIMEOUT) * 3 / 4);
         }
         async move {
@@ -433,7 +433,7 @@ impl Write for Tap {
     }
 }
 
-/// Returns for how much of a drain the ports may stay open. Nobody is served in the rest, so a long drain does not lengthen that.
+/// Returns how long the ports may stay open during a drain. New clients are refused in the remainder, so that is capped.
 fn open_time(drain: Duration) -> Duration {
     drain.saturating_sub(drain.min(DRAIN_TIMEOUT) / 2)
 }

@@ -141,7 +141,7 @@ impl ServiceEndpoints {
         }
     }
 
-    /// Leaves the policies for TLS only the other ports of the Service, and its XBackend no TLS: the addresses speak cleartext.
+    /// Removes TLS for the replaced ports, whose new addresses speak cleartext. TLS policies keep only the `others` as targets.
     fn remove_tls(&self, objects: &mut ObjectSet, others: &[String]) {
         let of_pods = objects
             .x_backends
@@ -174,7 +174,7 @@ impl ServiceEndpoints {
             let targets = &mut Arc::make_mut(&mut objects.backend_tls_policies[key]).spec.target_refs;
             *targets = targets.iter().flat_map(remaining).collect();
         }
-        // The other settings of a BackendPolicy keep their targets, so its `tls` moves to a policy of its own.
+        // The other settings of a BackendPolicy keep their targets, so its `tls` moves to a separate policy.
         for (key, policy) in
             objects.backend_policies.clone().iter().filter(|(key, _)| key.namespace == *namespace)
         {
@@ -260,8 +260,8 @@ impl ServiceEndpoints {
     }
 }
 
-/// Takes the `tls` of BackendPolicies from the backends that are at one of these addresses, which speak cleartext. Unlike with
-/// BackendTLSPolicies, the objects cannot say this: a policy has other settings, and may select its targets by labels.
+/// Removes the TLS that BackendPolicies set from the backends at these addresses, which speak cleartext. This edits the plans
+/// instead of the objects, because a BackendPolicy has other settings too, and may select its targets by labels.
 pub fn remove_policy_tls(plans: &mut SharedMap<ObjectKey, Plan>, addresses: &[SocketAddr]) {
     plans.for_each_mut(|_, plan| {
         let settings = plan.config.backend_settings.clone();

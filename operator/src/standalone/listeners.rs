@@ -58,13 +58,13 @@ pub(super) fn listeners(translation: &Translation, served: &AppliedPlans) -> Str
 fn ingresses_by_listener(plan: &Plan) -> BTreeMap<&str, Vec<ObjectKey>> {
     let mut all = BTreeMap::<_, Vec<ObjectKey>>::new();
     for (name, route) in &plan.config.routes {
-        // Those for the health check and the default backend are made up.
+        // The made-up Ingresses for the health check and the default backend are not counted.
         let Some(ingress) = name.key.ingress().filter(|key| MadeUpIngress::of(&key.name).is_none()) else {
             continue;
         };
         for attachment in &route.attachments {
             let served = all.entry(ListenerParts::of(&attachment.listener).origin).or_default();
-            // The names of an Ingress's routes begin alike, so they follow each other.
+            // The names of an Ingress's routes share a prefix, so they are adjacent in this order.
             if served.last() != Some(&ingress) {
                 served.push(ingress.clone());
             }

@@ -23,7 +23,7 @@ pub fn held_back(held: &[Held]) -> String {
     text
 }
 
-/// Returns the family in which the operator, too, says when certificates expire, or nothing if it has no series.
+/// Returns the metric of certificate expiry times, under the same name as the operator's, or nothing if it has no series.
 pub fn expiries(by_secret: &SharedMap<ObjectKey, i64>) -> String {
     const NAME: &str = "postern_certificate_expiry_timestamp_seconds";
     let mut text = String::new();

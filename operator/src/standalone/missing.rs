@@ -81,7 +81,7 @@ fn without_endpoints(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>) ->
             && backend.external_hostname.is_none()
             && lacking.contains(&service_of(key))
     });
-    // As `--backend` takes them.
+    // The names have the form that `--backend` takes.
     let names = empty.map(|(key, _)| match key.kind {
         BackendKind::Service => key.object.to_string(),
         kind => format!("{kind}/{}", key.object),

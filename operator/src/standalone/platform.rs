@@ -1,4 +1,4 @@
-//! What `serve` uses that only Linux has, and what other systems do in its place.
+//! The Linux-only features that `serve` uses, with their substitutes on other systems.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;

@@ -1,5 +1,5 @@
-//! Carries HTTP/1 request targets with bytes such as `"` past hyper, for the echo backend. Data planes forward them as nginx does,
-//! and hyper would respond with 400.
+//! Lets the echo backend accept HTTP/1 request targets with bytes such as `"`. Data planes forward them as nginx does, and hyper
+//! would respond with 400.
 
 use std::io;
 use std::net::SocketAddr;
@@ -15,7 +15,7 @@ use tokio::net::{TcpListener, TcpStream};
 /// Accepts [`MaskedStream`]s.
 pub struct MaskingListener(pub TcpListener);
 
-/// A connection whose request lines are recorded, and reach the reader with `_` in place of such bytes.
+/// A connection whose request lines are recorded, and reach the reader with `_` in place of bytes that hyper refuses.
 pub struct MaskedStream {
     stream: TcpStream,
     line: RequestLine,

@@ -1,4 +1,4 @@
-//! Who may reach a Gateway. On a cluster its Service sees to that, and here its sockets have to.
+//! Which peers may reach a Gateway. On a cluster, the Gateway's Service enforces that. In `serve`, its sockets have to.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
@@ -15,13 +15,13 @@ use crate::output::notice::Notice;
 const NO_PEER: &str = "0.0.0.0/32";
 /// Stands for all addresses of IPv4 and IPv6.
 const EVERYWHERE: IpAddr = IpAddr::V6(Ipv6Addr::UNSPECIFIED);
-/// Stands for an address of the cluster: only neighbors reach it.
+/// The substitute for a cluster IP: only local processes can reach it.
 const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
-/// What the manifests say about the way to a Gateway.
+/// The addresses and the source ranges that the manifests give a Gateway.
 #[derive(Debug)]
 pub struct Reach {
-    /// The addresses that it asks for. A port has one address, so only the first is used.
+    /// The addresses that the Gateway requests. A port has one address, so only the first is used.
     requests: Vec<Request>,
     /// The networks that peers have to be in; empty if all are admitted.
     pub source_ranges: Vec<String>,
@@ -33,12 +33,12 @@ pub struct Reach {
 #[derive(Debug)]
 struct Request {
     field: String,
-    /// `None` if no machine has such an address.
+    /// The IP address; `None` if the request is for a kind of address that no machine has.
     ip: Option<IpAddr>,
 }
 
 impl Reach {
-    /// Finds it for a Gateway and its plan.
+    /// Finds the addresses and the source ranges of a Gateway.
     pub fn new(spec: Option<&GatewaySpec>, plan: &Plan) -> Self {
         let addresses = spec.map_or(&[][..], |spec| &spec.addresses);
         let service = plan.parameters.service.clone().unwrap_or_default();
@@ -54,7 +54,7 @@ impl Reach {
             None => Request { field: "`service.type` of its parameters".into(), ip: Some(LOOPBACK) },
         };
         let mut wanted = Vec::from_iter(addresses.iter().map(Wanted::new).enumerate());
-        // A named address goes first: a wider one would take its place unnoticed.
+        // A specific address goes first, because a wildcard address would otherwise replace it unnoticed.
         wanted.sort_by_key(|(_, wanted)| match wanted {
             Wanted::Default(Some(_)) => 0,
             Wanted::Default(None) | Wanted::Hostname => 1,
@@ -90,7 +90,7 @@ impl Reach {
         if has_invalid_ranges {
             source_ranges = vec![NO_PEER.into()];
         }
-        // No load balancer is in front of a cluster IP, so the ranges of a class must not lock out the neighbors.
+        // No load balancer is in front of a cluster IP, so the source ranges of a class must not lock out local clients.
         let has_cluster_ip = wanted.first().map_or(is_internal, |(_, it)| matches!(it, Wanted::Cluster(_)));
         if has_cluster_ip && !source_ranges.is_empty() {
             source_ranges.extend(["127.0.0.0/8".into(), "::1/128".into()]);
@@ -98,7 +98,7 @@ impl Reach {
         Self { requests, source_ranges, has_invalid_ranges }
     }
 
-    /// Returns an error if its source ranges apply and cannot be read.
+    /// Returns an error if the Gateway's source ranges apply and cannot be read.
     pub fn invalid_ranges(&self, gateway: &ObjectKey) -> Option<Notice> {
         (self.has_invalid_ranges && !self.source_ranges.is_empty()).then(|| {
             Notice::error(format!(
@@ -108,7 +108,7 @@ impl Reach {
         })
     }
 
-    /// Returns the address for its ports; `None` if they have to stay closed.
+    /// Returns the address for the Gateway's ports; `None` if they have to stay closed.
     pub fn ip(&self) -> Option<IpAddr> {
         self.requests[0].ip
     }
@@ -129,7 +129,7 @@ impl Reach {
         ))
     }
 
-    /// Returns a warning if it asks for addresses at which it is not served.
+    /// Returns a warning if the Gateway requests addresses at which it is not served.
     pub fn unserved(&self, gateway: &ObjectKey) -> Option<Notice> {
         let ip = self.ip().filter(|ip| *ip != EVERYWHERE)?;
         let others = self.requests.iter().filter(|other| other.ip != Some(ip));
@@ -144,7 +144,7 @@ impl Reach {
     }
 }
 
-/// Fails unless this machine has an address.
+/// Fails unless `ip` is an address of this machine.
 pub fn probe(ip: IpAddr) -> io::Result<()> {
     UdpSocket::bind((ip, 0)).map(drop)
 }

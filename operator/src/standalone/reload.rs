@@ -40,7 +40,7 @@ use crate::output::notice::Notice;
 use crate::status::conditions::{self, Finding};
 use crate::status::stamp;
 
-/// How many of the errors for which reloads wait are named again at each of them.
+/// How many of the blocking errors are printed again at each reload.
 const REPEATED_ERRORS: usize = 10;
 
 /// The state of `serve` between reloads.
@@ -59,10 +59,10 @@ pub struct Reloader {
     statuses: Statuses,
     /// The response bodies that stay in use if their ConfigMaps leave the files.
     last_good: LastGood,
-    /// The plans that are served, to tell what the next ones no longer protect.
+    /// The plans that are served, to find the protection that the next reload loses.
     plans: SharedMap<ObjectKey, Plan>,
-    /// The translator with the objects that it has seen last. To save memory, they outlast a reload only with Ingresses, whose
-    /// conversion takes long.
+    /// The translator, with the objects that it has seen last. To save memory, both are kept between reloads only if there are
+    /// Ingresses, whose conversion takes long.
     translator: Translator,
     objects: ObjectSet,
     /// What the last reload has observed, so that statuses are not recomputed twice. Plans must not depend on earlier files, so no
@@ -104,7 +104,7 @@ pub struct Reloaded {
     pub open: usize,
     /// Ports that failed to open.
     pub failed: usize,
-    /// Those of them that lack the address that their Gateway asks for.
+    /// The failed ports for which the machine lacks the address that their Gateway requests.
     pub without_address: usize,
     /// Whether errors make every rule fail.
     pub fails_everywhere: bool,
@@ -124,7 +124,7 @@ pub struct Served {
     pub input: Input,
     /// The messages that are not conditions of objects.
     pub lines: Vec<Notice>,
-    /// The warnings among them about the errors for which the reload waits.
+    /// The warnings among `lines` about the errors for which the reload waits.
     pub outdated: Vec<String>,
     /// The local addresses of each Gateway.
     pub bound: BTreeMap<ObjectKey, BoundPorts>,
@@ -210,13 +210,13 @@ impl Reloader {
         lines.extend(port_messages(&served));
         let mut problems = status_messages(&snapshot.objects, &translation);
         if let Some(expected) = self.acme.as_mut().and_then(|acme| acme.request(&served.applied)) {
-            // What the ordered certificates will fix needs no action.
+            // Problems that the ordered certificates will fix are not reported, since they need no action.
             let lasting = status_messages(&snapshot.objects, &expected);
             problems.retain(|problem| lasting.contains(problem));
         }
         self.print_changes(listeners(&translation, &served), [lines.clone(), problems].concat());
         self.print_losses(plans);
-        // No endpoints are unknown: what has no EndpointSlice has none here.
+        // No backend has unknown endpoints: in `serve`, a Service without an EndpointSlice has none.
         let input = Input {
             snapshot,
             origins,
@@ -264,7 +264,7 @@ impl Reloader {
         let mut lines =
             Vec::from_iter(repository::apply_options(&mut loaded, options).iter().map(Notice::warning));
         lines.extend(self.ingresses.follow(&loaded));
-        // Only the Secrets of `--secret` have no place in a file.
+        // Only the Secrets of `--secret` have no origin in a manifest.
         let mut given = Vec::from_iter(loaded.objects.secrets.keys().cloned());
         given.retain(|key| !loaded.origins.contains_key(&(Kind::Secret, key.clone())));
         lines.extend(input::messages::refusals(&loaded));
@@ -285,7 +285,7 @@ impl Reloader {
     fn reaches(&self, objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> BTreeMap<ObjectKey, Reach> {
         let one = |(gateway, plan): (&ObjectKey, &Plan)| {
             let mut reach = Reach::new(objects.gateways.get(gateway).map(|it| &it.spec), plan);
-            // Those of a cluster would lock out the clients on a laptop.
+            // Source ranges that are meant for a cluster would lock out the clients on a laptop.
             if !self.all_parameters {
                 reach.source_ranges.clear();
             }
@@ -294,7 +294,7 @@ impl Reloader {
         plans.iter().map(one).collect()
     }
 
-    /// Translates the objects, for backends of `--backend` and `--dev` that speak cleartext.
+    /// Translates the objects, and removes TLS from the backends of `--backend` and `--dev`, which speak cleartext.
     fn translate(&mut self, snapshot: &Snapshot) -> Translation {
         let mut translation = self.translator.translate(snapshot);
         let echoes = self.dev.iter().flat_map(|dev| dev.echoes.values());

@@ -17,7 +17,7 @@ const PAIR: [&str; 2] = ["tls.crt", "tls.key"];
 pub struct Renewals(Objects<Secret>);
 
 impl Renewals {
-    /// Puts the last usable pair into each Secret whose new pair is unusable, and returns a warning for it. Other entries do change.
+    /// Puts the last usable certificate and key into each Secret whose new pair is unusable, and warns. Other entries update.
     pub fn bridge(&mut self, secrets: &mut Objects<Secret>) -> Vec<Notice> {
         let mut warnings = Vec::new();
         for (key, last) in &self.0 {

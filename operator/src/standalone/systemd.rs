@@ -15,7 +15,7 @@ const NOTIFY_TIMEOUT: Duration = Duration::from_secs(5);
 /// Sends a state such as `READY=1` to `NOTIFY_SOCKET`, if that is set. Serving goes on if it fails.
 pub fn notify(state: &str) {
     let Some(name) = std::env::var_os("NOTIFY_SOCKET").filter(|name| !name.is_empty()) else { return };
-    // Whoever learns of the state finds the messages that led to it.
+    // The log is flushed first, so that it has the messages that led to the state when the service manager sees it.
     queue::flush();
     if let Err(error) = send(&name, state) {
         Notice::warning(format!("cannot send {state} to NOTIFY_SOCKET `{}`: {error}", name.display()))

@@ -13,30 +13,30 @@ use crate::input::source::InputFile;
 pub struct Chosen {
     /// The texts.
     pub sources: Vec<Source>,
-    /// The files that are not used as they are now.
+    /// The files whose current content is not used.
     pub outdated: Outdated,
 }
 
-/// The files that a load does not get as they are now.
+/// The files whose current content a load does not use.
 #[derive(Default)]
 pub struct Outdated {
-    /// Each with its problem.
+    /// The files, each with its problem.
     pub files: Vec<Held>,
-    /// One of them that cannot be read.
+    /// One of the `files` that cannot be read.
     pub unreadable: Option<Held>,
 }
 
 /// The texts of the last load.
 #[derive(Default)]
 pub struct LastTexts {
-    /// By the name of the file.
+    /// The texts by the name of their file.
     texts: BTreeMap<String, String>,
-    /// The files among them that have been broken since they appeared.
+    /// The files that have been broken ever since they appeared, and so have no good text.
     broken: BTreeSet<String>,
 }
 
 impl LastTexts {
-    /// Chooses the texts. A file keeps its last one while it is unreadable or empty, or lacks its end and `is_open` for writing.
+    /// Chooses the texts. A file keeps its last text while it is unreadable, empty, or both incomplete and open for writing.
     pub fn choose<'f>(
         &self,
         files: impl Iterator<Item = &'f InputFile>,
@@ -96,7 +96,7 @@ impl LastTexts {
         restored
     }
 
-    /// Returns whether a file is gone or has lost its end, as it does in the middle of being replaced.
+    /// Returns whether a file is gone or is truncated, as it is in the middle of being replaced.
     pub fn has_shrunk<'f>(&self, files: impl Iterator<Item = &'f InputFile>) -> bool {
         let now = BTreeMap::from_iter(files.map(|file| (file.path.as_path(), &file.text)));
         self.texts.iter().any(|(name, last)| match now.get(Path::new(name)) {
@@ -112,12 +112,12 @@ fn may_be_manifest(text: &str) -> bool {
     !has_content(text) || text.contains("apiVersion") || text.contains("kind")
 }
 
-/// Returns the warning about a file that is not used as it is now.
+/// Returns the warning about a file whose current content is not used.
 pub fn fallback_message(problem: &str, has_last_good: bool) -> String {
     format!("{problem}{}", if has_last_good { ": still using its last good version" } else { "" })
 }
 
-/// Returns whether a text has lost everything, except perhaps the comments at its top. One that is commented out is not emptied.
+/// Returns whether a text has lost everything, except perhaps the comments at its top. A commented-out text does not count.
 pub fn is_emptied(text: &str, last: &str) -> bool {
     !has_content(text) && has_content(last) && (!text.contains('#') || last.starts_with(text.trim_end()))
 }
@@ -144,7 +144,7 @@ fn has_fewer_lines(text: &str, last: &str) -> bool {
     text != last && text.lines().count() < last.lines().count()
 }
 
-/// Returns whether a text ends with the last document of another. Fewer lines would not do, since policies often end alike.
+/// Returns whether a text ends with the last document of `last`. A few lines would not suffice, since policies often end alike.
 fn has_end_of(text: &str, last: &str) -> bool {
     let end = last.trim_end().rsplit("\n---").find(|document| !document.trim().is_empty());
     end.is_some_and(|end| text.trim_end().trim_end_matches("---").trim_end().ends_with(end.trim_end()))

@@ -53,8 +53,7 @@ impl fmt::Display for NginxVersion {
 /// How the annotations of ingress-nginx are applied.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Annotations {
-    /// Whether Postern is a drop-in replacement for ingress-nginx. The namespaces of Ingresses are then not isolated from each
-    /// other.
+    /// Whether Postern is a drop-in for ingress-nginx. The namespaces of Ingresses are then not isolated from each other.
     pub is_drop_in: bool,
     /// The ConfigMap keys, directives and annotations that the administrator has allowed Postern to ignore.
     pub waived: BTreeSet<String>,

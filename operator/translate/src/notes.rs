@@ -14,7 +14,7 @@ pub struct Note {
     pub message: String,
 }
 
-/// A set of remarks, each with the number of results that make it.
+/// A set of remarks, each with the number of cached results that report it.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Notes(SharedMap<Note, i32>);
 

@@ -30,7 +30,7 @@ enum Pattern<'a> {
     Expression(&'a str),
 }
 
-/// What a condition is for.
+/// Whether a condition restricts requests or selects them.
 #[derive(Clone, Copy, Eq, PartialEq)]
 enum Purpose {
     /// The condition denies or limits, so the requests that it misses pass.

@@ -15,7 +15,7 @@ pub fn minor_version(release: &str) -> Option<u32> {
     release.strip_prefix("v1.")?.split('.').next()?.parse().ok()
 }
 
-/// Returns why the CRDs of a cluster, by their kinds, are not all of a release that we know.
+/// Returns a refusal unless all Gateway API CRDs are of a known release. `crds` has the release of each kind.
 pub(crate) fn refusal(crds: &BTreeMap<Kind, String>) -> Option<Refusal> {
     let is_known = |release: &str| minor_version(release).is_some_and(|minor| KNOWN.contains(&minor));
     let known = format!("v1.{} to v1.{}", KNOWN.start(), KNOWN.end());

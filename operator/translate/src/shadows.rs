@@ -28,7 +28,7 @@ const FEW_MATCHES: usize = 3;
 /// The message of the condition, for each parent of each route that has it.
 pub type Shadowed = SharedMap<RouteName, Arc<Vec<(ParentReference, String)>>>;
 
-/// A Gateway, its listener, and the hosts that routes get there.
+/// The unit of analysis: a Gateway, one of its listeners, and a hostname on that listener.
 type Group = (ObjectKey, ListenerName, Option<Hostname>);
 /// The indexes of a rule and of its match, and a hostname of the route.
 type Match = (usize, usize, Option<Hostname>);
@@ -248,7 +248,7 @@ fn members<'c>(
     members
 }
 
-/// Builds a table of one group, and returns what its routes lose.
+/// Builds the routing table of one group, and returns the shadowed matches of each route.
 fn analyze(config: &Config, (_, name, hosts): &Group, members: &[Member<'_>]) -> BTreeMap<RouteName, Losses> {
     let listener = &config.listeners[name];
     let routes = members.chunk_by(|one, other| one.0 == other.0).map(|of_route| {

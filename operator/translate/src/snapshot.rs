@@ -359,7 +359,7 @@ pub struct ObservedGateway {
     pub has_workload: bool,
     /// The name of the workload, if it was created for an earlier GatewayClass.
     pub workload_name: Option<String>,
-    /// The [limits of listeners](crate::workload::listener_limits) that its workload records, if it has one.
+    /// The [limits of listeners](crate::workload::listener_limits) that the Gateway's workload records, if any.
     pub listener_limits: Option<String>,
     /// Why Kubernetes cannot create pods for the Gateway ("pods `a` is forbidden: exceeded quota").
     pub pod_failure: Option<String>,

@@ -24,7 +24,7 @@ use crate::workload::client_addresses::HiddenClients;
 /// The result of translating a snapshot: configurations, workloads and statuses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Translation {
-    /// What to run for each Gateway that is ours.
+    /// The plan of each Gateway that is ours.
     pub plans: SharedMap<ObjectKey, Plan>,
     /// The generations of the policies that each plan is made of. Their statuses wait until data planes acknowledge these.
     pub policy_generations: SharedMap<ObjectKey, PolicyGenerations>,
@@ -40,7 +40,7 @@ pub struct Translation {
     pub expiries: SharedMap<ObjectKey, i64>,
 }
 
-/// What to run for one Gateway.
+/// The configuration and the workload of one Gateway.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
     /// The configuration that the Gateway's data plane serves.
@@ -48,12 +48,12 @@ pub struct Plan {
     /// The objects that run the Gateway. `None` if nothing is to be created or changed: without a cluster, or for a refused
     /// Gateway.
     pub workload: Option<Arc<Workload>>,
-    /// Whether clients can still reach its pods after the Gateway is deleted: through an existing Service, or on host ports.
+    /// Whether clients can still reach the Gateway's pods after its deletion: through an existing Service, or on host ports.
     pub has_lasting_address: bool,
-    /// The settings of its data plane where no pod runs it: the environment variables that its parameters would give a pod, as far as
-    /// they have an effect. Empty on a cluster.
+    /// The environment variables for a data plane that runs without a pod: those that the Gateway's parameters would give a pod,
+    /// as far as they have an effect. Empty on a cluster.
     pub variables: Variables,
-    /// The variables that its parameters give a pod, whether or not one runs it. Explanations assume them.
+    /// The variables that the Gateway's parameters give a pod, whether or not one runs. Explanations assume them.
     pub pod_variables: Variables,
     /// The parameters that checks of client addresses rely on, so that versions can be compared.
     pub client_trust: ClientTrust,
@@ -72,8 +72,7 @@ pub struct Statuses {
     pub gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
     /// The statuses of the ListenerSets of Gateways that are ours.
     pub listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
-    /// The statuses of the routes with a parentRef to one of our Gateways or ListenerSets, with only the entries of those
-    /// parents.
+    /// The statuses of the routes that name one of our Gateways or ListenerSets, with only the entries of those parents.
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
     /// The statuses of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of
     /// those Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
@@ -96,7 +95,7 @@ pub struct IngressOutcome {
 /// Something that the author of an object should know.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Warning {
-    /// A reason, as conditions have them.
+    /// A CamelCase reason, as in a condition.
     pub reason: String,
     /// The problem, followed by the fix.
     pub message: String,
@@ -106,7 +105,7 @@ pub struct Warning {
 /// The component that has found the cause of a [`Warning`].
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) enum WarningOrigin {
-    /// The converter, which has a finding about the Ingress or the ConfigMap for it.
+    /// The converter of Ingresses. The warning repeats its finding about the Ingress or the ConfigMap.
     Converter,
     /// The translation of the Ingress, or of what it is converted into.
     Translation,

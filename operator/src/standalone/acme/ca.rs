@@ -1,4 +1,4 @@
-//! The conversation with a CA: the account, orders with their TLS-ALPN-01 challenges, and renewal information.
+//! The ACME exchanges with a CA: the account, orders with their TLS-ALPN-01 challenges, and renewal information.
 
 use std::collections::BTreeMap;
 use std::panic::AssertUnwindSafe;
@@ -28,10 +28,10 @@ use crate::output::notice::Notice;
 use crate::standalone::state::{StateError, StateFolder};
 
 const ORDER_TIMEOUT: Duration = Duration::from_secs(300);
-/// Orders wait for questions about renewals, which are not needed.
+/// The timeout for renewal information. It is short, because this request is optional and delays the orders behind it.
 const ADVICE_TIMEOUT: Duration = Duration::from_secs(30);
 const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.5).timeout(ORDER_TIMEOUT);
-/// How long the other validations of an order get once one has failed.
+/// How long to wait for the other validations of an order once one has failed.
 const SETTLING: Seconds = 30;
 /// How far the clock of the CA may be ahead.
 const CLOCK_SKEW: Seconds = 300;
@@ -65,14 +65,14 @@ impl OrderError {
         match self {
             Self::Validation { hosts, .. } => Some(hosts & ordered),
             Self::Acme(error) if is_problem(error, "rejectedIdentifier") => {
-                // Subproblems are optional, and a single host is often only quoted in the text, which also has the subproblems.
+                // Subproblems are optional, and some CAs only quote the host, so the whole text is searched, with subproblems.
                 Some(&describe(error).split('"').map(str::to_owned).collect::<Hosts>() & ordered)
             }
             _ => None,
         }
     }
 
-    /// Returns what to check.
+    /// Returns a hint about what the user should check.
     pub(super) fn hint(&self) -> Option<&'static str> {
         match self {
             Self::Validation { .. } => Some(
@@ -198,7 +198,7 @@ impl Ca {
             {
                 Notice::warning(format!("cannot update --acme-email: {:.500}", describe(&error))).print();
             }
-            // A CA may exempt a replacement from its rate limits. It may also refuse one, and still take a plain order.
+            // A CA may exempt a replacement from its rate limits. It may also refuse a replacement, but accept a plain order.
             if let Some(id) = previous.and_then(|issued| issued.id.clone()) {
                 match account.new_order(&NewOrder::new(&identifiers).replaces(id)).await {
                     Err(error) if !is_problem(&error, "rateLimited") => {}
@@ -267,7 +267,7 @@ impl Ca {
     }
 }
 
-/// Limits the time of a conversation. instant-acme panics on some malformed URLs, which must not end all renewals.
+/// Limits the time of an exchange with the CA. instant-acme panics on some malformed URLs, which must not end all renewals.
 async fn bounded<T>(
     limit: Duration,
     conversation: BoxFuture<'_, Result<T, OrderError>>,
@@ -285,7 +285,7 @@ fn proof(host: &str, digest: &[u8]) -> Result<CertifiedKey, OrderError> {
     Ok(CertifiedKey::new(vec![certificate.der().clone()], key))
 }
 
-/// Returns the hosts whose challenges have failed. An order fails with the first one, and often has no reason itself.
+/// Returns the hosts whose challenges have failed. An order fails with its first failed challenge, often without a reason.
 async fn failed_validation(order: &mut Order) -> Option<OrderError> {
     let (mut authorizations, end) = (order.authorizations(), now() + SETTLING);
     let mut reasons = BTreeMap::new();
@@ -295,7 +295,7 @@ async fn failed_validation(order: &mut Order) -> Option<OrderError> {
             let problem = state.challenges.iter().find_map(|challenge| challenge.error.as_ref());
             match (&state.status, problem) {
                 (AuthorizationStatus::Pending, None) if now() < end => sleep(Duration::from_secs(1)).await,
-                // A valid one can have the error of an earlier try (RFC 8555, section 8.2).
+                // A valid authorization can have the error of an earlier attempt (RFC 8555, section 8.2).
                 (AuthorizationStatus::Valid, _) | (_, None) => break,
                 (_, Some(problem)) => {
                     reasons.insert(state.identifier().to_string(), detail(problem));

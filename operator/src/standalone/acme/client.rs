@@ -25,7 +25,7 @@ const MAX_RETRY_AFTER: Duration = Duration::from_secs(48 * 3600);
 
 type Cause = Box<dyn StdError + Send + Sync>;
 
-/// A client that sends nothing in cleartext and follows no redirect. It has no timeout, since whole conversations have one.
+/// A client that sends nothing in cleartext and follows no redirect. It has no timeout, since each whole exchange has one.
 #[derive(Clone)]
 pub(super) struct Client {
     pool: Pool<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
@@ -50,7 +50,7 @@ impl Client {
         let (mut parts, body) = self.pool.request(request).await?.into_parts();
         let wait = parts.headers.remove(RETRY_AFTER).and_then(|value| retry_after(&value, now()));
         if let Some(wait) = wait {
-            // instant-acme adds it to the time without a check.
+            // instant-acme adds `Retry-After` to the current time without a check, so it gets the bounded value.
             parts.headers.insert(RETRY_AFTER, HeaderValue::from(wait));
         }
         if !parts.status.is_success() {

@@ -1,4 +1,4 @@
-//! Which hosts need a certificate: those for which a missing Secret would be served if it were there.
+//! Finds the hosts that need a certificate: those for which a missing Secret would be served if it existed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -12,11 +12,11 @@ use crate::output::notice::Notice;
 
 const MAX_HOSTS: usize = 100;
 
-/// What listeners would do with a Secret.
+/// The hosts and ports on which listeners would serve a missing Secret.
 #[derive(Default)]
 pub(super) struct Demand {
     pub(super) hosts: Hosts,
-    /// The Gateways and their ports.
+    /// The Gateways and ports whose listeners would serve the Secret.
     pub(super) ports: BTreeSet<(ObjectKey, Port)>,
 }
 
@@ -46,13 +46,13 @@ pub(super) fn of(
     demands
 }
 
-/// Returns whether a CA could reach this very host.
+/// Returns whether a CA could validate a host: wildcards, IP addresses and localhost names cannot be validated.
 fn can_be_validated(host: &str) -> bool {
     !host.starts_with('*') && host.parse::<IpAddr>().is_err() && host.rsplit('.').next() != Some("localhost")
 }
 
 impl Demand {
-    /// Returns whether one order can meet it.
+    /// Returns whether one order can cover the hosts.
     pub(super) fn can_be_ordered(&self) -> bool {
         (1..=MAX_HOSTS).contains(&self.hosts.len())
     }

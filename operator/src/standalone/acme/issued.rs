@@ -22,7 +22,7 @@ pub(super) type Hosts = BTreeSet<String>;
 pub(super) const RETENTION: Seconds = 30 * 24 * HOUR;
 const KIND: &str = "certificate";
 
-/// Returns the name of the file of some kind that belongs to a CA and to hosts. The first host is in it for people to read.
+/// Returns the name of a state file of this `kind` for a CA and a set of hosts. It includes the first host, for readability.
 pub(super) fn file_name(kind: &str, directory: &str, hosts: &Hosts) -> String {
     let identity = hosts.iter().fold(directory.to_owned(), |text, host| text + " " + host);
     let hash = digest(&SHA256, identity.as_bytes());
@@ -35,7 +35,7 @@ pub(super) fn file_name(kind: &str, directory: &str, hosts: &Hosts) -> String {
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Stored {
-    /// The CA.
+    /// The directory URL of the CA.
     pub(super) directory: String,
     pub(super) hosts: Hosts,
     pub(super) obtained_at: Seconds,
@@ -48,9 +48,9 @@ pub(super) struct Issued {
     pub(super) stored: Stored,
     pub(super) not_before: Seconds,
     pub(super) not_after: Seconds,
-    /// Its name in renewal information (RFC 9773).
+    /// The certificate's identifier in renewal information (RFC 9773).
     pub(super) id: Option<CertificateIdentifier<'static>>,
-    /// A number that stays the same, and spreads the renewals of many clients.
+    /// A stable pseudo-random number that picks the time in the CA's renewal window, to spread the renewals of many clients.
     pub(super) lot: u8,
 }
 
@@ -81,7 +81,7 @@ impl Issued {
         })
     }
 
-    /// Returns when it gives way to a certificate with fewer hosts: shortly before it expires, since clocks differ.
+    /// Returns when a certificate with fewer hosts may replace this one: shortly before its expiry, since clocks differ.
     fn retires_at(&self) -> Seconds {
         self.not_after - ((self.not_after - self.not_before) / 6).clamp(0, HOUR)
     }
@@ -109,7 +109,7 @@ impl Certificates {
                 None => {}
             }
         }
-        // A clock that is far ahead must delete nothing, so a CA has to have confirmed the time.
+        // A clock that is far ahead must delete nothing, so the time is capped at the latest `not_before` that a CA has issued.
         let confirmed = all.by_file.values().map(|issued| issued.not_before).max().unwrap_or(0).min(now);
         for (name, _) in all.by_file.extract_if(.., |_, issued| issued.not_after + RETENTION < confirmed) {
             folder.remove(&name);
@@ -150,7 +150,7 @@ impl Certificates {
     pub(super) fn fallback(&self, hosts: &Hosts, refused: &Hosts, now: Seconds) -> Option<Hosts> {
         let part = match self.best(hosts, now) {
             Some(served) if refused.is_empty() => hosts & &served.stored.hosts,
-            // A certificate with new hosts would displace this one, which a refused host still needs.
+            // A certificate with the new hosts would replace the served one, which a refused host still needs.
             Some(served) if now < served.not_after && !served.stored.hosts.is_disjoint(refused) => {
                 let covered = hosts & &served.stored.hosts;
                 let is_due = renewal(served.stored.obtained_at..served.not_after, None) <= now;

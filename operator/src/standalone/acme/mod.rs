@@ -32,17 +32,17 @@ use super::watch::Trigger;
 use crate::output::failure::Failure;
 use crate::output::notice::Notice;
 
-/// The certificates of one CA. Dropping it ends their orders.
+/// The certificates of one CA. Dropping this value stops all orders.
 pub struct Acme {
     certificates: Arc<Mutex<Certificates>>,
     failures: Arc<Mutex<BTreeMap<Hosts, String>>>,
     challenges: Arc<Challenges>,
-    /// They show what the missing Secrets would be used for, and are never served.
+    /// Placeholder certificates for a trial translation, which shows where missing Secrets would be used. None is served.
     stand_ins: SelfSigned,
     demands: Vec<Demand>,
     expected: Option<Translation>,
     wanted: watch::Sender<BTreeSet<Hosts>>,
-    /// Until it is started.
+    /// The renewer, until [`Self::start`] moves it into its task.
     renewer: Option<Renewer>,
     task: JoinSet<()>,
 }
@@ -83,12 +83,12 @@ impl Acme {
         }
     }
 
-    /// Adds the missing Secrets for which there is a certificate, and notes the hosts of all. Returns warnings about hosts that
-    /// cannot get one.
+    /// Adds the missing Secrets for which there is a certificate, and records the hosts that each missing Secret needs. Returns
+    /// warnings about hosts that cannot get one.
     pub fn add_missing(&mut self, snapshot: &mut Snapshot) -> Vec<Notice> {
         (self.demands, self.expected) = (Vec::new(), None);
         let mut missing = missing_secrets(snapshot, usize::MAX);
-        // The user has a certificate of their own in mind, and an order would publish the hosts.
+        // An invalid Secret shows that the user has their own certificate in mind, and an order would make the hosts public.
         missing.retain(|secret, _| !snapshot.objects.invalid.contains_key(&(Kind::Secret, secret.clone())));
         if missing.is_empty() {
             return Vec::new();
@@ -106,7 +106,7 @@ impl Acme {
                     let content = tls_secret(&secret, issued.stored.chain.clone(), issued.stored.key.clone());
                     snapshot.objects.secrets.insert(secret, Arc::new(content));
                     if !demand.can_be_ordered() {
-                        // One host too many must not let the certificate of the others expire.
+                        // Exceeding the limit on hosts must not stop the renewal for the hosts that already have a certificate.
                         demand.hosts.retain(|host| issued.stored.hosts.contains(host));
                     }
                 }
@@ -126,8 +126,8 @@ impl Acme {
         warnings
     }
 
-    /// Asks for the certificates of the listeners whose ports are open. Returns the translation to expect once they are there, if a
-    /// listener has none yet.
+    /// Requests certificates for the listeners whose ports are open. If a listener still lacks one, returns the translation that
+    /// is expected once the certificates arrive.
     pub fn request(&mut self, applied: &BTreeMap<ObjectKey, Applied>) -> Option<Translation> {
         let reachable = self.demands.drain(..).filter(|demand| {
             let mut ports = demand.ports.iter();

@@ -16,9 +16,9 @@ use crate::output::notice::Notice;
 use crate::standalone::state::{StateError, StateFolder};
 use crate::standalone::watch::Trigger;
 
-/// How often the clock and the files of failed orders are looked at.
+/// How often the clock and the files of failed orders are checked.
 const LONGEST_SLEEP: Seconds = 10;
-/// How many ever smaller sets of the hosts of one Secret are ordered.
+/// The most orders for one Secret in a round: the first for all its hosts, and then for ever smaller subsets.
 const MAX_PARTS: usize = 4;
 const BACKOFF: &str = "backoff";
 
@@ -29,7 +29,7 @@ struct Progress {
     /// Whether the setback has a file, so that a missing file means that the user has deleted it.
     is_stored: bool,
     is_reported: bool,
-    /// The CA's time for the renewal, and when to ask for it again.
+    /// The renewal time that the CA has advised. `ask_at` is when to ask the CA again.
     advised: Option<Seconds>,
     ask_at: Seconds,
 }
@@ -42,11 +42,11 @@ pub(super) struct Renewer {
     /// Why the last order for some hosts has failed, for statuses.
     pub(super) failures: Arc<Mutex<BTreeMap<Hosts, String>>>,
     trigger: Trigger,
-    /// By the name of the setback's file.
+    /// The progress of each set of hosts, by the name of its setback's file.
     progress: BTreeMap<String, Progress>,
     /// Certificates that are served, but could not be written yet, by file.
     unsaved: BTreeMap<String, Arc<Issued>>,
-    /// Up to when the ends of certificates have caused a reload.
+    /// The time up to which retiring and expiring certificates have already caused a reload.
     checked_at: Seconds,
 }
 
@@ -75,7 +75,7 @@ impl Renewer {
     pub(super) async fn run(mut self, mut wanted: watch::Receiver<BTreeSet<Hosts>>) {
         loop {
             let mut round = Vec::from_iter(wanted.borrow_and_update().clone());
-            // Hosts without a certificate do not wait for questions about the others.
+            // Hosts without a certificate go first, so that they do not wait for renewal checks of the others.
             round.sort_by_cached_key(|hosts| {
                 lock(&self.certificates).exact(hosts).map(|issued| issued.not_after)
             });
@@ -93,7 +93,7 @@ impl Renewer {
         }
     }
 
-    /// Reloads if a certificate has reached its end, so that another one can serve. Returns when to come back.
+    /// Triggers a reload if a certificate has retired or expired, so that another one can serve. Returns when to check again.
     fn retire(&mut self) -> Seconds {
         let before = std::mem::replace(&mut self.checked_at, now());
         let change = lock(&self.certificates).next_change(before);
@@ -103,7 +103,8 @@ impl Renewer {
         change
     }
 
-    /// Maintains the hosts of a Secret, and then those that a failing host would leave without a certificate. Returns when to come back.
+    /// Maintains the certificate for all hosts of a Secret, and then for the subsets that a failing host would leave without one.
+    /// Returns when to check again.
     async fn maintain_parts(&mut self, mut hosts: Hosts) -> Seconds {
         let mut next = Seconds::MAX;
         for _ in 0..MAX_PARTS {
@@ -118,7 +119,7 @@ impl Renewer {
         next
     }
 
-    /// Does what is due for a set of hosts, and returns when to come back.
+    /// Orders or renews the certificate for a set of hosts if that is due. Returns when to check again.
     async fn maintain(&mut self, hosts: &Hosts) -> Seconds {
         let name = file_name(BACKOFF, &self.ca.directory, hosts);
         let mut progress = self.progress.remove(&name).unwrap_or_default();
@@ -142,7 +143,7 @@ impl Renewer {
         next
     }
 
-    /// Returns when a certificate is due. Asks the CA now and then, which advises an early renewal before it revokes one.
+    /// Returns when a certificate is due. Asks the CA periodically, because a CA advises an early renewal before a revocation.
     async fn renewal(&self, issued: &Issued, progress: &mut Progress) -> Seconds {
         let life = issued.stored.obtained_at..issued.not_after;
         if (progress.ask_at..schedule::renewal(life.clone(), progress.advised)).contains(&now()) {
@@ -221,7 +222,7 @@ impl Renewer {
     }
 }
 
-/// Reports a write that failed.
+/// Returns whether a write has succeeded, and prints the error if not.
 fn is_written(outcome: Result<(), StateError>) -> bool {
     outcome.map_err(|error| Notice::error(error).print()).is_ok()
 }

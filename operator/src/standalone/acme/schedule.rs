@@ -9,7 +9,8 @@ use serde::{Deserialize, Serialize};
 
 use super::issued::Hosts;
 
-/// A duration, or a time since 1970. Timers would stand still while the machine is suspended, and cannot be stored.
+/// A duration, or a wall-clock time since 1970. Monotonic timers would stand still while the machine is suspended, and cannot be
+/// stored.
 pub(super) type Seconds = i64;
 
 pub(super) const HOUR: Seconds = 3600;
@@ -36,14 +37,14 @@ pub(super) fn renewal(life: Range<Seconds>, advised: Option<Seconds>) -> Seconds
     advised.unwrap_or(latest).clamp(earliest, latest)
 }
 
-/// The orders for some hosts that have failed in a row.
+/// The backoff state of a set of hosts whose orders have failed in a row.
 #[derive(Clone, Debug, Default, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Setback {
     pub(super) failures: u32,
     pub(super) failed_at: Seconds,
     pub(super) retry_at: Seconds,
-    /// Why the last one failed.
+    /// Why the last order failed.
     pub(super) reason: String,
     /// The hosts that the CA has last named as the cause.
     #[serde(default)]
@@ -68,13 +69,13 @@ impl Setback {
         Self { failures, failed_at: now, retry_at, reason, refused }
     }
 
-    /// Returns what to store before an order, so that a process that keeps crashing backs off, too. One interruption costs no time.
+    /// Returns the backoff to store before an order, so that a crash loop backs off too. The first interruption causes no delay.
     pub(super) fn interrupted(&self, expiry: Option<Seconds>, now: Seconds) -> Self {
         let next = self.failed("`postern serve` stopped during the order".into(), None, expiry, now);
         if self.failures == 0 { Self { retry_at: now, ..next } } else { next }
     }
 
-    /// Returns whether no order may begin. A failure in the future was timed by a clock that was wrong.
+    /// Returns whether the backoff still forbids an order. A failure in the future came from a wrong clock, and is ignored.
     pub(super) fn holds_at(&self, now: Seconds) -> bool {
         (self.failed_at.saturating_sub(HOUR)..self.retry_at).contains(&now)
     }

@@ -27,12 +27,12 @@ pub struct Backends {
 struct Annotated {
     service: ObjectKey,
     port: u16,
-    /// The hosts and ports that get its requests.
+    /// The hosts and ports that get the requests for this port.
     targets: Vec<(String, u16)>,
 }
 
 impl Backends {
-    /// Takes the `--backend` arguments. A name that gets other addresses pulls the trigger.
+    /// Takes the `--backend` arguments. `trigger` asks for a reload when a hostname resolves to other addresses.
     pub fn new(overrides: Vec<BackendOverride>, trigger: Trigger) -> Self {
         Self { overrides, names: Names::new(trigger), cleartext: Vec::new() }
     }
@@ -66,8 +66,8 @@ impl Backends {
     }
 }
 
-/// Whoever controls the DNS of a name must not reach a cloud's metadata service. An address that is written out is trusted, as
-/// in an EndpointSlice.
+/// Removes the link-local and other special addresses that a name resolves to, and returns a warning: the owner of a DNS name
+/// must not reach a cloud's metadata service. A literal IP address is trusted, as in an EndpointSlice.
 fn remove_forbidden(host: &str, addresses: &mut Vec<SocketAddr>) -> Option<Notice> {
     let is_allowed =
         |address: &SocketAddr| names::literal(host).is_some() || destination::is_allowed(address.ip(), true);

@@ -1,4 +1,4 @@
-//! Resolves the names of backends again and again, with the system's resolver, so that `/etc/hosts` and search domains count.
+//! Resolves the names of backends periodically, with the system's resolver, so that `/etc/hosts` and search domains count.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -19,7 +19,7 @@ const FIRST_LOOKUP: Duration = Duration::from_secs(2);
 /// The most addresses of one name that get requests.
 const ADDRESSES_PER_NAME: usize = 64;
 
-/// The hosts that are followed. Dropping a receiver ends its lookups.
+/// The hosts that are resolved periodically. Dropping a host's receiver ends its lookups.
 pub struct Names {
     hosts: BTreeMap<String, Receiver<Resolved>>,
     trigger: Trigger,
@@ -33,12 +33,12 @@ struct Resolved {
 }
 
 impl Names {
-    /// Follows no host yet. Each later change of addresses pulls the trigger.
+    /// Creates an empty set. Each later change of a host's addresses asks `trigger` for a reload.
     pub fn new(trigger: Trigger) -> Self {
         Self { hosts: BTreeMap::new(), trigger }
     }
 
-    /// Follows exactly these names and addresses from now on. Returns warnings about those that cannot be resolved.
+    /// Resolves exactly these names and addresses from now on. Returns warnings about those that cannot be resolved.
     pub async fn follow(&mut self, hosts: BTreeSet<&str>) -> Vec<Notice> {
         self.hosts.retain(|host, _| hosts.contains(host.as_str()));
         let mut new = Vec::new();
@@ -72,7 +72,7 @@ impl Names {
 }
 
 impl Resolved {
-    /// Returns the state after a lookup. Addresses outlast a failure of DNS, but not their name: another program may get them.
+    /// Returns the state after a lookup. A DNS failure keeps the addresses. An unknown name drops them, as they may be reused.
     fn after(&self, lookup: io::Result<BTreeSet<IpAddr>>) -> Self {
         let why = match lookup {
             Ok(addresses) => return Self { addresses, problem: None },
@@ -96,7 +96,7 @@ impl Resolved {
     }
 }
 
-/// Returns the address of a host that is no name.
+/// Parses a host that is an IP address; `None` for a name.
 pub fn literal(host: &str) -> Option<IpAddr> {
     host.trim_matches(['[', ']']).parse().ok()
 }

@@ -1,4 +1,4 @@
-//! Objects that have different definitions below one `-f`. Their order is that of file names, which nobody means as a choice.
+//! Handles objects with conflicting definitions below one `-f`. The order of file names is not a deliberate choice among them.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use postern_translate::unread;
 use super::{Version, set};
 use crate::input::source::Argument;
 
-/// Finds them. A later argument may replace the objects of an earlier one, and so settles their conflicts too.
+/// Finds the conflicting definitions. A later `-f` may replace the objects of an earlier one, which settles their conflicts too.
 pub fn find(arguments: &[Argument], loaded: &Loaded) -> Vec<Duplicate> {
     let mut copies = Vec::from_iter(loaded.duplicates.iter().filter(|it| it.lost.is_some()).cloned());
     if !copies.is_empty() {
@@ -31,8 +31,8 @@ pub(super) fn is_guard(copy: &Duplicate) -> bool {
     GUARD_KINDS.contains(&copy.kind)
 }
 
-/// Lets the targets of all definitions of a guard refuse requests, and leaves out Secrets with credentials, which does the same for
-/// their guards. Of other objects, the last definition counts.
+/// Makes conflicting definitions fail closed: the targets of every definition of a guard refuse requests, and a Secret with
+/// credentials is left out, so that its guards refuse too. For other objects, the last definition wins.
 pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
     let mut counts = BTreeMap::new();
     for copy @ Duplicate { kind, key, kept, replaced, lost } in copies {

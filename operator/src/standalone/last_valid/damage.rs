@@ -1,4 +1,4 @@
-//! Finds the errors that reading the files shows.
+//! Finds the errors that appear while the files are read, before translation.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -54,7 +54,7 @@ fn blanked_files<'c>(
     last: &LastValid,
     Candidate { loaded, texts, .. }: &'c Candidate,
 ) -> BTreeMap<&'c String, &'static str> {
-    // After a restart, the earlier text is unknown. Comments are then what was left of it, unless they have objects.
+    // After a restart, the earlier text is unknown, so a held file counts as emptied if it has only comments without `kind`.
     let is_emptied = |Source { name, text }: &Source| {
         !has_content(text)
             && (!text.contains('#') || last.held_files.contains(name) && !text.contains("kind"))

@@ -1,4 +1,4 @@
-//! Counts the errors of an input by object, to tell which of them a reload adds.
+//! Counts the errors of an input by object, to find the errors that a reload would add.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use crate::output::failure::Message;
 /// A file or an object with an error for which a reload waits.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Held {
-    /// As in `kind:`, or `File`.
+    /// The kind of the object, or `File`.
     pub kind: &'static str,
     /// `NAMESPACE/NAME`, or the path.
     pub name: String,
@@ -29,10 +29,10 @@ impl Held {
     }
 }
 
-/// What has errors.
+/// A file or an object that has errors.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) enum Subject {
-    /// A file by its path, where errors hide the name of an object.
+    /// A file by its path, for errors that keep the name of the object from being read.
     File(String),
     Object(ObjectRef),
 }
@@ -53,7 +53,7 @@ impl From<ObjectRef> for Subject {
     }
 }
 
-/// What is wrong. Each cause is counted by itself, so that an error which is fixed makes no room for a worse one.
+/// The category of an error. Each is counted separately, so that fixing one error does not let a worse one pass unnoticed.
 #[derive(Clone, Copy, Deserialize, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 pub(super) enum Cause {
     /// A document is rejected.
@@ -62,7 +62,7 @@ pub(super) enum Cause {
     Copy,
     /// Translation refuses a value.
     Value,
-    /// The change must not replace a good input, whichever errors that has.
+    /// The change is unsafe: it must not replace a good input, even one that has errors of its own.
     Unsafe,
 }
 

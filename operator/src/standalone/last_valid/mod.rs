@@ -1,4 +1,4 @@
-//! Decides whether a reload applies. One that adds an error changes nothing but Secrets, revocation lists and endpoints.
+//! Decides whether a reload applies. A reload that adds an error changes nothing but Secrets, revocation lists and endpoints.
 
 pub mod copies;
 mod damage;
@@ -25,9 +25,9 @@ use crate::output::notice::Notice;
 
 /// The files as they are now.
 pub struct Candidate {
-    /// Their texts.
+    /// The texts of the files.
     pub texts: Vec<Placed>,
-    /// Their objects.
+    /// The objects in the files.
     pub loaded: Loaded,
     /// The objects that have different definitions below one argument.
     pub copies: Vec<Duplicate>,
@@ -35,17 +35,17 @@ pub struct Candidate {
     pub outdated: Outdated,
     /// The options, with the current content of the files that they name.
     pub options: Options,
-    /// What else there is to say about reading them.
+    /// Other messages from reading the files.
     pub lines: Vec<Notice>,
 }
 
 /// What is served.
 pub struct Choice<T> {
-    /// The objects, without those of options.
+    /// The objects of the files, without those that command-line options add.
     pub loaded: Loaded,
-    /// Their translation.
+    /// The translation of the objects.
     pub translated: T,
-    /// The errors for which the reload waits. It has applied if there are none.
+    /// The errors for which the reload waits. If there are none, the reload has been applied.
     pub held: Vec<Held>,
 }
 
@@ -55,7 +55,7 @@ pub struct LastValid {
     is_serving: bool,
     texts: Vec<Placed>,
     copies: Vec<Duplicate>,
-    /// The objects that are served in another version than the texts have, or not at all. After a restart, that is all of them.
+    /// The objects that are served in another version than `texts` has, or not at all. After a restart, all objects are here.
     overrides: BTreeMap<ObjectRef, Option<Version>>,
     /// The policies of other implementations.
     foreign: ForeignObjects,
@@ -63,12 +63,12 @@ pub struct LastValid {
     sources: BTreeSet<String>,
     /// The errors of this input, which block no reload.
     known: Known,
-    /// Its guards with their missing targets.
+    /// Each guard of this input with each of its missing targets.
     missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
-    /// Those that went missing while this process ran, with the plans from before. A rename can take several saves, of which only
-    /// the last serves the requests again.
+    /// The guard targets that went missing while this process ran, with the plans from before. Renaming a route can take several
+    /// saves, and only the last one serves its requests again.
     losses: Vec<(BTreeSet<(ObjectRef, ObjectRef)>, targets::Plans)>,
-    /// Whether it has objects that refuse requests because of an error. Those cannot be saved.
+    /// Whether this input has stand-ins, which refuse requests because of an error. Such an input cannot be saved.
     has_stand_ins: bool,
     /// The files for which the last reload has waited.
     held_files: BTreeSet<String>,
@@ -85,7 +85,7 @@ struct Version {
 }
 
 impl LastValid {
-    /// Chooses what to serve. `translate` is called last for that.
+    /// Chooses what to serve. The last call of `translate` is for the chosen input.
     ///
     /// Fails if the files cannot be served, and there is no good input to serve in their place.
     pub async fn choose<T>(
@@ -131,7 +131,7 @@ impl LastValid {
             self.overrides.insert(name, version);
         }
         let (translated, findings) = translate(loaded.clone()).await;
-        // An error that a Secret has brought, as by losing its last key, is served now, and blocks nothing.
+        // An error from an urgent change, such as a Secret that lost its last key, is served now, and must not block reloads.
         if findings.errors.tolerate(&mut self.known) {
             return Box::pin(self.choose(candidate, translate)).await;
         }
@@ -143,7 +143,8 @@ impl LastValid {
         !self.has_stand_ins
     }
 
-    /// Returns the errors for which a reload waits. A start without a good input cannot wait: it fails or goes on.
+    /// Returns the errors for which a reload waits. A start without a good input cannot wait: it fails if an error is fatal, and
+    /// otherwise serves the input.
     fn obstacles(&self, errors: &Errors) -> Result<Vec<Held>, Failure> {
         if !self.is_serving {
             return errors.fatal().map_or(Ok(Vec::new()), |message| Err(Failure::Unreadable(message)));
@@ -171,7 +172,7 @@ impl LastValid {
         };
     }
 
-    /// Returns the objects that are served, while the files have those of `now`.
+    /// Returns the objects of the last valid input. `now` has the objects that are currently in the files.
     fn load(&self, now: &Loaded) -> Loaded {
         let mut loaded = copies::close(manifest::load(&self.texts), &self.copies);
         self.overrides.iter().for_each(|(name, version)| set(&mut loaded, name, version.clone()));

@@ -16,7 +16,7 @@ use crate::standalone::state::{StateError, StateFolder};
 const FILE: &str = "input";
 /// The name that the file gets when a later input is served and cannot be saved. Renaming needs no space and no file descriptor.
 const SUPERSEDED: &str = "superseded-input";
-/// In bytes. It is above what the limits on the input permit.
+/// The largest saved input, in bytes. It is above what the limits on the input permit.
 const MAX_SAVED_INPUT: u64 = 4 << 30;
 
 #[derive(Deserialize, Serialize)]
@@ -87,7 +87,7 @@ impl Faulty {
 }
 
 impl Saved {
-    /// Returns a number that differs if other objects are served, wherever they are defined.
+    /// Returns a hash of the served objects that does not depend on the files and lines that define them.
     fn digest(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.objects.iter().for_each(|it| serde_json::to_vec(&it.object).ok().hash(&mut hasher));

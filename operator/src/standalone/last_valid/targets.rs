@@ -1,4 +1,4 @@
-//! Finds the guards that miss their targets, and so protect other requests than their authors mean.
+//! Finds the guards whose targets are missing, and which therefore protect other requests than their authors meant.
 
 use std::collections::BTreeSet;
 
@@ -62,7 +62,7 @@ pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(ObjectRef, ObjectRef)> {
     all.filter(|(_, (kind, key))| objects.get(*kind, key).is_none()).collect()
 }
 
-/// Returns an error for each guard with a `missing` target, if requests that it protects `before` are `now` served without it.
+/// Returns an error for each guard with a `missing` target, if requests that it protected `before` are `now` served without it.
 pub(super) fn lost(missing: &BTreeSet<(ObjectRef, ObjectRef)>, before: &Plans, now: &Plans) -> Errors {
     let mut errors = Errors::default();
     for (gateway, old) in before {

@@ -12,7 +12,7 @@ use crate::input::ingresses::exposure;
 use crate::standalone::backends;
 use crate::status::conditions::is_unhealthy;
 
-/// The reasons for a value that is wrong in itself.
+/// The condition reasons that mean an invalid value in the object itself.
 const REASONS: [&str; 9] = [
     "IncompatibleFilters",
     "Invalid",
@@ -24,10 +24,10 @@ const REASONS: [&str; 9] = [
     "UnsupportedProtocol",
     "UnsupportedValue",
 ];
-/// What the messages about valid objects have, which share those reasons: a guard that refuses requests until its Secret is there, and
-/// a catch-all Ingress that its class ignores.
+/// Message fragments that mark valid objects, which get the same reasons: a guard that refuses requests until its Secret exists,
+/// and a catch-all Ingress that its class ignores.
 const VALID: [&str; 2] = ["` does not exist", "` serves no Ingress with"];
-/// The reasons for a Gateway that contradicts itself. A ListenerSet has them while it takes over a listener.
+/// The reasons for a Gateway that contradicts itself. A ListenerSet has them legitimately during a takeover.
 const CONFLICTS: [&str; 2] = ["HostnameConflict", "ProtocolConflict"];
 
 /// What decides whether a translation may be served.

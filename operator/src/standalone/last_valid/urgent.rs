@@ -19,7 +19,7 @@ const KINDS: [Kind; 4] = [Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Ki
 
 /// Returns the new versions of the `served` Secrets, revocation lists and endpoints. `None` removes an object.
 ///
-/// Nothing of the `unread_files` changes. An object that is missing from one of the `broken_files` may be hidden by its error.
+/// Objects of the `unread_files` do not change. An object missing from one of the `broken_files` stays, as the error may hide it.
 pub(super) fn changes(
     served: &Loaded,
     now: &Loaded,

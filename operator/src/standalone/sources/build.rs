@@ -10,26 +10,26 @@ use crate::input::source::{InputFile, read_regular};
 use crate::standalone::texts::{LastTexts, fallback_message};
 use crate::standalone::watch::Stamps;
 
-/// A build that has failed is repeated after this many times its duration. It may download bases, which must not go on all the time.
+/// A failed build is retried after this many times its duration. A build may download bases, so it must not run constantly.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The inputs of a kustomization.
 #[derive(Default)]
 pub struct Build {
-    /// Their versions at the last look.
+    /// The versions of the input files at the last check.
     pub stamps: Stamps,
-    /// Their texts, unless they are unreadable or binary.
+    /// The texts of the input files, except unreadable and binary ones.
     pub inputs: Vec<InputFile>,
     /// The texts of the last good build.
     last: LastTexts,
     /// Whether Kustomize has to run, unless it has failed on the same inputs.
     pub is_due: bool,
-    /// Why it has failed on them, and when it may run again.
+    /// Why Kustomize has failed on these inputs, and when it may run again.
     failure: Option<(String, Instant)>,
 }
 
 impl Build {
-    /// Notes the inputs. It has to come before the first build, so that no change is missed.
+    /// Records the inputs. Call this before the first build, so that no change is missed.
     pub fn new(folder: &Path) -> Self {
         let mut build = Self::default();
         build.look(folder, false);
@@ -40,7 +40,7 @@ impl Build {
     /// Reads the inputs, and returns whether they have changed. With `is_forced`, Kustomize has to run in any case.
     pub fn look(&mut self, folder: &Path, is_forced: bool) -> bool {
         let kustomize::Inputs { paths, secrets } = kustomize::inputs(folder);
-        // A folder changes with any file in it, such as a log.
+        // Folders are skipped, because a folder changes with any file in it, such as a log.
         let stamps = Stamps::of(paths.into_iter().filter(|path| !path.is_dir()));
         let inputs = stamps.paths().filter_map(|path| {
             let text = read_regular(path).ok()?;
@@ -56,7 +56,7 @@ impl Build {
         has_changed
     }
 
-    /// Returns whether an input that Kustomize has not run on yet is gone or has lost its end.
+    /// Returns whether an input that Kustomize has not run on yet is gone or truncated.
     pub fn has_shrunk(&self) -> bool {
         self.failure.is_none() && self.last.has_shrunk(self.inputs.iter())
     }
@@ -78,7 +78,7 @@ impl Build {
             return Err(unfinished.message);
         }
         let output = kustomize::build(folder).map_err(|message| fallback_message(message.fact(), true));
-        // The next look finds the change, and has Kustomize run again.
+        // The inputs changed during the build. The next check finds that change, and runs Kustomize again.
         if self.stamps.is_stale() {
             return Ok(None);
         }

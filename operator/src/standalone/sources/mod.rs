@@ -42,7 +42,7 @@ pub struct LoadedFiles {
     pub loaded: Loaded,
     /// The lines for standard error: about files that are not served as they are now, and about their objects.
     pub lines: Vec<Notice>,
-    /// The warnings among them about files that are missing, unreadable or broken, without their prefix.
+    /// The warnings among `lines` about files that are missing, unreadable or broken, without their prefix.
     pub outdated: Vec<String>,
     /// What was not read or not applied.
     pub gaps: Vec<Gap>,
@@ -86,11 +86,11 @@ pub struct Follower {
     /// The namespace of objects that get no other one.
     namespace: String,
     watcher: FileWatcher,
-    /// To save memory, `serve` uses it only with Ingresses.
+    /// The cache of parsed manifests. To save memory, `serve` uses it only with Ingresses.
     cache: Rc<RefCell<Cache>>,
     /// Only for `serve`: the real paths of the files that were open for writing when they were read.
     open: BTreeSet<PathBuf>,
-    /// The mounted files whose originals are gone, as far as that was reported.
+    /// The mounted files whose originals are gone, and that a warning has already named.
     orphans: BTreeSet<PathBuf>,
 }
 
@@ -111,7 +111,7 @@ impl Follower {
         Ok(follower)
     }
 
-    /// Has the watcher compare the files that were read, and warns about those that can no longer change.
+    /// Tells the watcher which files to poll, and warns about mounted files whose edits can no longer arrive.
     fn compare_files(&mut self) {
         let arguments = self.versions.iter().flat_map(|version| &version.arguments);
         let files = arguments.filter(|argument| !argument.is_stream).flat_map(|argument| &argument.files);
@@ -137,7 +137,7 @@ impl Follower {
         self.versions.last().is_some_and(|version| version.arguments.iter().any(|it| it.is_stream))
     }
 
-    /// Waits for the generators that were started together with `serve`.
+    /// Waits for the programs that were started together with `serve` to finish writing its files.
     fn await_writers(&mut self) {
         await_writers(&Vec::from_iter(
             self.versions.iter().flat_map(Sources::empty_files).map(Path::to_owned),
@@ -170,8 +170,8 @@ impl Follower {
         }
     }
 
-    /// Reads the files until they stop changing, which takes [`SETTLING_TIME`] while they look `is_unfinished`. Then notes which
-    /// are open for writing, and runs Kustomize. Returns whether anything changed.
+    /// Reads the files until they stop changing. While `is_unfinished` holds, they must be quiet for [`SETTLING_TIME`]. Then
+    /// records which files are open for writing, and runs Kustomize. Returns whether anything changed.
     fn settle(&mut self, is_unfinished: impl Fn(&Sources) -> bool) -> bool {
         let (began, mut has_changed) = (Instant::now(), false);
         let mut last_change = began;
@@ -228,7 +228,7 @@ impl Follower {
         self.read(false) | self.build()
     }
 
-    /// Does the same without the builds. With `is_forced`, those are due although their inputs seem unchanged.
+    /// Like [`Self::reread`], but runs no build. `is_forced` makes the builds due even if their inputs seem unchanged.
     fn read(&mut self, is_forced: bool) -> bool {
         let mut has_changed = self.option_files.reread(&mut self.options, is_forced);
         for version in &mut self.versions {
@@ -297,9 +297,9 @@ impl Follower {
 struct Sources {
     files: Files,
     arguments: Vec<Argument>,
-    /// By the folder of `-k`.
+    /// The builds, by the folder of `-k`.
     builds: BTreeMap<PathBuf, Build>,
-    /// Why arguments cannot be read now, by their index. They are as they were.
+    /// Why arguments cannot be read now, by their index. Such an argument keeps its last files.
     missing: BTreeMap<usize, Option<String>>,
     last: LastTexts,
 }
@@ -349,7 +349,7 @@ impl Sources {
         })
     }
 
-    /// Returns whether a file is gone or has lost its end.
+    /// Returns whether a file is gone or is truncated.
     fn has_shrunk(&self) -> bool {
         self.last.has_shrunk(self.input_files()) || self.builds.values().any(Build::has_shrunk)
     }
@@ -358,7 +358,7 @@ impl Sources {
     fn has_failed(&self) -> bool {
         let followed = self.arguments.iter().filter(|argument| !argument.is_stream);
         let mut reasons = followed.flat_map(|it| &it.files).filter_map(|file| file.text.as_ref().err());
-        // Repositories keep the files of git-crypt for good.
+        // Files that git-crypt has encrypted stay unreadable, so they are not retried.
         self.missing.values().any(Option::is_some) || reasons.any(|reason| reason != ENCRYPTED)
     }
 
@@ -366,7 +366,7 @@ impl Sources {
         self.arguments.iter().flat_map(|argument| &argument.files)
     }
 
-    /// Returns the same, and the inputs of builds.
+    /// Returns the input files and the inputs of the Kustomize builds.
     fn written_files(&self) -> impl Iterator<Item = &InputFile> {
         self.input_files().chain(self.builds.values().flat_map(|build| &build.inputs))
     }
@@ -412,8 +412,8 @@ fn update(
         || has_other_problem
 }
 
-/// Waits until no process has one of these files open for writing, also since before it was watched. The system shows that only for the
-/// processes of the same user.
+/// Waits until no process has one of these files open for writing, even if it opened the file before the watch began. The system
+/// shows that only for the processes of the same user.
 fn await_writers(paths: &[PathBuf]) {
     let mut announced = None;
     while let Some(path) = find_written(paths.iter().map(PathBuf::as_path)) {

@@ -11,9 +11,9 @@ use crate::standalone::watch::Stamps;
 
 /// The files that the options name.
 pub struct OptionFiles {
-    /// The version of each that was read last, in the order of [`paths`]. Pipes have none, because they can be read only once.
+    /// The last version of each file, in the order of [`paths`]. Pipes have none, because they can be read only once.
     versions: Vec<Option<Stamps>>,
-    /// Those that are not used as they are now.
+    /// The files whose current content is not used, each with its problem.
     pub problems: Vec<Held>,
 }
 
@@ -31,7 +31,7 @@ impl OptionFiles {
         files
     }
 
-    /// Reads the files, and returns whether the options or the problems are different. With `is_forced`, a variable may get lost.
+    /// Reads the files, and returns whether the options or the problems changed. Only `is_forced` accepts a removed variable.
     pub fn reread(&mut self, options: &mut Options, is_forced: bool) -> bool {
         let (mut problems, mut has_changed) = (Vec::new(), false);
         let (of_secrets, of_variables) = self.versions.split_at_mut(options.secret.len());
@@ -53,7 +53,7 @@ impl OptionFiles {
     }
 }
 
-/// A new version that cannot be read counts as empty, which no guard accepts: a revoked credential must stop working.
+/// Reads a Secret's file. An unreadable new version counts as empty, which no guard accepts: a revoked credential must fail.
 fn read_secret(last: &mut Stamps, file: &mut SecretFile) -> Result<(), String> {
     let now = Stamps::of([file.path.clone()]);
     now.settle(last).map_err(|why| fallback_message(&why, true))?;
@@ -77,7 +77,7 @@ fn read_variables(last: &mut Stamps, file: &mut VariablesFile, is_forced: bool) 
         return Ok(false);
     }
     *last = now;
-    // The variable may name the target of a guard.
+    // A removed variable is refused, because it may name the target of a guard.
     if let Some(lost) = file.variables.keys().find(|name| !is_forced && !next.variables.contains_key(*name)) {
         return Err(format!(
             "`{path}` has lost {lost} (restart, or reload `serve` with SIGHUP, to accept that)"
@@ -86,7 +86,7 @@ fn read_variables(last: &mut Stamps, file: &mut VariablesFile, is_forced: bool) 
     Ok(replace(file, next) != *file)
 }
 
-/// Opening a pipe would block all further reloads.
+/// Fails if a path is not a regular file, because opening a pipe would block all further reloads.
 fn require_regular(path: &Path) -> Result<(), String> {
     match path.exists() && !path.is_file() {
         true => Err(format!("cannot read `{}`: not a regular file", path.display())),

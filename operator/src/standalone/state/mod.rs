@@ -16,7 +16,7 @@ use crate::output::notice::Notice;
 
 /// The format of all files. New fields need no new version.
 const VERSION: u32 = 1;
-/// Not `.json`, so that the folder can be among manifests.
+/// The suffix of state files. It is not `.json`, so that the folder can be among manifests.
 const SUFFIX: &str = ".state";
 /// The file that is being written.
 const UNFINISHED: &str = ".unfinished.tmp";
@@ -27,9 +27,9 @@ const MAX_FILE_SIZE: u64 = 4 << 20;
 /// A state folder, which no other process can open meanwhile.
 pub struct StateFolder {
     path: PathBuf,
-    /// Holds the lock.
+    /// The open folder, which holds the lock.
     handle: File,
-    /// Writers share the name of the unfinished file.
+    /// Serializes writers, because they all use the same temporary file.
     writing: Mutex<()>,
 }
 
@@ -96,7 +96,8 @@ impl StateFolder {
             .print();
         }
         let folder = Self { path: path.into(), handle, writing: Mutex::default() };
-        // In a folder that is read-only, each start would order the same certificates. A full disk must not prevent a start.
+        // A read-only folder is refused, since each start would order the same certificates. A full disk must not prevent a
+        // start.
         match folder.begin_file().and_then(|_| fs::remove_file(path.join(UNFINISHED))) {
             Err(error) if error.kind() != io::ErrorKind::StorageFull => Err(failed(error)),
             _ => Ok(folder),
@@ -125,7 +126,7 @@ impl StateFolder {
         self.read_up_to(name, MAX_FILE_SIZE)
     }
 
-    /// Does the same for a file that may have this many bytes.
+    /// Like [`Self::read`], for a file of up to `limit` bytes.
     pub fn read_up_to<T: DeserializeOwned>(&self, name: &str, limit: u64) -> Result<Option<T>, StateError> {
         let (path, mut bytes) = (self.path_of(name), Vec::new());
         match File::open(&path).and_then(|file| file.take(limit).read_to_end(&mut bytes)) {
@@ -139,7 +140,7 @@ impl StateFolder {
             Err(_) => None,
         };
         if content.is_none() {
-            // The parser's message could quote a key.
+            // The parser's message is left out, because it could quote a private key.
             self.set_aside(name, "its content is not what Postern wrote")?;
         }
         Ok(content)
@@ -187,7 +188,7 @@ impl StateFolder {
 
     fn begin_file(&self) -> io::Result<File> {
         let path = self.path.join(UNFINISHED);
-        // What a crash has left is not reused, since only a new file is certain to get the mode.
+        // A file left by a crash is not reused, since only a new file is certain to get the private mode.
         let _ = fs::remove_file(&path);
         File::options().write(true).create_new(true).mode(0o600).open(path)
     }

@@ -1,5 +1,5 @@
-//! The stored secret of logins and of session persistence, from which keys are derived as the operator derives them.
-//! Those of QUIC's stateless resets come from it too.
+//! The stored secret of logins and of session persistence, from which keys are derived as the operator derives them. The keys of
+//! QUIC's stateless resets are derived from it too.
 
 use std::borrow::Cow;
 use std::io;
@@ -41,7 +41,7 @@ impl SessionKeys {
                 new
             }
         };
-        // Servers with copies of the file must not be able to reset each other's connections. No copy has its time of change.
+        // The file's ctime, which differs in each copy, keeps servers with copies from resetting each other's connections.
         let path = folder.path_of(FILE);
         let file = path.metadata().map_err(|error| StateError::Io("read", path, error))?;
         let label = format!("postern stateless resets {} {}", file.ctime(), file.ctime_nsec());

@@ -1,5 +1,5 @@
-//! Polls all files that are followed. Events only wake the poller earlier, and tell which files are being written: none comes when
-//! a link or a folder further up is replaced, or when a file is written through another name or on another machine.
+//! Polls all input files. File system events only wake the poller earlier, and tell which files are being written. No event comes
+//! when a link or a parent folder is replaced, or when a file is written through another name or on another machine.
 
 mod stamps;
 
@@ -25,7 +25,7 @@ pub const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How long a file has to stay the same before it is read, if no event tells when its writer has finished.
 pub const QUIET_TIME: Duration = Duration::from_millis(200);
-/// How long files have to stay the same after one of them has disappeared or lost its end. Tools replace files in several steps.
+/// How long files have to stay the same after one has disappeared or been truncated. Tools replace files in several steps.
 pub const SETTLING_TIME: Duration = Duration::from_secs(2);
 
 /// Asks for a reload although no file has changed. Requests that wait together cause one reload.
@@ -76,9 +76,9 @@ pub struct FileWatcher {
     /// Keeps the channel open if there is no watcher.
     sender: SyncSender<()>,
     trigger: Trigger,
-    /// The folders and files before they were read.
+    /// The versions of the folders and files before they were read.
     stamps: Stamps,
-    /// The files among them.
+    /// The files among the paths of `stamps`.
     files: BTreeSet<PathBuf>,
     /// Why not all folders are watched.
     problem: Option<String>,
@@ -127,7 +127,8 @@ impl FileWatcher {
 
     /// Waits this long, and returns whether an event has come.
     pub fn has_event_within(&self, time: Duration) -> bool {
-        // Unlike a timeout, a sleep also ends where the clock stands still, as it does while instructions are counted.
+        // This sleeps instead of using a timeout, which never ends if the clock stands still, as it does while instructions are
+        // counted.
         std::thread::sleep(time);
         self.events.try_recv().is_ok()
     }
@@ -154,7 +155,7 @@ impl FileWatcher {
         });
     }
 
-    /// Also compares these files, which have just been read. A new one counts as changed, since it may have changed since then.
+    /// Adds these files, which have just been read, to the poll. A new file counts as changed, since it may have changed since.
     pub fn compare(&mut self, files: BTreeSet<PathBuf>) {
         self.stamps.0.extend(files.difference(&self.files).map(|path| (path.clone(), None)));
         self.files = files;
@@ -174,7 +175,7 @@ impl FileWatcher {
     /// it returns in time to repeat that. Returns what the trigger has asked for.
     pub fn wait(&self, has_failed: bool) -> Option<Demand> {
         let is_asked = || self.trigger.pending().demand.is_some();
-        // The sender is kept, so that an error is a timeout.
+        // The watcher keeps a sender, so an error of the channel is always a timeout.
         while !is_asked() && self.events.recv_timeout(POLL_INTERVAL).is_err() {
             if has_failed || self.has_difference() {
                 self.await_quiet();

@@ -13,7 +13,7 @@ use crate::standalone::platform::find_written;
 pub(super) struct Stamp {
     identity: (u64, u64),
     size: u64,
-    /// Unlike the time of the last write, programs cannot set it, and it covers permissions.
+    /// The file's ctime. Unlike the mtime, programs cannot set it, and it changes with the permissions.
     changed: SystemTime,
 }
 
@@ -45,13 +45,13 @@ impl Stamps {
         self.0.keys()
     }
 
-    /// Returns whether a file has changed since.
+    /// Returns whether a file has changed since these versions were recorded.
     pub fn is_stale(&self) -> bool {
         self.0.iter().any(|(path, stamp)| Stamp::of(path) != *stamp)
     }
 
-    /// Waits until the changes since `last` are old enough to be complete, unless [`Self::is_stale`] holds afterwards. Fails if a
-    /// changed file is open for writing.
+    /// Waits until the changes since `last` are old enough to be complete. The caller has to check [`Self::is_stale`] afterwards.
+    /// Fails if a changed file is open for writing.
     pub fn settle(&self, last: &Self) -> Result<(), String> {
         let before = |path: &Path| last.0.get(path).copied().flatten();
         let changed = self.0.iter().filter(|(path, stamp)| before(path) != **stamp);

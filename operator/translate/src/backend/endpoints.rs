@@ -34,7 +34,7 @@ impl Reach {
     }
 }
 
-/// Returns a port of a Service or a ServiceImport with its endpoints. Headless Services and those without a selector are no different.
+/// Returns the backend for a port of a Service or a ServiceImport. Headless and selectorless Services are treated alike.
 pub(crate) fn of_backend(inputs: &Inputs<'_>, key: &BackendKey) -> (Backend, Reach) {
     let service = ServiceView::get(inputs, key.kind, &key.object).unwrap_or_default();
     let Some(port) = service.port(key.port) else { return Default::default() };

@@ -75,7 +75,7 @@ impl Destination {
 impl OfObject for Destination {
     type Object = XBackend;
 
-    /// Resolves what an XBackend asks for.
+    /// Translates an XBackend, and resolves its references.
     fn translate(Context { inputs, .. }: &Context<'_>, key: &ObjectKey, object: &Arc<XBackend>) -> Self {
         let spec = &object.spec;
         let from = Referrer { kind: Kind::XBackend, namespace: &key.namespace };

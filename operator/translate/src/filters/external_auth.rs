@@ -90,7 +90,7 @@ fn grpc(settings: &GrpcAuthConfig) -> Result<GrpcAuthService, Refusal> {
     Ok(GrpcAuthService { request_headers: names(&settings.allowed_headers, Patterns::Refused)? })
 }
 
-/// Returns what the paths of requests are prefixed with: nothing, or a path without a slash at its end.
+/// Returns the prefix for the paths of authorization requests: empty, or a path without a trailing slash.
 pub(crate) fn path_prefix(wanted: Option<&str>) -> Result<String, Refusal> {
     Ok(path::normalize(&path_text(wanted.unwrap_or_default())?).trim_end_matches('/').to_owned())
 }

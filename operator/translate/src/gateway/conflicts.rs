@@ -14,7 +14,7 @@ use crate::inputs::parents::{Exposure, ParentKey};
 use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, quoted};
 
-/// Maximum number of ports of one Gateway. Each takes sockets in all of its data planes, and all are in one Service.
+/// Maximum number of ports of one Gateway. Each port takes sockets in every data plane, and all are in one Service.
 const MAX_PORTS: usize = 256;
 
 /// The protocol family of a listener. Listeners can share a port only if they have the same layer.
@@ -26,7 +26,7 @@ enum Layer {
     Tls,
     /// Plain TCP, which has no hostname to tell listeners apart.
     Tcp,
-    /// UDP, whose ports are not those of TCP.
+    /// UDP, whose port numbers are independent of TCP's.
     Udp,
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct OurListener {
     pub(crate) offer: Arc<ParentListener>,
     /// The protocol as the user wrote it.
     pub(crate) protocol: ProtocolType,
-    /// Whether backends terminate the TLS of its connections.
+    /// Whether backends terminate the TLS of the listener's connections.
     pub(crate) is_passthrough: bool,
     /// Whether the hostname is valid or absent.
     pub(crate) has_valid_hostname: bool,
@@ -44,13 +44,13 @@ pub(crate) struct OurListener {
     pub(crate) unresolved: Option<Refusal>,
     /// The certificates that could be resolved, in the order of the object.
     pub(crate) certificates: Vec<(CertificateKey, Pair)>,
-    /// How its clients are validated; `None` asks them for no certificate.
+    /// How the listener validates clients; `None` asks them for no certificate.
     pub(crate) client_validation: Option<ClientValidation>,
-    /// The authorities that may have issued the certificates of clients, and their revocation lists.
+    /// The CAs that may have issued the certificates of clients, and their revocation lists.
     pub(crate) authorities: Vec<(AuthorityKey, Arc<Authority>)>,
     /// The filters that run before a route is selected.
     pub(crate) filters: Vec<Filter>,
-    /// What its `tls.options` ask for.
+    /// The listener's parsed `tls.options`.
     pub(crate) options: TlsOptions,
     /// A warning about settings that are valid, but may not do what their author expects.
     pub(crate) warning: Option<String>,

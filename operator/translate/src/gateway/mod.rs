@@ -76,7 +76,7 @@ pub(crate) struct OurGateway {
     pub(crate) object: Arc<Gateway>,
     /// Why the Gateway is not accepted.
     pub(crate) refusal: Option<Refusal>,
-    /// Why a reference outside of its listeners cannot be followed.
+    /// Why a reference of the Gateway outside of its listeners cannot be resolved.
     pub(crate) unresolved: Option<Refusal>,
     /// A warning about settings that are accepted, but may not do what their author expects.
     pub(crate) warning: Option<String>,
@@ -88,7 +88,7 @@ pub(crate) struct OurGateway {
     pub(crate) client_certificate: Option<(CertificateKey, Pair)>,
     /// How the Gateway reaches its backends.
     pub(crate) backends: BackendParameters,
-    /// Its listeners, in the order of the object, each name once.
+    /// The Gateway's own listeners, in the order of the spec, each name once.
     pub(crate) listeners: Vec<Arc<OurListener>>,
     /// The ListenerSets that name the Gateway as their parent, in the order of precedence.
     pub(crate) listener_sets: Vec<OurListenerSet>,

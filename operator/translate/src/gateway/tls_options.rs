@@ -24,7 +24,7 @@ const OF_CLIENTS: [&str; 2] = [CLIENT_CA_SECRET, CLIENT_CERTIFICATE];
 const MAX_PROTOCOLS: usize = 16;
 const MAX_NAME: usize = 255;
 
-/// What the options of a listener ask for.
+/// The parsed `tls.options` of a listener.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub(crate) struct TlsOptions {
     /// The ALPN protocols in order of preference; empty for the default of the listener's protocol.

@@ -24,14 +24,13 @@ pub(super) enum Subject<'a> {
     EndpointSlices(&'a ObjectKey),
     /// The policies of a kind that name a target.
     Policies(Kind, &'a Target),
-    /// The objects that the selectors of a policy select, by its kind and name.
+    /// The objects that the selectors of a policy select. The fields are the policy's kind and name.
     Selected(Kind, &'a ObjectKey),
     /// Which Gateways serve a target, and how.
     Served(&'a Target),
     /// The listeners of a parent.
     Parent(&'a ParentKey),
-    /// The translation of an Ingress. Its routes depend on this instead of copying its dependencies: it may have thousands of
-    /// hosts.
+    /// The translation of an Ingress, which may have thousands of hosts. Its routes depend on this, not on its dependencies.
     Ingress(&'a ObjectKey),
     /// Which workloads exist.
     Workloads,

@@ -27,7 +27,7 @@ pub struct LastGood {
     /// How many references there are to each key.
     references: BTreeMap<Entry, usize>,
     contents: LastContents,
-    /// The sizes of the contents that their ConfigMaps no longer have.
+    /// The sizes of the remembered contents whose ConfigMaps no longer have them.
     stale: BTreeMap<Entry, usize>,
 }
 

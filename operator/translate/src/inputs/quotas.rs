@@ -35,8 +35,7 @@ const EXPRESSIONS: usize = 2;
 /// An amount for each quota, in the order of [`QUOTAS`].
 type Amounts = [usize; QUOTAS.len()];
 
-/// The objects that exceed a quota, each with the index of its first refused listener (0 for others) and an index into
-/// [`QUOTAS`].
+/// The objects that exceed a quota, each with the index of its first refused listener (or 0) and an index into [`QUOTAS`].
 type Beyond = BTreeMap<ObjectRef, (usize, usize)>;
 
 /// The sort key that decides which listener or route is admitted first: age, name, kind, and index in the object.
@@ -272,7 +271,7 @@ fn rest(
         for (_, (_, amounts)) in together {
             sum.iter_mut().zip(amounts).for_each(|(sum, amount)| *sum += amount);
         }
-        // This quota takes precedence, because it also decides what remains of a protected route.
+        // The quota of regular expressions takes precedence, because it also decides which matches a protected route keeps.
         let of_expressions = (sum[EXPRESSIONS] > limits[EXPRESSIONS]).then_some(EXPRESSIONS);
         quota = of_expressions.or(quota).or_else(|| exceeded(&sum, limits));
         let Some(quota) = quota else { continue };

@@ -146,7 +146,7 @@ impl Referred {
     /// `before`. Serving the old version would then fail open.
     pub fn adds_guard(before: &ObjectSet, after: &ObjectSet, (kind, key): &ObjectRef) -> bool {
         match *kind {
-            // Any edit may refuse what was admitted before.
+            // Any edit of an AccessPolicy may refuse requests that were admitted before.
             Kind::AccessPolicy => {
                 let [before, after] =
                     [before, after].map(|it| it.access_policies.get(key).map(|it| &it.spec));

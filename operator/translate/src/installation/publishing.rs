@@ -17,7 +17,7 @@ pub(crate) type Publishings = Memo<ObjectKey, Publishing>;
 /// The publishing options of a Gateway's class, resolved.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Publishing {
-    /// The addresses, unless they are those of the Gateway.
+    /// The addresses to publish; `None` publishes the Gateway's addresses.
     pub(crate) addresses: Option<Vec<IngressLoadBalancerIngress>>,
     /// Whether the statuses of Ingresses are left unchanged.
     pub(crate) is_off: bool,

@@ -4,12 +4,12 @@ use serde_json::Value;
 
 use super::fields::Trait;
 
-/// Returns a field of a Gateway's own parameters that only those of a class may set.
+/// Returns a field that a Gateway's own parameters set, although only the parameters of a class may.
 pub(super) fn class_only(gateway: &Value) -> Option<&'static str> {
     Trait::ClassOnly.fields().find(|field| value(gateway, field).is_some())
 }
 
-/// Returns a field that is locked by the parameters of the class, and that those of a Gateway set.
+/// Returns a field that the class's parameters lock and the Gateway's parameters set.
 pub(super) fn violation<'a>(class: &'a Value, gateway: &Value) -> Option<&'a str> {
     let locked = class.get("locked").and_then(Value::as_array).into_iter().flatten();
     let locked = locked.filter_map(Value::as_str).map(whole);

@@ -30,7 +30,7 @@ const OWN_LABELS: [&str; 5] = [
     "postern.dev/",
 ];
 
-/// Returns whether pods behind an existing Service can have a label of its selector.
+/// Returns whether a Gateway's pods may get a label from the selector of an existing Service, because it is not reserved.
 pub fn is_free_label(key: &str) -> bool {
     !OWN_LABELS.iter().any(|own| key.starts_with(own))
 }

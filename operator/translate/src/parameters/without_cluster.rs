@@ -27,7 +27,7 @@ fn counts_all(inputs: &Inputs<'_>) -> bool {
     inputs.settings.all_parameters || inputs.settings.mode().configures_gateway
 }
 
-/// Returns whether the fields that describe a deployment hold for what is served or explained.
+/// Returns whether the parameter fields that describe a deployment, such as `proxyProtocol`, apply.
 pub(crate) fn is_deployed(inputs: &Inputs<'_>) -> bool {
     inputs.settings.is_in_cluster() || inputs.settings.predicts_cluster || counts_all(inputs)
 }

@@ -203,7 +203,7 @@ impl Assembly {
         self.config.hidden_clients =
             if has_guards { self.base.hidden_clients.clone() } else { SharedMap::default() };
         if std::mem::take(&mut self.outdated.listener_policies) {
-            // The listeners of hosts are made from those of the Gateway, and have their policies.
+            // The dedicated listeners of hosts are derived from the Gateway's listeners, and have the same policies.
             self.outdated.host_listeners.extend(self.host_listeners.keys().cloned());
             self.config.listener_limits = self.limits.listeners.clone();
             self.config.listener_policies = self.traffic.listeners.clone();

@@ -83,7 +83,7 @@ pub(super) struct Parts<S, L, R> {
     pub(super) routes: SharedMap<RouteName, R>,
 }
 
-/// What has changed at one Gateway, apart from the content of its policies.
+/// The attachments of policies that have changed at one Gateway.
 pub(crate) struct Reattached {
     /// Whether the policies attached to any listener have changed.
     pub(super) listeners: bool,
@@ -238,8 +238,7 @@ struct Outdated {
 }
 
 impl Outdated {
-    /// Returns the Gateways that have changed, whose routes have changed, or where attachments of the policy kind `P` have
-    /// changed.
+    /// Returns the Gateways that have changed, whose routes have changed, or whose targets have other policies of the kind `P`.
     fn of_targets<P: Input>(context: &Context<'_>) -> BTreeMap<ObjectKey, Self> {
         let mut all: BTreeMap<ObjectKey, Self> = BTreeMap::new();
         all.extend(context.changed::<Owners>().keys().map(|key| (key.clone(), Self::default())));

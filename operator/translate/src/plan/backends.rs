@@ -34,7 +34,7 @@ pub(crate) struct ServedBackend {
     authorities: Vec<Found>,
     /// The client certificate that every Gateway presents to the backend. If `None`, each Gateway presents its own.
     certificate: Option<(CertificateKey, Pair)>,
-    /// The settings of its BackendPolicies, without `fallback`.
+    /// The settings of the backend's BackendPolicies, without `fallback`.
     settings: Option<Arc<BackendSettings>>,
     /// The settings with `fallback`, if the backend has a standby.
     with_fallback: Option<Arc<BackendSettings>>,

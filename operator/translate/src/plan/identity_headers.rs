@@ -147,8 +147,7 @@ impl TrustedHeaders {
             for Written { header, namespace, is_of_ingress } in
                 self.written.get(&way.backend.without_filter()).into_iter().flat_map(BTreeMap::keys)
             {
-                // Only guards in the namespace of the backend or of this route count: other tenants must not restrict its
-                // clients.
+                // Only guards in the namespace of the backend or of this route count, so other tenants cannot restrict clients.
                 let has_say = [&way.backend.object, &name.key].iter().any(|key| key.namespace == *namespace);
                 // Between Ingresses, ingress-nginx passes the header on.
                 let is_between_ingresses = *is_of_ingress && name.key.is_converted();

@@ -1,5 +1,4 @@
-//! The logins whose cookies have a domain. Every Gateway has to know them, since browsers send these cookies to all hosts of the
-//! domain.
+//! Tracks the logins whose cookies have a domain. Browsers send these to all its hosts, so every Gateway has to know them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

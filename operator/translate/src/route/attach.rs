@@ -54,7 +54,7 @@ pub(crate) fn parents(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> (Vec<ParentR
     (parents, notes)
 }
 
-/// Returns where a parentRef would attach without its unknown fields, and without a typo in its kind, group or `sectionName`.
+/// Returns where a parentRef would attach if its unknown fields and the typos in its kind, group or `sectionName` were fixed.
 pub(super) fn meant(inputs: &Inputs<'_>, route: &AnyRoute<'_>, written: &ParentResult) -> Vec<ParentResult> {
     let Some(parent) = meant_parent(&written.reference, route) else { return Vec::new() };
     let listeners = inputs.parent(&parent).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Listeners for single hosts of Ingresses. Such a listener has the host's own certificate, and keeps its requests from other routes.
+//! Dedicated listeners for the hosts of Ingresses. Each has its host's certificate, and hides its requests from other routes.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! Keeps the requests of a protected route away from open routes when a part of it is not understood, or it exceeds a quota.
+//! Keeps the requests of a protected route away from unguarded routes when it has a mistake or exceeds a quota.
 
 use postern_api::kinds::AnyRoute;
 use postern_api::types::{AccessPolicy, RateLimitPolicy};

@@ -13,7 +13,7 @@ use crate::route::RouteResults;
 use crate::route::owners::Owners;
 use crate::stage::Context;
 
-/// The Gateways at which a policy has an effect, or would have if it were not for the refusal.
+/// The Gateways at which a policy is attached, each with the reason if the policy is refused there.
 pub(super) type Ancestors<'c> = BTreeMap<&'c ObjectKey, Option<Refusal>>;
 
 /// Returns the ancestors of the policies of a kind, by policy. A policy whose targets no Gateway of ours serves has no entry.

@@ -247,8 +247,7 @@ fn problems(parent: &ParentStatus) -> impl Iterator<Item = Warning> {
     problems.map(|problem| WarningOrigin::Translation.warns(&problem.reason, problem.message.clone()))
 }
 
-/// Returns whether a condition says that a BackendPolicy has lost only tuning settings to another policy, not `protocol` or
-/// `tls`.
+/// Returns whether a condition says that a BackendPolicy has lost settings to another policy, but not `protocol` or `tls`.
 fn only_loses_tuning(kind: Kind, condition: &Condition) -> bool {
     kind == Kind::BackendPolicy
         && [Reason::Conflicted, Reason::Overridden].iter().any(|reason| condition.reason == reason.as_str())

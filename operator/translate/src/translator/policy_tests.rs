@@ -182,7 +182,7 @@ impl<P: TestKind> Cluster<P> {
         self.snapshot.objects.insert(object);
     }
 
-    /// Adds a policy that was created in a year. Its targets are written `KIND/NAME` or `KIND/NAME/SECTION`.
+    /// Adds a policy with a creation time in `year`. Its targets are written `KIND/NAME` or `KIND/NAME/SECTION`.
     fn attach(&mut self, name: &str, year: u16, targets: &[&str]) {
         self.attach_with(name, year, targets, json!({}));
     }

@@ -27,8 +27,7 @@ pub(super) struct Services {
 }
 
 impl Services {
-    /// Returns the Services for a Gateway's address requests. `own` names the main Service, whose type is `kind` if they allow
-    /// it.
+    /// Returns the Services for a Gateway's address requests. `own` names the main Service, of type `kind` if they allow it.
     pub(super) fn new(own: &str, kind: ServiceType, requests: &[GatewayAddress]) -> Self {
         let wanted = || requests.iter().map(Wanted::new);
         let has_default = has_default(requests);

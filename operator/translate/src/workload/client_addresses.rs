@@ -159,7 +159,7 @@ impl HiddenClients {
         ))
     }
 
-    /// Returns whether a route still sees its clients, because the proxies of Ingresses are not those of other routes.
+    /// Returns whether a route still sees its clients, because Ingresses and other routes trust different proxies.
     pub(crate) fn spares(&self, route: &RouteName) -> bool {
         match self.peer {
             Peer::ProxiesOfIngresses => route.key.is_converted(),

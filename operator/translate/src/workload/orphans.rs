@@ -32,7 +32,7 @@ pub fn is_orphan_of(metadata: &ObjectMeta, controller: &str, gateway: &str) -> b
 /// Returns whether the workload of a Gateway can have this name under some class. Anybody may put our labels on an object, and must
 /// not choose the name of the ServiceAccount that way.
 pub fn is_name_for(gateway: &str, candidate: &str) -> bool {
-    /// Long names keep at least so many characters before their hash.
+    /// The least number of characters that a long name keeps before its hash.
     const KEPT: usize = 50;
     // The sample class is so long that the name is cut and hashed, whatever the Gateway is called.
     let sample = name(gateway, &"x".repeat(super::LONGEST));

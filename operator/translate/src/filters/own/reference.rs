@@ -23,7 +23,7 @@ pub(crate) fn named(filter: &HttpFilter) -> Option<&str> {
     extension::<OwnFilterSpec>(filter)
 }
 
-/// Returns the [`Extensions`] of one route or one listener in `namespace`. They add up the size of the filters that it names.
+/// Returns the [`Extensions`] function for one route or listener in `namespace`. It adds up the sizes of the filters named.
 pub(crate) fn extensions(
     inputs: &Inputs<'_>,
     filters: &OwnFilters,

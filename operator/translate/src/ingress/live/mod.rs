@@ -66,9 +66,9 @@ impl Stage for Ingresses {
 pub(crate) struct OurIngress {
     /// The Gateway that serves the Ingress; `None` if no part of it is served.
     pub(crate) gateway: Option<ObjectKey>,
-    /// Its hosts, by the names of their routes.
+    /// The Ingress's hosts, by the names of their routes.
     pub(crate) hosts: BTreeMap<ObjectKey, IngressHost>,
-    /// Whether one of its annotations protects all paths of its hosts, also those of other Ingresses.
+    /// Whether an annotation of the Ingress protects all paths of its hosts, also those of other Ingresses.
     pub(crate) refuses_hosts: bool,
     /// The Ingress, if it has been converted.
     converted: Option<Arc<Ingress>>,
@@ -81,9 +81,9 @@ pub(crate) struct OurIngress {
 /// One host of an Ingress, or the catch-all for hosts that have no paths of their own.
 #[derive(Debug)]
 pub(crate) struct IngressHost {
-    /// The route for its paths.
+    /// The route for the host's paths.
     pub(crate) route: Arc<HttpRoute>,
-    /// Whether these are the paths of ACME challenges, which have a route of their own: they are served even where the others are not.
+    /// Whether the route has the paths of ACME challenges, which are served even where the Ingress's other paths are not.
     pub(crate) is_solver: bool,
     /// Whether only an annotation names the host.
     pub(crate) is_alias: bool,
@@ -91,14 +91,14 @@ pub(crate) struct IngressHost {
     pub(crate) needed_port: Option<u16>,
     /// The certificate that the Ingress names for the host, if it can be used.
     pub(crate) certificate: Option<(CertificateKey, Pair)>,
-    /// How its clients are validated, if annotations ask for it and that can be done.
+    /// How the host's clients are validated, if annotations ask for it and it is possible.
     pub(crate) clients: Option<Arc<HostClients>>,
     /// The TLS versions and algorithms that the host's clients may use; `None` allows all.
     pub(crate) tls: Option<Arc<TlsParameters>>,
 }
 
 impl OurIngress {
-    /// Returns the names of its HTTPRoutes.
+    /// Returns the names of the Ingress's HTTPRoutes.
     pub(crate) fn routes(&self) -> impl Iterator<Item = RouteName> {
         self.hosts.keys().map(|key| RouteName { key: key.clone(), kind: RouteKind::Http })
     }
@@ -310,7 +310,7 @@ fn secret(ingress: &ObjectKey, spec: &IngressSpec, host: &str) -> Option<ObjectK
     fields::secret(spec, host).map(|name| ObjectKey::new(ingress.namespace.as_str(), name))
 }
 
-/// Returns the Secrets of an Ingress that may be for a host which it does not list in `tls`.
+/// Returns the Secrets of an Ingress whose certificates may cover a host that its `tls` does not list.
 fn candidates(ingress: &ObjectKey, spec: &IngressSpec, host: &str) -> Vec<ObjectKey> {
     let names = fields::candidates(spec, host).into_iter();
     names.map(|name| ObjectKey::new(ingress.namespace.as_str(), name)).collect()

@@ -138,7 +138,7 @@ fn port(inputs: &Inputs<'_>, key: &ObjectKey, backend: &IngressServiceBackend) -
     port.number.or_else(named).and_then(|number| u16::try_from(number).ok())
 }
 
-/// Refuses a path that an older Ingress has for the same host, which is empty for all hosts.
+/// Refuses a path that an older Ingress has for the same host. An empty `host` stands for all hosts.
 pub(crate) fn conflict(path: &str, host: &str, older: &ObjectKey) -> Refusal {
     let hosts = if host.is_empty() { "all hosts".into() } else { format!("`{host}`") };
     Reason::PathConflict.because(format!(

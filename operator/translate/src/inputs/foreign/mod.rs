@@ -33,8 +33,7 @@ pub(crate) struct ForeignGuard {
 }
 
 impl ForeignGuard {
-    /// Returns whether the guard covers `section`, out of `all` sections of its target. A guard for an unknown section covers
-    /// all.
+    /// Returns whether the guard covers `section`, one of `all` in its target. A guard for an unknown section covers them all.
     pub(crate) fn covers<'a>(&self, section: Option<&str>, mut all: impl Iterator<Item = &'a str>) -> bool {
         self.section.as_deref().is_none_or(|own| Some(own) == section || all.all(|name| name != own))
     }

@@ -19,7 +19,7 @@ use crate::inputs::{Input, Inputs};
 use crate::policy::{Attached, Policy, Scope, effective};
 use crate::refusal::{Reason, Refusal};
 
-/// The most fingerprints of one setting. Each endpoint may have its own certificate, and another while that is replaced.
+/// The most fingerprints of one setting. Each endpoint may have its own certificate, and a second one during a rotation.
 const MAX_FINGERPRINTS: usize = 256;
 /// The length of a SHA-256 hash in hexadecimal.
 const DIGITS: usize = 64;

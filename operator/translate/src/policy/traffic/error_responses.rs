@@ -16,8 +16,7 @@ use crate::policy::backend;
 use crate::policy::backend::values::{is_http_url, is_visible};
 use crate::refusal::{Reason, Refusal};
 
-/// The most bytes in all bodies of one policy. The limit is per policy, not per Gateway, so that no policy takes room from
-/// another.
+/// The most bytes in all bodies of one policy. It is per policy, not per Gateway, so no policy takes room from another.
 const MAX_POLICY_BODIES: usize = 512 * 1024;
 
 /// Translates the entries of a policy in `namespace`. Fails if one of them is invalid.

@@ -24,7 +24,7 @@ use crate::route::{RouteResult, RouteResults};
 pub(crate) struct Loss {
     /// The reason for each lost host. Empty if the route is only moved to other listeners than those it names.
     pub(crate) refusals: Vec<Refusal>,
-    /// What is left of the route, if anything.
+    /// The route without the lost hosts; `None` if it has lost all of them.
     pub(super) rest: Option<ServedRoute>,
 }
 
@@ -86,7 +86,7 @@ pub(super) fn claiming(name: &RouteName, route: &ServedRoute, hosts: Sharing) ->
 /// A group whose claims win or lose together, as `(is_route, is_alias, is_tls, namespace)`.
 type Claimant<'a> = (bool, bool, bool, &'a str);
 
-/// A claim of a host. The first one in this order wins, so that an Ingress comes before a route of its age.
+/// A claim of a host. The first one in this order wins, so an Ingress beats a route of the same age.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) struct Claim<'a> {
     is_alias: bool,
@@ -196,8 +196,7 @@ pub(super) fn losses(
     for (name, route) in &routes {
         let claim = Claim { is_alias: is_alias(name), ..Claim::new(name, route) };
         for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {
-            // A route that no request for a host reaches does not claim the host. A catch-all TLSRoute does not claim the
-            // catch-all.
+            // A route claims only the hosts whose requests reach it. A catch-all TLSRoute does not claim the catch-all host.
             if let Some((place, true)) = listeners.place(&attachment.listener, hostname)
                 && (place.hosts.is_some() || !is_tls(name))
                 && is_contested(&place, hosts)

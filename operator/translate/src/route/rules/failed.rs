@@ -31,7 +31,7 @@ impl FailedRule {
         Some(Self::new(rule.index, filters, backends))
     }
 
-    /// Adds the headers of guards as they are written, since a filter whose service or keys are missing has no translation.
+    /// Adds the identity headers from the filters' specs, since a filter whose service or keys are missing has no translation.
     pub(super) fn with_written<'a>(
         mut self,
         inputs: &Inputs<'_>,

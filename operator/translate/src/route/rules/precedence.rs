@@ -95,7 +95,7 @@ fn of_any_type(text: &str) -> Vec<PathMatch> {
     literal.into_iter().flatten().chain([longer_than(text.len(), &plain_start(text))]).collect()
 }
 
-/// Returns an expression of more than `length` bytes that matches what `path` does, which is an expression or the prefix `/`.
+/// Returns an expression of more than `length` bytes that matches the same as `path`, which is an expression or the prefix `/`.
 fn longer_than(length: usize, path: &PathMatch) -> PathMatch {
     let text = if let PathMatch::RegularExpression(text) = path { text } else { ".*" };
     let padding = (length + 2).saturating_sub(text.len()).div_ceil(PADDING.len());

@@ -88,14 +88,14 @@ pub(super) fn report<P: OwnPolicy>(
     })
 }
 
-/// A policy, with what is the same at all of its Gateways.
+/// A policy, with the problems that are the same at all of its Gateways.
 struct Subject<'s, 'c> {
     context: &'s Context<'c>,
     key: &'s ObjectKey,
     metadata: &'s ObjectMeta,
     /// The errors of targets whose kind is not supported, and of invalid selectors.
     unsupported: Vec<Refusal>,
-    /// A message for each of its targets that does not exist.
+    /// A message for each of the policy's targets that does not exist.
     missing: Vec<String>,
 }
 

@@ -16,7 +16,7 @@ use crate::route::RouteResults;
 use crate::route::owners::Owners;
 use crate::stage::Context;
 
-/// Something that holds for a policy at a Gateway, for at least some of its requests.
+/// A fact about a policy at a Gateway, which holds for at least some requests.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(super) enum Finding {
     /// The Gateway serves a target of the policy.

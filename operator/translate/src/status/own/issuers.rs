@@ -4,8 +4,7 @@ use postern_api::types::{AccessPolicySpec, ExternalFailure};
 
 use crate::risks::{Risk, RiskKind};
 
-/// Issuers that all customers of a provider share, without the scheme and a trailing slash. Single-tenant issuers have other
-/// URLs.
+/// Issuers that all customers of a provider share, without the scheme and a trailing slash. Per-tenant issuers differ.
 const PUBLIC_ISSUERS: &[&str] = &[
     "accounts.google.com",
     "agent.buildkite.com",

@@ -1,4 +1,4 @@
-//! What the statuses of all of Postern's own kinds have in common: they wait for data planes, and have room for sixteen ancestors.
+//! Status helpers for all of Postern's own kinds: waiting for data planes, and the limit of sixteen ancestors.
 
 use std::collections::BTreeSet;
 

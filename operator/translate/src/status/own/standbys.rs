@@ -32,7 +32,7 @@ fn finding(standby: &Standby<'_>, is_only_standby: bool, may_get_http: bool) -> 
         (None, false) if may_get_http && standby.fallback.is_layer4_only => Finding::Warning(format!(
             "only TCPRoutes and TLSRoutes use the standby `{name}`, because its appProtocol is not supported for HTTP or requires TLS"
         )),
-        // A policy for all Services of a namespace selects its standby too.
+        // A policy that selects all Services of a namespace also selects its own standby, which needs no warning.
         (None, false) | (Some(StandbyFlaw::Itself), true) => return None,
         (_, true) => Finding::Warning(
             "`fallback` has no effect on a target that is only a standby itself, because standbys form no chains".into(),

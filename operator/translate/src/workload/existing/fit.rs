@@ -110,7 +110,7 @@ impl<'w> Pods<'w> {
         Self { declared, open }
     }
 
-    /// Returns why the clients of a Service do not find the HTTP/3 of a listener port that they reach over TCP.
+    /// Returns why clients that reach a listener port through a Service over TCP cannot reach its HTTP/3.
     fn http3_problem(&self, service: &Service, config: &Config, port: u16) -> Option<String> {
         let leading_there = |protocol: &str| {
             let wanted = Ok((i32::from(port), protocol.to_owned()));

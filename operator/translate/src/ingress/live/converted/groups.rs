@@ -36,15 +36,15 @@ pub(crate) struct Member {
     links: Option<Links>,
 }
 
-/// What an Ingress can have in common with others.
+/// The hosts and Services that can put an Ingress into a group with others.
 #[derive(Debug, PartialEq)]
 struct Links {
     scope: Scope,
     /// The hosts that the Ingress may get routes for. An empty string stands for all hosts.
     hosts: BTreeSet<String>,
-    /// The domains of its wildcard hosts that may be served with TLS, each with the dot before it.
+    /// The domains of the Ingress's wildcard hosts that may be served with TLS, each with its leading dot.
     certified: Vec<String>,
-    /// The Services of its paths.
+    /// The Services of the Ingress's paths.
     services: BTreeSet<ObjectKey>,
     is_canary: bool,
     /// Whether the Ingress asks for a backend protocol other than plain HTTP, which then holds for all users of the port.
@@ -122,7 +122,7 @@ impl Links {
 pub(super) struct Group {
     /// The names of the Ingresses, in order.
     pub(super) ingresses: Arc<[ObjectKey]>,
-    /// The Gateway that serves them.
+    /// The Gateway that serves the Ingresses.
     pub(super) gateway: ObjectKey,
 }
 

@@ -19,7 +19,7 @@ use crate::refusal::Refusal;
 pub(crate) struct Host {
     /// The route.
     pub(crate) route: Arc<HttpRoute>,
-    /// Whether its host is that of `server-alias` or `from-to-www-redirect`, which no rule of the Ingress names.
+    /// Whether the route's host comes from `server-alias` or `from-to-www-redirect`, which no rule of the Ingress names.
     pub(crate) is_alias: bool,
     /// The Secret with the host's certificate, if the route is for HTTPS.
     pub(crate) secret: Option<ObjectKey>,

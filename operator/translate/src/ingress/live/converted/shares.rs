@@ -28,7 +28,7 @@ use crate::translation::{Warning, WarningOrigin};
 /// What Ingresses have been converted into, by Ingress.
 pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
 
-/// What the groups of one refresh have in common.
+/// The caches that all groups share during one refresh.
 #[derive(Default)]
 pub(super) struct Common {
     accepted: Accepted,
@@ -48,9 +48,9 @@ impl Common {
 pub(crate) struct Share {
     /// The Gateway that serves the Ingress.
     pub(super) gateway: ObjectKey,
-    /// Its objects, including its routes.
+    /// The converted objects, including the routes.
     pub(crate) objects: Vec<Object>,
-    /// Its HTTPRoutes.
+    /// The Ingress's HTTPRoutes, each with the settings of its host.
     pub(crate) hosts: Vec<Host>,
     /// Warnings about the parts that are not served, apart from the [differences](Self::differences).
     pub(crate) warnings: Vec<Refusal>,
