@@ -2,7 +2,6 @@
 
 mod conformance;
 mod features;
-mod manual;
 mod platforms;
 
 use std::fs;
