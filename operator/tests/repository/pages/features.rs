@@ -1,4 +1,4 @@
-//! The lists of features: `docs/reference/features.md` has the names that a GatewayClass publishes, and the README a summary.
+//! The lists of features: `docs/reference/conformance.md` has the names that a GatewayClass publishes, and the README a summary.
 
 use postern_support::run::postern;
 use postern_support::transcript::finish;
@@ -8,11 +8,11 @@ use crate::files::read;
 
 /// `UPDATE=1` rewrites the table.
 #[test]
-fn features_page_lists_what_the_gateway_class_publishes() {
+fn conformance_page_lists_what_the_gateway_class_publishes() {
     let rows =
         published().into_iter().map(|(kind, names)| format!("| {kind} | `{}` |\n", names.join("`, `")));
     let table = "| kind | feature names |\n|---|---|\n".to_owned() + &rows.collect::<String>();
-    check_made_part("docs/reference/features.md", 0, &table);
+    check_made_part("docs/reference/conformance.md", 2, &table);
 }
 
 /// The README's table is written by hand, because a GatewayClass has no names for Ingress, gRPC-Web and many other features.
