@@ -40,7 +40,7 @@ export function Edges({ boxes, edges, columns, range: [top, bottom], winner, pat
     if (box.node?.kind === "rule") return branch(box);
     return box.bottom ? `M${trunk} ${clamp(start(box))}V${clamp(Math.max(start(box), box.bottom - CARD / 2 - 8))}` : "";
   });
-  const [left, right] = [rule.left + rule.width, backend.left];
+  const [left, right] = [rule.left + (isStacked ? 12 : rule.width), backend.left];
   const center = (left + right) / 2;
   const isSelected = (/** @type {Edge} */ { from, to }) => from.key === selected || to.node?.id === selected;
   const rank = (/** @type {Edge} */ edge) => Number(isSelected(edge)) + 2 * Number(isTaken(edge, path));
@@ -54,10 +54,12 @@ export function Edges({ boxes, edges, columns, range: [top, bottom], winner, pat
     );
   const curve = (/** @type {Edge} */ edge) => {
     const [from, to] = [middle(edge.from), middle(edge.to)];
-    return html`<path class="edge ${style(edge)}" d="M${left} ${from}C${center} ${from} ${center} ${to} ${right} ${to}" />`;
+    const bend = isStacked ? `V${to - 8}q0 8 8 8H${right}` : `C${center} ${from} ${center} ${to} ${right} ${to}`;
+    return html`<path class="edge ${style(edge)}" d="M${left} ${from}${bend}" />`;
   };
+  const labelHeight = (/** @type {Edge} */ { from, to }) => (isStacked ? middle(to) : (middle(from) + middle(to)) / 2);
   const label = (/** @type {Edge} */ edge) => html`
-    <g class="weight ${style(edge)}" transform="translate(${center} ${(middle(edge.from) + middle(edge.to)) / 2})">
+    <g class="weight ${style(edge)}" transform="translate(${center} ${labelHeight(edge)})">
       <rect x="-19" y="-9" width="38" height="18" rx="9" />
       <text>${percent(edge.percent)}</text>
     </g>

@@ -32,11 +32,11 @@ export const CARD = 52;
 const GAP = 10;
 const ROW = CARD + GAP;
 const HEADING = 34;
-/** A backend that is more rows above a rule than this is repeated. A narrow window also shows few rows. */
-const REACH = { wide: 5, stacked: 1 };
+/** A backend that is more rows above a rule than this is repeated. */
+const REACH = 5;
 
 /**
- * Returns the columns for a width. Narrow ones have no endpoints, and then have listeners above their rules.
+ * Returns the columns for a width. Narrow ones have no endpoints, and then stack listeners, rules and backends.
  * @param {number} width
  * @param {boolean} knowsEndpoints Without any, their column would say nothing.
  */
@@ -45,13 +45,13 @@ export function columnsFor(width, knowsEndpoints) {
   const hasEndpoints = knowsEndpoints && width >= 920;
   const margin = isStacked ? 12 : 20;
   const inner = Math.min(width, 1600) - 2 * margin;
-  const [trunk, fan, stub] = isStacked ? [20, 44, 0] : [36, 72, hasEndpoints ? 20 : 0];
+  const [trunk, fan, stub] = isStacked ? [20, 0, 0] : [36, 72, hasEndpoints ? 20 : 0];
   const room = inner - trunk - fan - stub;
-  const shares = isStacked ? [0, 0.64, 0.36, 0] : hasEndpoints ? [0.165, 0.51, 0.165, 0.16] : [0.21, 0.57, 0.22, 0];
+  const shares = isStacked ? [0, 1, 0, 0] : hasEndpoints ? [0.165, 0.51, 0.165, 0.16] : [0.21, 0.57, 0.22, 0];
   const [first, second, third, fourth] = shares.map((share) => Math.round(share * room));
   const wide = { left: margin, width: inner };
   const rule = { left: margin + first + trunk, width: second };
-  const backend = { left: rule.left + second + fan, width: third };
+  const backend = isStacked ? { left: rule.left + 64, width: second - 64 } : { left: rule.left + second + fan, width: third };
   const endpoints = { left: backend.left + third + stub, width: fourth };
   const listener = isStacked ? wide : { left: margin, width: first };
   return { isStacked, hasEndpoints, wide, listener, rule, backend, endpoints, trunk: rule.left - (isStacked ? 11 : trunk / 2) };
@@ -79,10 +79,10 @@ export function layOut(graph, shown, isStacked) {
       if (node.listener.rules.length === 0 && !isStacked) {
         add({ key: `${node.id} note`, column: "rule", y, height: CARD, note: "No route is attached" });
       }
-      const placed = { bottom: y, boxes: new Map(), reach: (isStacked ? REACH.stacked : REACH.wide) * ROW };
+      const placed = { bottom: y, boxes: new Map(), isStacked };
       for (const rule of node.rules) {
-        // Backends may lag behind their rules by one row.
-        y = Math.max(y, placed.bottom - ROW);
+        // Backends may lag behind their rules by one row, unless they share its column.
+        y = Math.max(y, placed.bottom - (isStacked ? 0 : ROW));
         const box = add({ key: rule.id, column: "rule", y, height: CARD, node: rule, parent: listener });
         listener.child ??= box;
         addTargets(graph, layout, box, rule, placed);
@@ -110,7 +110,7 @@ export function layOut(graph, shown, isStacked) {
  * @param {Layout} layout
  * @param {Box} from
  * @param {RuleNode} rule
- * @param {{ bottom: number, boxes: Map<string, Box>, reach: number }} placed
+ * @param {{ bottom: number, boxes: Map<string, Box>, isStacked: boolean }} placed
  */
 function addTargets(graph, layout, from, { gateway, rule }, placed) {
   const targets = rule.reply ? [{ percent: 100, reply: rule.reply, backend: undefined }] : rule.backends;
@@ -118,8 +118,8 @@ function addTargets(graph, layout, from, { gateway, rule }, placed) {
     // A backend without endpoints is still shown, and one whose backendRef redirects is not.
     const node = backend && (!reply || reply.isFault) ? graph.nodes.get(backendId(gateway.name, backend)) : undefined;
     let to = node && placed.boxes.get(node.id);
-    if (!to || from.y - to.y > placed.reach) {
-      const y = Math.max(placed.bottom, from.y);
+    if (!to || placed.isStacked || from.y - to.y > REACH * ROW) {
+      const y = Math.max(placed.bottom, from.y + (placed.isStacked ? ROW : 0));
       to = { key: `${from.key} ${index}`, column: "backend", y, height: CARD, node, reply, parent: from };
       layout.boxes.push(to);
       placed.bottom = y + ROW;
