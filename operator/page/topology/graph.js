@@ -198,7 +198,9 @@ export function applyFilters(graph, view, pinned) {
     (!view.changed || Boolean(node.isChanged || node.replayed?.different || (node.kind === "gateway" && node.unrouted))) &&
     (`${hostnames.join(" ")} ${text}`.toLowerCase().includes(search) || hostnames.some((it) => it !== "*" && covers(it, search)));
   const keepsRule = (/** @type {RuleNode} */ node) => {
-    const text = `${splitOnce(node.rule.path ?? "", " ")[1]} ${node.rule.label}`;
+    const { path = "", conditions = "", label, object, backends } = node.rule;
+    const targets = backends.map(({ backend, reply }) => backend ?? reply?.because);
+    const text = `${hostnameOf(node)}${splitOnce(path, " ")[1]} ${conditions} ${label} ${object} ${targets.join(" ")}`;
     return node.id === pinned || passes(node, namespaceOf(node.rule), [hostnameOf(node)], text);
   };
   const gateways = graph.gateways.flatMap((node) => {

@@ -28,8 +28,8 @@ export function Toolbar({ graph, shown, view, update, isComparing }) {
         <${Icon} name="search" />
         <input
           type="search"
-          aria-label="Filter by host, path or route"
-          placeholder="Host, path or route"
+          aria-label="Filter by host, path, route or backend"
+          placeholder="Host, path, route or backend"
           spellcheck=${false}
           value=${view.search}
           onInput=${set("search")}
