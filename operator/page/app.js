@@ -4,7 +4,7 @@ import { Header } from "./header.js";
 import { html } from "./lib/html.js";
 import { NO_FILTER, useView } from "./lib/location.js";
 import { useAnalysis, useQuery, useServer, useTicks } from "./lib/queries.js";
-import { objectOf } from "./lib/selection.js";
+import { objectOf, useStableSelection } from "./lib/selection.js";
 import { Panel } from "./panel/panel.js";
 import { Empty, Loading, Message, Unexamined } from "./parts/basics.js";
 import { RequestBox } from "./request-box.js";
@@ -109,6 +109,7 @@ function Workspace({ state, topology, revision, view, update }) {
     () => applyFilters(graph, view, pinned),
     [graph, view.namespace, view.search, view.problems, view.changed, view.generated, graph.hasGenerated && view.select, pinned],
   );
+  useStableSelection(view.select, graph.nodes, update);
   const object = objectOf(view.select);
   /** @type {Node | undefined} */
   const node = graph.nodes.get(view.select) ?? (object ? { kind: "object", id: view.select, object } : undefined);

@@ -1,6 +1,8 @@
 // The IDs of what can be selected. They are made of names, so that they survive edits and can stand in the URL.
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { splitOnce } from "./format.js";
 
+/** @import { Node } from "../topology/graph.js" */
 /** @import { Rule } from "../types.js" */
 
 /** @param {string} gateway */
@@ -19,6 +21,39 @@ export const listenerId = (gateway, listener) => `listener ${gateway} ${listener
  */
 export const ruleId = (gateway, listener, { route, rule = 0, match = 0, hostname }) =>
   `rule ${gateway} ${listener} ${route} ${rule} ${match} ${hostname}`;
+
+/**
+ * Returns the ID that a node has after an edit. A rule is known by what it matches, because its index can pass to another one.
+ * @param {string} id
+ * @param {Map<string, Node>} before
+ * @param {Map<string, Node>} after
+ */
+function idAfterEdit(id, before, after) {
+  const matchOf = (/** @type {Node | undefined} */ it) =>
+    it?.kind === "rule" &&
+    `${it.gateway.name} ${it.listener.name} ${it.rule.route} ${it.rule.hostname} ${it.rule.path} ${it.rule.conditions}`;
+  const [was, now] = [matchOf(before.get(id)), matchOf(after.get(id))];
+  if (!was || was === now) return id;
+  const moved = [...after.values()].find((node) => matchOf(node) === was);
+  if (moved) return moved.id;
+  // A new match at the same index is an edit of the rule itself.
+  return now && [...before.values()].some((node) => matchOf(node) === now) ? "removed" : id;
+}
+
+/**
+ * Keeps the same node selected when an edit changes its ID.
+ * @param {string} selected
+ * @param {Map<string, Node>} nodes
+ * @param {import("./location.js").Update} update
+ */
+export function useStableSelection(selected, nodes, update) {
+  const lastSeen = useRef({ id: "", nodes });
+  useLayoutEffect(() => {
+    const id = lastSeen.current.id === selected ? idAfterEdit(selected, lastSeen.current.nodes, nodes) : selected;
+    if (nodes.has(id)) lastSeen.current = { id, nodes };
+    if (id !== selected) update({ select: id });
+  }, [selected, nodes]);
+}
 
 /**
  * @param {string} gateway

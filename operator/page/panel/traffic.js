@@ -13,9 +13,10 @@ export function LiveTraffic({ node, traffic: { data, isPending } }) {
   const series = data?.charts[node.id];
   const isHttp = node.kind === "gateway" || node.rule.rule !== undefined;
   const noun = isHttp ? "request" : "connection";
-  const nothing = data?.notices.length ? "No metrics could be read, or they have no traffic." : `No ${noun}s so far.`;
+  const idle = `No ${noun}s were counted in the last 2 minutes.`;
+  const nothing = data?.notices.length ? "No metrics could be read, or they have no traffic." : idle;
   return html`
-    <${Section} title="Traffic" aside=${html`<span class="muted">last 2 minutes</span>`}>
+    <${Section} title="Traffic" aside=${html`<span class="muted">${node.kind === "rule" && "whole rule, "}last 2 minutes</span>`}>
       ${series ? html`<${Tiles} series=${series} noun=${noun} />` : html`<p class="muted">${nothing}</p>`}
     <//>
     ${

@@ -7,7 +7,7 @@ import { columnsFor, layOut } from "./layout.js";
 import { EndpointsContent, NodeContent, ReplyContent } from "./nodes.js";
 
 /** @import { Series } from "../types.js" */
-/** @import { Graph, Node, Shown } from "./graph.js" */
+/** @import { Graph, Node, RuleNode, Shown } from "./graph.js" */
 /** @import { Box, Span } from "./layout.js" */
 /** @import { Path } from "./path.js" */
 
@@ -33,6 +33,9 @@ function neighbor(boxes, from, key) {
   return key === "ArrowLeft" ? from.parent : key === "ArrowRight" ? from.child : undefined;
 }
 
+/** @param {RuleNode} node */
+const wholeRule = ({ gateway, rule }) => `${gateway.name} ${rule.route} ${rule.rule}`;
+
 /** @param {Span} span */
 const across = ({ left, width }) => ({ left: `${left}px`, width: `${width}px` });
 
@@ -53,6 +56,7 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
   const [offset, setOffset] = useState(0);
   const [focusedKey, setFocusedKey] = useState("");
   const movesFocus = useRef(false);
+  const hasLeftSelection = useRef(false);
   const knowsEndpoints = useMemo(
     () => graph.gateways.some(({ gateway }) => Object.values(gateway.backends).some((backend) => backend.endpoints)),
     [graph],
@@ -64,7 +68,6 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
     [graph, shown, isMeasured, columns.isStacked],
   );
   const drawAt = (/** @type {number} */ top) => setOffset(Math.floor(top / STEP) * STEP);
-  const followScroll = () => drawAt(scroller.current?.scrollTop ?? 0);
 
   useLayoutEffect(() => {
     const element = scroller.current;
@@ -84,6 +87,10 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
     if (all.some((box) => (box.bottom ?? box.y) >= top && box.y + box.height <= top + height)) return undefined;
     return Math.max(0, all[0].y - height / 3);
   };
+  const followScroll = () => {
+    hasLeftSelection.current = positionOf(selected) !== undefined;
+    drawAt(scroller.current?.scrollTop ?? 0);
+  };
   const reveal = (/** @type {string | undefined} */ id) => {
     const top = positionOf(id);
     if (top !== undefined) scroller.current?.scrollTo({ top });
@@ -92,9 +99,10 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
   const destination = path?.winner ?? path?.listener;
   // Otherwise the browser would first lay out the rows that are about to be scrolled away.
   useMemo(() => drawAt(positionOf(destination) ?? offset), [destination]);
-  useLayoutEffect(() => reveal(selected), [selected, isMeasured]);
+  // Filters and edits move the rows. The view follows the selection, unless the user has scrolled away from it.
+  useLayoutEffect(() => reveal(hasLeftSelection.current ? undefined : selected), [layout]);
+  useLayoutEffect(() => reveal(selected), [selected]);
   useLayoutEffect(() => reveal(destination), [destination, isMeasured]);
-  useLayoutEffect(followScroll, [layout]);
   useLayoutEffect(() => {
     if (movesFocus.current)
       /** @type {HTMLElement | null | undefined} */ (scroller.current?.querySelector("[tabindex='0']"))?.focus();
@@ -105,8 +113,19 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
   const bottom = Math.min(layout.height, offset + size.height + 2 * STEP);
   const isInView = (/** @type {Box} */ box) => box.y < bottom && (box.bottom ?? box.y + box.height) > top;
   // The one box that Tab stops at is always drawn, so that scrolling does not take the focus away.
-  const stop = layout.boxes.find((box) => box.key === focusedKey) ?? layout.boxes.find((box) => box.node && box.y >= offset);
+  const stop =
+    layout.boxes.find((box) => box.key === focusedKey) ??
+    layout.boxes.find((box) => box.node?.id === selected) ??
+    layout.boxes.find((box) => box.node && box.y >= offset);
+  // The focus follows a selection that a link or an edit has made.
+  useLayoutEffect(() => {
+    if (!selected || stop?.node?.id === selected) return;
+    movesFocus.current = Boolean(scroller.current?.contains(document.activeElement));
+    setFocusedKey("");
+  }, [selected]);
   const boxes = layout.boxes.filter((box) => isInView(box) || box === stop);
+  // Requests are counted by rule, so only the first row of a rule's hosts, matches and listeners has the numbers.
+  const rules = boxes.map((box) => isInView(box) && box.node?.kind === "rule" && wholeRule(box.node));
   const edges = layout.edges.filter(
     ({ from, to }) => Math.min(from.y, to.y) < bottom && Math.max(from.y, to.y) + to.height > top,
   );
@@ -121,7 +140,7 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
     setFocusedKey(next.key);
   };
 
-  const draw = (/** @type {Box} */ box) => {
+  const draw = (/** @type {Box} */ box, /** @type {number} */ index) => {
     const { key, node, reply, heading, note } = box;
     const row = { top: `${box.y}px`, height: `${box.height}px` };
     const place = { ...row, ...across(columns[box.column]) };
@@ -138,7 +157,8 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
     const isStopped = key === path?.winner && !path.isServed;
     const marks = classes(node.isChanged && "changed", isStopped && "stopped", box.child && "joined");
     const down = node.kind === "backend" ? unhealthy?.[node.gateway.name]?.[node.name] : 0;
-    const content = { node, reply, down, path, series: charts?.[node.id], hasEndpoints: columns.hasEndpoints };
+    const isRepeated = rules.indexOf(rules[index]) < index;
+    const content = { node, reply, down, path, series: charts?.[node.id], isRepeated, hasEndpoints: columns.hasEndpoints };
     const button = html`
       <button
         key=${key}
@@ -170,7 +190,7 @@ export function Canvas({ graph, shown, path, selected, charts, unhealthy, onSele
   return html`
     <div class="columns" aria-hidden="true">
       ${!columns.isStacked && title(columns.listener, "Listeners")} ${title(columns.rule, "Rules, in order of precedence")}
-      ${title(columns.backend, "Backends")} ${columns.hasEndpoints && title(columns.endpoints, "Endpoints")}
+      ${!columns.isStacked && title(columns.backend, "Backends")} ${columns.hasEndpoints && title(columns.endpoints, "Endpoints")}
     </div>
     <div class=${classes("scroller", columns.isStacked && "stacked")} ref=${scroller} onScroll=${followScroll}>
       <div

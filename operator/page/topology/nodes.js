@@ -106,8 +106,8 @@ function ListenerContent({ node }) {
   `;
 }
 
-/** @param {{ node: RuleNode, path?: Path, series?: Series }} props */
-function RuleContent({ node, path, series }) {
+/** @param {{ node: RuleNode, path?: Path, series?: Series, isRepeated: boolean }} props */
+function RuleContent({ node, path, series, isRepeated }) {
   const { path: match = "", conditions, filters, protection = "open", isLimited, label, object } = node.rule;
   const verdict = path?.matching.get(node.id);
   const name = object.startsWith("Ingress ") ? object : label;
@@ -138,8 +138,8 @@ function RuleContent({ node, path, series }) {
         }
       </span>
     </span>
-    <${Replayed} counts=${node.replayed} />
-    <${Rate} series=${series} />
+    ${!isRepeated && html`<${Replayed} counts=${node.replayed} /><${Rate} series=${series} />`}
+    ${isRepeated && (node.replayed || series) && html`<span class="numbers">counted above</span>`}
   `;
 }
 
@@ -192,7 +192,7 @@ const CONTENTS = {
   object: UnattachedContent,
 };
 
-/** @param {{ node: Node, reply?: Reply, path?: Path, series?: Series, hasEndpoints: boolean }} props */
+/** @param {{ node: Node, reply?: Reply, path?: Path, series?: Series, isRepeated: boolean, hasEndpoints: boolean }} props */
 export function NodeContent(props) {
   return html`<${CONTENTS[props.node.kind]} ...${props} />`;
 }

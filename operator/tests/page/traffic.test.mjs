@@ -23,7 +23,7 @@ test("each rule has its own requests, errors and latency, also after an edit", a
   };
   const page = await open(t, browser, url);
   await rule(page, "/api/orders").click();
-  await shows(page, "[data-section=Traffic] p", ["No requests so far."]);
+  await shows(page, "[data-section=Traffic] p", ["No requests were counted in the last 2 minutes."]);
   await shows(page, ".link-state", ["Live traffic"]);
 
   for (let index = 0; index < 29; index++) assert.equal(await get(`/api/orders/${index}`), 200);
@@ -62,9 +62,37 @@ test("a rule that takes over the index of another one does not get its traffic",
   await shows(page, ".requests .mono", ["GET /carte"]);
   edit("cafe.yaml", "value: /carte", "value: /list");
   await shows(page, ".node.rule:has(.chart) .title", ["/api/orders"]);
-  await shows(page, ".details p.muted", /No requests so far.*Waiting for requests/s);
+  await shows(page, ".details p.muted", /No requests were counted.*Waiting for requests/s);
   await page.click(".node.gateway");
   await shows(page, "[data-tile=Rate] .small", ["2 requests"]);
+});
+
+test("a rule with two hosts and two matches shows its rate once", async (t) => {
+  const { path, edit } = folder(t, { "cafe.yaml": QUICKSTART });
+  edit("cafe.yaml", "      hostname: cafe.localhost\n", "");
+  edit("cafe.yaml", "- cafe.localhost", "- cafe.localhost\n    - bar.localhost");
+  edit("cafe.yaml", "value: /carte }", "value: /carte }\n        - path: { type: Exact, value: /list }");
+  const { url, port } = await start(t, ["serve", "-f", path, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const page = await open(t, browser, url);
+  await rule(page, "/list").last().click();
+  assert.equal(await send({ port: await port(), host: "cafe.localhost", path: "/carte" }), 301);
+  await shows(page, ".node.rule .numbers", /^[\d.]+\/s(\ncounted above){3}$/);
+  await shows(page, "[data-tile=Rate] .small", ["1 request"]);
+  await page.getByLabel("Filter by host").fill("/list");
+  await shows(page, ".node.rule .numbers", /^[\d.]+\/s\ncounted above$/);
+});
+
+test("an idle rule keeps its latest requests, and does not say that it never had any", async (t) => {
+  const { url, port } = await start(t, ["serve", "-f", QUICKSTART, "--dev", "--ui", "--bind", "80=127.0.0.1:0"]);
+  const page = await open(t, browser, url);
+  await rule(page, "/carte").click();
+  await send({ port: await port(), host: "cafe.localhost", path: "/carte" });
+  await shows(page, "[data-tile=Rate] .small", ["1 request"]);
+  // The server has no chart for a rule that was idle for two minutes.
+  const idle = { ...(await (await page.waitForResponse("**/api/traffic")).json()), charts: {} };
+  await page.route("**/api/traffic", (route) => route.fulfill({ json: idle }));
+  await shows(page, "[data-section=Traffic] p", ["No requests were counted in the last 2 minutes."]);
+  await shows(page, ".requests .mono", ["GET /carte"]);
 });
 
 test("a gRPC call that fails is an error, although its HTTP status is 200", async (t) => {
