@@ -24,18 +24,18 @@ impl Credentials {
         self.0.is_empty()
     }
 
-    /// Returns the headers that have another value in `other`, as far as both Secrets were read.
-    pub fn changed<'c>(&'c self, other: &'c Self) -> impl Iterator<Item = &'c str> {
+    /// Describes each header that has another value in `other`, as far as both Secrets were read.
+    pub fn changes(&self, other: &Self) -> impl Iterator<Item = String> {
         self.0.iter().zip(&other.0).filter_map(|(own, other)| {
             let is_known = [own, other].iter().all(|side| !side.value.expose().ends_with(UNREAD_VALUE));
             (is_known && own.header == other.header && own.value != other.value)
-                .then_some(own.header.as_str())
+                .then(|| format!("a new value in header {}", own.header.as_str()))
         })
     }
 }
 
 impl PartialEq for Credentials {
     fn eq(&self, other: &Self) -> bool {
-        self.changed(other).next().is_none()
+        self.changes(other).next().is_none()
     }
 }

@@ -154,10 +154,7 @@ impl Effect {
 
     /// Names the secret values that differ from those of an `old` effect.
     pub fn new_secrets(&self, old: &Self) -> Vec<String> {
-        self.credentials
-            .changed(&old.credentials)
-            .map(|header| format!("a new value in header {header}"))
-            .collect()
+        self.credentials.changes(&old.credentials).collect()
     }
 
     /// Returns it for people, with the fields of its guards that differ in another one, and with other settings if nothing else

@@ -22,6 +22,7 @@ mod ways_in;
 use std::collections::BTreeSet;
 
 use postern_config::{Config, ObjectKey};
+use postern_translate::kinds::Kind;
 
 pub use self::access::AccessChange;
 pub use self::headline::Headline;
@@ -58,4 +59,9 @@ pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayVie
         view
     };
     gateways.into_iter().map(compare).filter(|view| !view.is_empty()).collect()
+}
+
+/// Returns whether an object is a stand-in, whose content must not be compared. The Secrets of a cluster are never read.
+fn is_unread(input: &Input, kind: Kind, key: &ObjectKey) -> bool {
+    (kind == Kind::Secret && input.is_live()) || input.assumed.contains(&(kind, key.clone()))
 }

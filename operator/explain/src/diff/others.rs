@@ -9,6 +9,7 @@ use postern_translate::Plan;
 use postern_translate::kinds::Kind;
 
 use super::fields::{self, Fields};
+use super::is_unread;
 use super::trust::TrustChange;
 use crate::certificates::leaf;
 use crate::describe::destination::Destination;
@@ -93,7 +94,7 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> V
 
 /// Written endpoints count only if both versions have any. Otherwise they may just be unknown, like an assumed Service.
 fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
-    if versions.iter().any(|version| version.input.assumed.contains(&(Kind::Service, key.object.clone()))) {
+    if versions.iter().any(|version| is_unread(version.input, Kind::Service, &key.object)) {
         return Default::default();
     }
     let both = versions.map(|version| Destination::new(version.input, &version.plan.config, key));
@@ -216,7 +217,7 @@ impl Version<'_> {
 
     /// A renewal is no change. Returns `None` for a stand-in: the Secrets of a cluster are not read.
     fn hosts_of_certificate(self, key: &ObjectKey) -> Option<Fields> {
-        if self.input.is_live() || self.input.assumed.contains(&(Kind::Secret, key.clone())) {
+        if is_unread(self.input, Kind::Secret, key) {
             return None;
         }
         let names = leaf(self.plan.config.certificates.get(key)?.chain.as_bytes()).ok()?.names();

@@ -49,12 +49,17 @@ pub fn compare(
 impl SettingChange {
     /// Returns whether a limit on request bodies is removed or raised.
     pub fn may_weaken(&self) -> bool {
-        let [old, new] = [&self.old, &self.new].map(|setting| {
-            let max = setting.as_ref().and_then(|setting| setting.described.value["max"].as_u64());
-            max.filter(|max| *max > 0).unwrap_or(u64::MAX)
-        });
-        self.name == TrafficField::RequestBody.as_str() && new > old
+        lost_body_limit([self.old.as_slice(), self.new.as_slice()]).is_some()
     }
+}
+
+/// Returns the old limit on request bodies, if the new settings remove or raise it.
+pub(super) fn lost_body_limit(settings: Both<&[Setting]>) -> Option<u64> {
+    let [old, new] = settings.map(|all| {
+        let setting = all.iter().find(|setting| setting.name == TrafficField::RequestBody.as_str())?;
+        setting.described.value["max"].as_u64().filter(|max| *max > 0)
+    });
+    old.filter(|old| new.is_none_or(|new| new > *old))
 }
 
 fn values(settings: &[Setting]) -> Values {

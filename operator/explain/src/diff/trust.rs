@@ -39,10 +39,8 @@ pub fn compare(plans: [&Plan; 2]) -> Vec<TrustChange> {
         Some(TrustChange { may_weaken: !gains_tls && after.fault.is_none(), ..change })
     });
     let authorities = old.authorities.changed_keys(&new.authorities).filter_map(|key| {
-        let contents = [old.authorities.get(key)?, new.authorities.get(key)?].map(|authority| {
-            let Authority { certificates, revocation_lists } = &**authority;
-            fields::fingerprints(certificates).chain(fields::fingerprints(revocation_lists)).collect()
-        });
+        let contents = [old.authorities.get(key)?, new.authorities.get(key)?]
+            .map(|authority| fingerprints(authority).collect());
         TrustChange::new(format!("CA bundle {key}"), "other certificates may be accepted".into(), contents)
     });
     let parameters = plans.map(|plan| {
@@ -53,6 +51,12 @@ pub fn compare(plans: [&Plan; 2]) -> Vec<TrustChange> {
     let parameters =
         TrustChange::new("parameters".into(), "other peers may be admitted or believed".into(), parameters);
     backends.chain(authorities).chain(parameters).collect()
+}
+
+/// Returns the fingerprints of all that a CA bundle contains.
+pub(super) fn fingerprints(authority: &Authority) -> impl Iterator<Item = String> {
+    let Authority { certificates, revocation_lists } = authority;
+    fields::fingerprints(certificates).chain(fields::fingerprints(revocation_lists))
 }
 
 fn transport(backend: &Backend) -> &'static str {

@@ -5,6 +5,7 @@ use postern_translate::kinds::Kind;
 
 use super::Taker;
 use crate::certificates::{SUPPLIED_CERTIFICATE, leaf};
+use crate::diff::is_unread;
 
 /// The certificates of the old and the new listener.
 pub(crate) struct Certificates([Vec<Offered>; 2]);
@@ -71,7 +72,7 @@ fn is_left_to_cluster(Taker { input, place, .. }: &Taker<'_>, secret: &ObjectKey
         && entries.any(|entry| entry.secret_name.as_deref() == Some(secret.name.as_str()))
 }
 
-fn offered(taker @ Taker { place, .. }: &Taker<'_>) -> Vec<Offered> {
+fn offered(Taker { input, place, .. }: &Taker<'_>) -> Vec<Offered> {
     let Some((own, _)) = place.listener.protocol.termination() else { return Vec::new() };
     let of_wildcards = place.config.wildcard_certificates.iter().filter_map(|(name, secrets)| {
         let parts = Some(ListenerParts::of(name)).filter(|parts| parts.origin == place.listener_name)?;
@@ -83,7 +84,7 @@ fn offered(taker @ Taker { place, .. }: &Taker<'_>) -> Vec<Offered> {
             ![SUPPLIED_CERTIFICATE, postern_config::SELF_SIGNED].contains(&secret.name.as_str())
         }) {
             let read =
-                place.config.certificates.get(secret).filter(|_| !taker.is_unread(Kind::Secret, secret));
+                place.config.certificates.get(secret).filter(|_| !is_unread(input, Kind::Secret, secret));
             let names = read.and_then(|certificate| Some(leaf(certificate.chain.as_bytes()).ok()?.names()));
             all.push(Offered { secret: secret.clone(), hostname: hostname.clone(), names });
         }

@@ -14,7 +14,7 @@ use super::{Aspect, Taker, nginx, take, to_value};
 use crate::describe::destination::Destination;
 use crate::describe::policy::Setting;
 use crate::describe::{self, service_of};
-use crate::diff::fields;
+use crate::diff::{is_unread, trust};
 
 /// The parameters of data planes that no request depends on.
 const OF_OPERATION: [&str; 6] =
@@ -125,14 +125,11 @@ impl<'t> Facts<'t> {
             .and_then(|(kind, key)| Some((kind, key.parse().ok()?)));
         if let Some((kind, key)) = object {
             let kind = if kind == Kind::Secret { Kind::Secret } else { Kind::ConfigMap };
-            if self.own.is_unread(kind, &key) || self.other.is_unread(kind, &key) {
+            if is_unread(self.own.input, kind, &key) || is_unread(self.other.input, kind, &key) {
                 return None;
             }
         }
-        let bundle = self.own.place.config.authorities.get(name)?;
-        *value = fields::fingerprints(&bundle.certificates)
-            .chain(fields::fingerprints(&bundle.revocation_lists))
-            .collect();
+        *value = trust::fingerprints(self.own.place.config.authorities.get(name)?).collect();
         Some(())
     }
 
@@ -153,7 +150,7 @@ impl<'t> Facts<'t> {
     /// Returns as much of a destination as both versions know.
     fn destination(&self, key: &BackendKey) -> Value {
         let (takers, service) = ([self.own, self.other], service_of(key));
-        if takers.iter().any(|taker| taker.is_unread(Kind::Service, &key.object)) {
+        if takers.iter().any(|taker| is_unread(taker.input, Kind::Service, &key.object)) {
             return Value::Null;
         }
         let destination = Destination::new(self.own.input, self.own.place.config, key);

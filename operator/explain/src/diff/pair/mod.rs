@@ -13,7 +13,6 @@ use std::fmt;
 
 use postern_config::{ObjectKey, RouteMatch, RouteRule};
 use postern_translate::Plan;
-use postern_translate::kinds::Kind;
 use serde_json::Value;
 
 pub(crate) use self::certificates::Certificates;
@@ -69,10 +68,7 @@ impl Differences {
             found.add(Aspect::Protection, protection::lost_checks(takers, &facts));
             found.add(Aspect::Limits, protection::lost_limits(takers, &settings));
             let [before, after] = takers.map(Taker::credentials);
-            found.add(
-                Aspect::Headers,
-                after.changed(&before).map(|name| format!("a new value in header {name}")),
-            );
+            found.add(Aspect::Headers, after.changes(&before));
         }
         found.add_facts(&facts);
         found
@@ -159,11 +155,6 @@ impl Taker<'_> {
     fn credentials(&self) -> Credentials {
         let of_rule = self.place.rule.into_iter().flat_map(RouteRule::all_filters);
         Credentials::new(self.place.listener.filters.iter().chain(of_rule))
-    }
-
-    /// Returns whether an object of this kind is a stand-in, whose content says nothing.
-    fn is_unread(&self, kind: Kind, key: &ObjectKey) -> bool {
-        (kind == Kind::Secret && self.input.is_live()) || self.input.assumed.contains(&(kind, key.clone()))
     }
 }
 

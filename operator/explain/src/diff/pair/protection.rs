@@ -15,6 +15,7 @@ use crate::describe::strictness::Requests;
 use crate::describe::timeouts;
 use crate::diff::headline::{Headline, Side, opens_exit};
 use crate::diff::limits;
+use crate::diff::settings::lost_body_limit;
 
 /// Says how the new rule may admit requests that the old one refused.
 pub(super) fn lost_checks(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> Option<String> {
@@ -101,11 +102,7 @@ pub(super) fn lost_limits(takers: [&Taker<'_>; 2], settings: &[Vec<Setting>; 2])
     let mut lost = Vec::from_iter(
         weakened.map(|limit| format!("was limit {}: {}", limit.limit().name, limit.summary())),
     );
-    let [before, after] = settings
-        .each_ref()
-        .map(|all| all.iter().find(|setting| setting.name == "requestBody")?.described.value["max"].as_u64());
-    if let Some(before) = before
-        && after.is_none_or(|after| after > before)
+    if let Some(before) = lost_body_limit(settings.each_ref().map(Vec::as_slice))
         && !(before == nginx::BODY_LIMIT && nginx::is_migration(takers))
     {
         lost.push(format!("was requestBody.max: {}", size(before)));
