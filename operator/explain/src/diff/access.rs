@@ -37,7 +37,7 @@ const DESCRIBED: [&str; 14] = [
     "externalFailsOpen",
     "externalPrefix",
 ];
-/// The fields of which it states a part.
+/// The fields of a policy that its description states in part.
 const SUMMARIZED: [&str; 2] = ["authentication", "external"];
 
 /// The complete tables of one version.
@@ -52,14 +52,14 @@ pub struct AccessChange {
     pub headline: Headline,
     /// The exemptions and checks that no longer apply, each with its policy.
     pub removed: Vec<String>,
-    /// Those that apply now.
+    /// The exemptions and checks that are new.
     pub added: Vec<String>,
-    /// What it concerns.
+    /// The requests or connections that the change concerns.
     #[serde(flatten)]
     pub reach: Reach,
 }
 
-/// What matters of an [`Access`] to clients: not the names of policies, nor those that are replaced or check nothing.
+/// What matters of an [`Access`] to clients: not the names of policies, nor the policies that are replaced or check nothing.
 #[derive(Clone, PartialEq)]
 struct Effective(Protection, bool, Vec<Arc<Checked>>);
 
@@ -74,7 +74,7 @@ impl Effective {
 struct Changes<'a, 'c> {
     versions: &'a Both<Policies<'c>>,
     tables: Both<&'a Tables<'a>>,
-    /// By what changes, so that one edit of a policy is one change however many rules it reaches.
+    /// The key is what changes, so that one edit of a policy is one change however many rules it reaches.
     found: BTreeMap<Identity, AccessChange>,
 }
 
@@ -192,7 +192,7 @@ impl Changes<'_, '_> {
         Some(())
     }
 
-    /// Returns the reach of the change from `old` to `new`, unless they have the same effect.
+    /// Returns the reach of the change from `old` to `new`, unless both sides have the same effect.
     fn add(&mut self, old: Option<&Side<'_>>, new: &Side<'_>, listener: &str) -> Option<&mut Reach> {
         let (before, after) =
             (old.map(|old| self.versions[0].access_of(&old.place)), self.versions[1].access_of(&new.place));
@@ -220,8 +220,8 @@ impl Changes<'_, '_> {
     }
 }
 
-/// Returns the checks of a policy, and the fields that these do not state and that differ in its `other` version. A check that only
-/// one of the two has needs no details.
+/// Returns the checks of a policy, and the fields that the checks do not state and that differ in the policy's `other` version. A
+/// check that only one version has needs no details.
 fn checks_and_fields(checked: &Checked, other: Option<&Checked>) -> Vec<String> {
     let mut lines = checked.checks.clone();
     let Some(other) = other else { return lines };
@@ -234,9 +234,9 @@ fn checks_and_fields(checked: &Checked, other: Option<&Checked>) -> Vec<String> 
     lines
 }
 
-/// Returns the lines of each side that the other one lacks. A policy that both have unchanged, under any name, has none.
+/// Returns the lines of each side that the other one lacks. A policy that is unchanged, under any name, yields no lines.
 ///
-/// `lines` gets a policy and its other version: that of the same name, or else one that it may have been renamed from or to.
+/// `lines` gets a policy and its other version: the policy of the same name, or else a policy that may be the same one renamed.
 fn differing(
     sides: Both<&Access>,
     lines: impl Fn(&Checked, Option<&Checked>) -> Vec<String>,

@@ -8,7 +8,7 @@ use postern_translate::ingress::fields;
 use super::trust::TrustChange;
 use crate::input::Input;
 
-/// Returns a change for each object of both versions that has another class, whether or not Postern serves that.
+/// Returns a change for each object of both versions that has another class, whether or not Postern serves that class.
 pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey) -> Vec<TrustChange> {
     let [old, new] = inputs.map(|input| &input.snapshot.objects);
     let mut changes = Vec::new();

@@ -1,4 +1,5 @@
-//! Compares the users, API keys and signing keys that AccessPolicies read from Secrets. It shows names, and no value or hash.
+//! Compares the users, API keys and signing keys that AccessPolicies read from Secrets. The result has names, and no value or
+//! hash.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,7 +14,8 @@ use crate::input::{Input, UNREAD_VALUE};
 /// The values of the credentials of one kind, by name. A name has several while a key is rotated.
 type Entries = BTreeMap<String, BTreeSet<String>>;
 
-/// Returns a change for each policy that both versions of a Gateway have, as far as its Secrets were read in both.
+/// Returns a change for each policy that both versions of a Gateway have, as far as the policy's Secrets were read in both
+/// versions.
 pub fn compare(inputs: [&Input; 2], [before, after]: [&Config; 2]) -> Vec<TrustChange> {
     if inputs.iter().any(|input| input.is_live()) {
         return Vec::new();
@@ -51,7 +53,7 @@ pub fn compare(inputs: [&Input; 2], [before, after]: [&Config; 2]) -> Vec<TrustC
     changes.collect()
 }
 
-/// Returns the names that have a value which they lack in the `other` version.
+/// Returns each name that has a value in `own` which the name lacks in `other`.
 fn surplus<'e>(own: &'e Entries, other: &'e Entries) -> impl Iterator<Item = &'e str> {
     let differing =
         own.iter().filter(|(name, values)| other.get(*name).is_none_or(|known| !values.is_subset(known)));

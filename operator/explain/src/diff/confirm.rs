@@ -1,4 +1,5 @@
-//! Confirms the example requests of a comparison with the pipeline. They come from routing tables, which know no earlier step.
+//! Confirms the example requests of a comparison with the pipeline. The examples come from routing tables, which know nothing of
+//! the steps before routing.
 
 use postern_config::ObjectKey;
 use postern_dataplane::explain::{Assumption, Step};
@@ -27,7 +28,7 @@ pub fn examples(view: &mut GatewayView, [old, new]: [&Input; 2], gateway: &Objec
 fn caveat(sample: &Sample, input: &Input, gateway: &ObjectKey) -> Option<String> {
     let request =
         ExplainRequest::with_headers(sample.method.parse().ok()?, &sample.url, &sample.headers).ok()?;
-    // With credentials, it gets past the Claims filters of its listener.
+    // With credentials, the request gets past the Claims filters of its listener.
     let request = ExplainRequest { user: Some("user".into()), ..request };
     let plan = input.translation.plans.get(gateway)?;
     let table = input.tables.of(gateway, &plan.config);

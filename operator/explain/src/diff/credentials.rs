@@ -10,7 +10,7 @@ use crate::input::UNREAD_VALUE;
 pub struct Credentials(Vec<Credential>);
 
 impl Credentials {
-    /// Collects those among these filters.
+    /// Collects the Credential filters among `filters`.
     pub fn new<'f>(filters: impl Iterator<Item = &'f Filter>) -> Self {
         let credentials = filters.filter_map(|filter| match filter {
             Filter::Credential(credential) => Some(credential.clone()),
@@ -19,7 +19,7 @@ impl Credentials {
         Self(credentials.collect())
     }
 
-    /// Returns whether there is none.
+    /// Returns whether the rule has no Credential filter.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

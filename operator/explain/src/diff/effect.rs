@@ -16,10 +16,10 @@ use super::fields::{self, Fields};
 use crate::describe::policy::Policies;
 use crate::describe::{self, ListenerFacts, Share};
 
-/// What something does. Equal effects are the same to clients and backends.
+/// What a rule, listener or route does. Clients and backends cannot tell equal effects apart.
 #[derive(Clone, Debug, Eq)]
 pub struct Effect {
-    /// For people: backends or response, filters, timeouts and so on.
+    /// The description for people: backends or response, filters, timeouts and so on.
     parts: Vec<String>,
     /// All settings.
     settings: Fields,
@@ -39,15 +39,15 @@ impl PartialEq for Effect {
 
 /// Returns the routing tables of a configuration with the effects of its rules and routes.
 ///
-/// Each backend has the same endpoint in them: pods come and go, which is no change of the manifests. With `has_policies`, the
-/// timeouts and retries of rules are left to the comparison of settings.
+/// In these tables, every backend has the same dummy endpoint: pods come and go, which is no change of the manifests. With
+/// `has_policies`, the timeouts and retries of rules are left to the comparison of settings.
 pub fn tables(version: &Policies<'_>, has_policies: bool) -> (RouteTable<Effect>, Layer4Table<Effect>) {
     let mut config = version.config.clone();
     let endpoints = vec![SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0))];
     config.backends.for_each_mut(|_, backend| {
         *backend = Arc::new(Backend { endpoints: endpoints.clone(), ..Backend::clone(backend) })
     });
-    // Nor are their families and hints.
+    // The IP families and zone hints of endpoints are no change of the manifests either.
     config.balancing.retain(|_, balancing| balancing.is_cluster_ip);
     let rules = RouteTable::build(&config, |route, whole, rule| {
         let is_ordered = whole
@@ -139,15 +139,16 @@ impl Effect {
         guards.extend(
             validation.iter().flat_map(|validation| fields::of(validation, "guard.clientValidation")),
         );
-        // Another hostname is another set of requests, and not another answer. AccessPolicies have their own comparison.
+        // The hostname is left out, because it changes which requests arrive, and not their answer. AccessPolicies have their own
+        // comparison.
         let listener = Listener { hostname: None, guards: Guards::default(), ..listener.clone() };
         let mut settings = settings(&listener, version.config, backends);
-        // Only these have HTTP/3.
+        // HTTP/3 shows only in the parts, so they are compared too.
         settings.extend(parts.iter().cloned());
         Self { parts, guards, credentials: Credentials::default(), settings }
     }
 
-    /// Returns whether both have filters or a validation of clients that can refuse requests, with different settings.
+    /// Returns whether both effects have filters or a validation of clients that can refuse requests, with different settings.
     pub fn has_other_guards_than(&self, old: &Self) -> bool {
         !old.guards.is_empty() && !self.guards.is_empty() && self.guards != old.guards
     }
@@ -157,8 +158,8 @@ impl Effect {
         self.credentials.changes(&old.credentials).collect()
     }
 
-    /// Returns it for people, with the fields of its guards that differ in another one, and with other settings if nothing else
-    /// tells the two apart.
+    /// Describes the effect for people, with the fields of its guards that differ in `other`. If both effects have the same
+    /// description, the settings that differ are added.
     pub fn beside(&self, other: Option<&Self>) -> Vec<String> {
         let mut parts = self.parts.clone();
         let Some(other) = other else { return parts };
@@ -187,7 +188,8 @@ fn backend_parts(share: &Share) -> Vec<String> {
     all.map(|part| format!("{name} {part}")).chain(of_standby).collect()
 }
 
-/// Replaces weights by the smallest ones that give the same shares, and removes backends that get nothing while others do.
+/// Replaces weights by the smallest ones that give the same shares, and removes backends with the weight 0, unless all have that
+/// weight or `uses_all` is set.
 fn reduce<B>(backends: &mut Vec<B>, uses_all: bool, weight: fn(&mut B) -> &mut u32) {
     let divisor = backends.iter_mut().fold(0, |divisor, backend| common_divisor(divisor, *weight(backend)));
     if divisor > 0 {

@@ -33,7 +33,7 @@ pub fn section(field: &str) -> &str {
     field.split(['.', '[', ':']).next().unwrap_or_default()
 }
 
-/// Returns the fields of each side that the other one lacks.
+/// Returns the fields of each side that the other side lacks.
 pub fn differing([old, new]: [&Fields; 2]) -> [Vec<String>; 2] {
     [old.difference(new), new.difference(old)].map(|fields| fields.cloned().collect())
 }
@@ -50,7 +50,7 @@ pub fn fingerprints(pem: &str) -> impl Iterator<Item = String> {
     })
 }
 
-/// An empty list or object counts as a value, because it can mean the opposite of a missing one.
+/// An empty list or object counts as a value, because it can mean the opposite of a missing field.
 fn flatten(value: &Value, path: &str, all: &mut Fields) {
     match value {
         Value::Object(fields) if !fields.is_empty() || path.is_empty() => {

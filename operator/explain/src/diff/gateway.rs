@@ -84,10 +84,10 @@ pub fn compare(versions: &[Policies<'_>; 2], ways_in: &WaysIn<'_>) -> GatewayVie
     }
 }
 
-/// The position of a match: its route, its rule there, and itself in that.
+/// The position of a match: the route, the index of the rule in the route, and the index of the match in the rule.
 type Position = (String, usize, usize);
 
-/// Puts together what belongs to the same host, and then to the same rules.
+/// Returns the key that sorts differences by host, and then by their old and new match.
 fn order(difference: &Difference<'_, Effect>) -> (String, [Option<Position>; 2]) {
     let place = |decision: &Decision<'_, Effect>| {
         let candidate = decision.taken_by()?;
@@ -140,7 +140,8 @@ fn places<'c>(
     })
 }
 
-/// Returns whether the rules may admit more, although their protection has not fallen in rank. That would be a change of its own.
+/// Returns whether the rules may admit more, although their protection has not fallen in rank. A fall in rank is reported by
+/// `access`.
 fn loses_check(
     old: Option<&Place<'_>>,
     new: Option<&Place<'_>>,

@@ -1,4 +1,4 @@
-//! Sums up how the protection of some requests changes. In case of doubt, an opening is overstated.
+//! Sums up how the protection of some requests changes. In case of doubt, the summary says that more may be admitted.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -13,9 +13,9 @@ use crate::describe::{self, first_few};
 
 /// The requests or connections of one version.
 pub(super) struct Side<'c> {
-    /// What protects them.
+    /// What protects the requests or connections.
     pub place: Place<'c>,
-    /// The match that takes them; `None` for connections, which no exemption applies to.
+    /// The match that takes the requests; `None` for connections, which no exemption applies to.
     pub wanted: Option<Requests>,
 }
 
@@ -23,11 +23,11 @@ pub(super) struct Side<'c> {
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Headline {
-    /// Absent if no rule took them before.
+    /// Absent if no rule took the requests before.
     #[serde(skip_serializing_if = "Option::is_none")]
     old: Option<Protection>,
     new: Protection,
-    /// The part of them that loses more protection than the rest.
+    /// The requests that lose more protection than the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     exempted: Option<Exempted>,
     /// False only if the policies refuse all that they refused before.
@@ -39,12 +39,12 @@ pub struct Headline {
 struct Exempted {
     /// The weakest protection that remains.
     protection: Protection,
-    /// The exemptions that leave no more than that.
+    /// The exemptions that leave only this weakest protection.
     conditions: BTreeSet<String>,
 }
 
 impl Headline {
-    /// Returns whether requests may pass that were refused, or new ones pass without any check.
+    /// Returns whether requests may pass that were refused, or newly served requests pass without any check.
     pub fn may_weaken(&self) -> bool {
         self.exempted.is_some()
             || (self.may_admit_more && (self.old.is_some() || self.new == Protection::Open))
@@ -86,7 +86,7 @@ impl fmt::Display for Headline {
     }
 }
 
-/// Returns whether requests may get past a filter that they had to pass, or a rule serves what one has refused outright.
+/// Returns whether requests may get past a filter that they had to pass, or a rule serves what the old rule refused outright.
 pub(super) fn opens_exit(old: &Place<'_>, new: &Place<'_>) -> bool {
     let [before, after] = [old.exits(), new.exits()];
     let refuses = |exits: &[Exit<'_>]| exits.iter().any(|exit| exit.kind == Kind::Refusal);
@@ -94,7 +94,8 @@ pub(super) fn opens_exit(old: &Place<'_>, new: &Place<'_>) -> bool {
         || !FilterChecks::new(&before).lost_in(&FilterChecks::new(&after), PartialEq::eq).is_empty()
 }
 
-/// Returns whether a listener has fewer means to refuse requests. A policy of the same rank does not make up for one.
+/// Returns whether a listener has fewer means to refuse requests. A policy of the same rank does not make up for a lost filter or
+/// validation.
 pub(super) fn opens_listener(old: &Listener, new: &Listener) -> bool {
     let [before, after] = [old, new].map(|listener| {
         let refuses = |filter: &Filter| matches!(filter, Filter::DirectResponse(_) | Filter::Fail(_));

@@ -17,25 +17,25 @@ use crate::describe::policy::limits::{CoveringLimit, covering};
 pub struct LimitChange {
     /// The name of the limit.
     pub name: String,
-    /// Absent if it is added.
+    /// Absent if the limit is added.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub old: Option<CoveringLimit>,
-    /// Absent if it is removed.
+    /// Absent if the limit is removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new: Option<CoveringLimit>,
     /// The old values of the changed fields that descriptions may leave out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub removed: Vec<String>,
-    /// Their new values.
+    /// The new values of those fields.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub added: Vec<String>,
-    /// What it concerns.
+    /// The requests that the change concerns.
     #[serde(flatten)]
     pub reach: Reach,
 }
 
 impl LimitChange {
-    /// Returns whether a limit was enforced, and anything has happened to it but a lower quota.
+    /// Returns whether a limit was enforced, and has changed in any other way than by a lower quota.
     pub fn may_weaken(&self) -> bool {
         let Some(old) = self.old.as_ref().filter(|old| !old.audits()) else { return false };
         let Some(new) = self.new.as_ref().filter(|new| !new.audits()) else { return true };
@@ -70,7 +70,7 @@ pub fn compare(
     if versions.iter().all(|version| version.config.rate_limit_policies.is_empty()) {
         return Default::default();
     }
-    // By the name of the limit and its origins, so that one edit is one change however many rules it reaches.
+    // The key is the name of the limit and its origins, so that one edit is one change however many rules it reaches.
     let mut changes = BTreeMap::new();
     let undecided = reach::compare(
         versions,
@@ -95,7 +95,7 @@ pub(super) fn change(name: String, [old, new]: Both<Option<&CoveringLimit>>) -> 
     LimitChange { name, old: old.cloned(), new: new.cloned(), removed, added, reach: Reach::default() }
 }
 
-/// Returns the limits that only one side has. Those with the same name are paired, first within each policy.
+/// Returns the limits that only one side has. Limits with the same name are paired, first within each policy.
 pub(super) fn differing([old, new]: Both<&[CoveringLimit]>) -> Vec<Both<Option<&CoveringLimit>>> {
     let mut added = Vec::from_iter(new);
     let mut take = |is_wanted: &dyn Fn(&CoveringLimit) -> bool| {
@@ -115,7 +115,7 @@ pub(super) fn differing([old, new]: Both<&[CoveringLimit]>) -> Vec<Both<Option<&
 /// Returns the fields of a limit and its policy that its description may leave out.
 fn undescribed(limit: &CoveringLimit) -> Fields {
     let mut all = fields::except(limit.limit(), &["name", "matches", "key", "quota", "exemptAddresses"]);
-    // Without their positions, so that one new network is one line.
+    // Networks are listed without their positions, so that one new network is one line.
     all.extend(limit.limit().exempt_addresses.iter().map(|network| format!("exemptAddresses: {network}")));
     all.extend(fields::except(
         limit.settings(),

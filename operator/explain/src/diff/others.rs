@@ -1,4 +1,4 @@
-//! Compares all of a plan that the other modules leave, field by field.
+//! Compares, field by field, the parts of a plan that no other module compares.
 //!
 //! Plans and configurations are taken apart without `..`, so that a new part does not compile until it is compared or exempted.
 
@@ -92,7 +92,8 @@ pub fn compare(inputs: [&Input; 2], gateway: &ObjectKey, plans: [&Plan; 2]) -> V
     changes
 }
 
-/// Written endpoints count only if both versions have any. Otherwise they may just be unknown, like an assumed Service.
+/// Returns where a backend leads in each version. Written endpoints count only if both versions have any. Otherwise the endpoints
+/// may just be unknown, like an assumed Service.
 fn destinations(versions: [Version<'_>; 2], key: &BackendKey) -> [Fields; 2] {
     if versions.iter().any(|version| is_unread(version.input, Kind::Service, &key.object)) {
         return Default::default();
@@ -129,7 +130,7 @@ impl Version<'_> {
         } = self.plan;
         let mut fields = fields::except(&**parameters, &EXEMPT_PARAMETERS);
         fields.retain(|field| !begins_with(field, &COMPARED_PARAMETERS));
-        // Unlike `daemonSet: {}`, these turn nothing on.
+        // Unlike `daemonSet: {}`, these empty sections turn nothing on.
         for section in ["backends", "dataPlane", "pod", "service"] {
             fields.remove(&format!("{section}: {{}}"));
         }
@@ -157,7 +158,7 @@ impl Version<'_> {
 
     fn rest_of_config(self) -> Fields {
         let Config {
-            // These are compared by what they do to requests.
+            // These parts are compared by what they do to requests.
             listeners: _,
             routes: _,
             layer4_routes: _,
@@ -173,15 +174,15 @@ impl Version<'_> {
             route_limits: _,
             certificates: _,
             authorities: _,
-            // These follow from the parameters, and from where pods run.
+            // These parts follow from the parameters, and from where pods run.
             http3: _,
             balancing: _,
             zones: _,
-            // Only the operator adds these.
+            // Only the operator adds these parts.
             listener_groups: _,
             session_keys: _,
             ticket_keys: _,
-            // It has only the names that logs and metrics show.
+            // This part has only the names that logs and metrics show.
             route_origins: _,
             wildcard_certificates,
             domain_logins,
@@ -215,7 +216,8 @@ impl Version<'_> {
         all
     }
 
-    /// A renewal is no change. Returns `None` for a stand-in: the Secrets of a cluster are not read.
+    /// Returns only the hosts of a certificate, so that a renewal is no change. Returns `None` for a stand-in: the Secrets of a
+    /// cluster are not read.
     fn hosts_of_certificate(self, key: &ObjectKey) -> Option<Fields> {
         if is_unread(self.input, Kind::Secret, key) {
             return None;
@@ -224,7 +226,7 @@ impl Version<'_> {
         Some(names.iter().map(|name| name.escape_debug().to_string()).collect())
     }
 
-    /// It follows from the Service, so it is not among the settings of the BackendPolicy.
+    /// The protocol of a health check follows from the Service, so it is not among the settings of the BackendPolicy.
     fn protocol_of_health_check(self, key: &BackendKey) -> Option<Fields> {
         let health = self.plan.config.backend_settings.get(key)?.health.as_ref()?;
         Some(fields::of(&health.active.as_ref()?.http.as_ref()?.protocol, "protocol"))

@@ -13,27 +13,27 @@ use crate::describe;
 use crate::describe::policy::Policies;
 use crate::describe::sample::{self, Sample};
 
-/// The old and the new version of something.
+/// The old and the new version of a value.
 pub type Both<T> = [T; 2];
 
 /// The requests or connections that one change concerns.
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Reach {
-    /// The rules, and the routes without rules, that take them now.
+    /// The rules, and the routes without rules, that take the requests or connections now.
     pub rules: BTreeSet<String>,
-    /// Whether the requests that match no rule are among them.
+    /// Whether the requests that match no rule are concerned too.
     pub is_for_unmatched_requests: bool,
-    /// Their listeners; none for a setting of a backend.
+    /// The listeners that are concerned; none for a setting of a backend.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub listeners: BTreeSet<String>,
-    /// One of them that a rule or route takes. A limit may count only other ones.
+    /// A concerned request or connection that a rule or route takes. A changed limit does not necessarily count this example.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub example: Option<Example>,
-    /// The number of logged requests among them, if there is a log.
+    /// The number of logged requests that are concerned, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
-    /// Those of the routes that take or took them; none for a setting of a backend.
+    /// The namespaces of the old and the new routes; none for a setting of a backend.
     #[serde(skip)]
     pub(super) namespaces: BTreeSet<String>,
 }
@@ -61,7 +61,8 @@ pub fn compare<'c, K: Ord, V, E: PartialEq>(
     effect: impl Fn(V) -> E,
     mut changed: impl FnMut(&Both<V>, &dyn Fn(&mut Reach)),
 ) -> Vec<Undecided> {
-    // The same applies to a rule on all listeners that have the same policies, which is usually all of them.
+    // Listeners with the same policies are compared together, since a rule gets the same values on each. Usually all listeners
+    // have the same policies.
     let mut classes: BTreeMap<_, Vec<Both<&str>>> = BTreeMap::new();
     for names in listeners.iter().filter_map(|pair| Some([pair.old?, pair.new?])) {
         changed(&[0, 1].map(|side| applied(&versions[side], names[side], None)), &|reach| {

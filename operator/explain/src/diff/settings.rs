@@ -16,7 +16,7 @@ use crate::describe::policy::{BACKEND_SETTINGS, Described, Policies, Setting};
 /// The values of the settings that have an effect, by name.
 type Values = BTreeMap<&'static str, Arc<Described>>;
 
-/// The changes by what changes, so that one edit of a policy is one change however many rules it reaches.
+/// The changes found so far. The key is what changes, so that one edit of a policy is one change however many rules it reaches.
 #[derive(Default)]
 struct Changes(BTreeMap<String, SettingChange>);
 

@@ -16,7 +16,7 @@ pub struct TrustChange {
     pub summary: String,
     /// The old values of the fields that change.
     pub removed: Vec<String>,
-    /// Their new values.
+    /// The new values of those fields.
     pub added: Vec<String>,
     /// Whether requests may be protected less.
     #[serde(skip)]

@@ -20,10 +20,10 @@ use crate::describe::sample::Sample;
 pub struct GatewayView {
     /// The Gateway, as `namespace/name`.
     pub gateway: String,
-    /// What changes for all requests of a listener, whichever rule takes them.
+    /// What changes for all requests of a listener, whichever rule takes the requests.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub listeners: Vec<ListenerChange>,
-    /// In the order of hosts and rules.
+    /// The changes of routing, in the order of hosts and rules.
     pub changes: Vec<Change>,
     /// The settings of policies that change, in the order of the API.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -48,17 +48,17 @@ pub struct GatewayView {
 /// What changes between the listeners that take the same hosts.
 #[derive(Serialize)]
 pub struct ListenerChange {
-    /// Their port.
+    /// The port of the listeners.
     pub port: Port,
-    /// `*` for all hosts.
+    /// The hostname of the listeners, or `*` for all hosts.
     pub hostname: String,
-    /// Absent if there is no listener for them.
+    /// What the old listener does. Absent if no listener took the hosts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub old: Option<Vec<String>>,
-    /// The same after the change.
+    /// What the new listener does. Absent if no listener takes the hosts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new: Option<Vec<String>>,
-    /// Whether its own checks may admit more.
+    /// Whether the listener's own checks may admit more.
     #[serde(skip)]
     pub may_weaken: bool,
 }
@@ -68,24 +68,24 @@ pub struct ListenerChange {
 pub struct Change {
     /// The hostname of the route.
     pub hostname: String,
-    /// What took them.
+    /// What took the requests or connections before.
     pub old: Taken,
-    /// What takes them now.
+    /// What takes the requests or connections now.
     pub new: Taken,
     /// Why the new answer is not the old one.
     pub because: String,
-    /// One for each match of the rules.
+    /// One example for each match of the rules.
     pub examples: Vec<Example>,
-    /// The number of logged requests among them, if there is a log.
+    /// The number of logged requests that the change concerns, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
-    /// Whether only a generated rule comes or goes, beside the changes of written ones.
+    /// Whether only a generated rule comes or goes, beside the changes of rules that users wrote.
     #[serde(rename = "isFolded", skip_serializing_if = "std::ops::Not::not")]
     pub is_folded: bool,
-    /// Whether they may get past a redirect to HTTPS, a filter or a refusal, or around the checks of a backend.
+    /// Whether the requests may get past a redirect to HTTPS, a filter or a refusal, or around the checks of a backend.
     #[serde(skip)]
     pub may_weaken: bool,
-    /// Those of the old and the new route, and of the backends of their rules.
+    /// The namespaces of the old and the new route, and of the backends of their rules.
     #[serde(skip)]
     pub(super) namespaces: BTreeSet<String>,
 }
@@ -94,15 +94,15 @@ pub struct Change {
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SettingChange {
-    /// The name of its field in the API.
+    /// The name of the setting's field in the API.
     pub name: &'static str,
-    /// Absent if it is not set.
+    /// The old setting. Absent if it was not set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub old: Option<Setting>,
-    /// The same after the change.
+    /// The new setting. Absent if it is not set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new: Option<Setting>,
-    /// What it concerns.
+    /// The requests or connections that the change concerns.
     #[serde(flatten)]
     pub reach: Reach,
     /// The backends for which a setting of a BackendPolicy changes.
@@ -113,14 +113,14 @@ pub struct SettingChange {
 /// A rule or route, and what it answers.
 #[derive(Debug, Eq, PartialEq, Serialize)]
 pub struct Taken {
-    /// Absent if none takes them.
+    /// The rule or route. Absent if none takes the requests or connections.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
     /// Backends or response, filters, timeouts and so on.
     pub answer: Vec<String>,
 }
 
-/// Something that is answered differently.
+/// A request or connection that is answered differently.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Example {
@@ -130,7 +130,7 @@ pub enum Example {
     Connection {
         /// The listener port.
         port: Port,
-        /// Only where connections begin with TLS.
+        /// The server name, if connections begin with TLS.
         #[serde(skip_serializing_if = "Option::is_none")]
         server_name: Option<String>,
     },
@@ -143,7 +143,7 @@ pub struct UndecidedHosts {
     pub port: Port,
     /// The hosts.
     pub hostname: String,
-    /// What has kept them from being compared.
+    /// Why the requests could not be compared.
     pub because: String,
 }
 
@@ -201,14 +201,14 @@ impl SettingChange {
 }
 
 impl Taken {
-    /// Creates what takes the place of a rule or route that is not there.
+    /// Creates the answer for requests or connections that no rule or route takes.
     pub(super) fn nothing(answer: &str) -> Self {
         Self { by: None, answer: vec![answer.into()] }
     }
 }
 
 impl UndecidedHosts {
-    /// Shows hosts that were not compared.
+    /// Describes hosts that were not compared.
     pub(super) fn new(Undecided { port, hostname, obstacle }: &Undecided) -> Self {
         Self { port: *port, hostname: hostname.clone(), because: obstacle.to_string() }
     }

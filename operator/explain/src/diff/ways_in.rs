@@ -30,7 +30,7 @@ impl<'i> WaysIn<'i> {
 
     /// Describes how requests that move from one place to another get around the checks of a backend, if they do.
     pub fn bypass(&self, old: Option<&Place<'_>>, new: &Place<'_>) -> Option<String> {
-        // For a backend that the requests had before, the change of their own protection says it.
+        // Backends that the requests reached before are skipped, since `access` reports a weaker protection of the same requests.
         let known = Vec::from_iter(old.into_iter().flat_map(Place::exits).map(|exit| exit.backend));
         new.exits().iter().filter(|exit| exit.serves() && !known.contains(&exit.backend)).find_map(|exit| {
             let (backend, now) = (exit.backend?, exit.protection());

@@ -1,4 +1,4 @@
-//! Turns the times of a log into those of rate limits.
+//! Turns the times of a log into the instants at which rate limits count the requests.
 
 use std::hash::BuildHasher as _;
 use std::time::{Duration, Instant};
@@ -8,23 +8,24 @@ use postern_dataplane::explain::replay::{LoggedArrival, Moment};
 
 use crate::logs::Record;
 
-/// Proxies log a request at its end. One that began longer than this before an earlier line comes too late to be counted.
+/// Proxies log a request at its end. A request that began longer than this before an earlier line comes too late to be counted.
 const MAX_DELAY: Duration = Duration::from_secs(2);
 
 pub(super) struct Clock {
-    /// Stands for [`MAX_DELAY`] before the first request.
+    /// The instant that stands for [`MAX_DELAY`] before the first request.
     start: Instant,
     first: Option<Duration>,
     latest: Duration,
 }
 
 impl Clock {
-    /// Only differences between times have an effect. The pipelines have to exist, since their counters know no earlier time.
+    /// Starts the clock. Only differences between times have an effect. Create the pipelines first, since their counters cannot
+    /// handle a time before their creation.
     pub(super) fn start() -> Self {
         Self { start: Instant::now(), first: None, latest: Duration::ZERO }
     }
 
-    /// Each `file` counts as the log of one replica.
+    /// Returns when a request arrived. Each `file` counts as the log of one replica.
     pub(super) fn read(&mut self, record: &Record<'_>, file: &str) -> Moment {
         let Some(began) = record.time else { return Moment::Unknown("time") };
         let first = *self.first.get_or_insert(began);

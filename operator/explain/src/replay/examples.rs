@@ -75,7 +75,8 @@ impl Example {
         }
     }
 
-    /// Explains the request as it is shown, which may be too little to take the way of the logged one.
+    /// Explains the request as it is shown, without personal data, so the request may take another rule than the logged request
+    /// did.
     pub(super) fn explain(&self, input: &Input, gateway: &ObjectKey) -> Option<Explained> {
         let request =
             ExplainRequest::with_headers(self.method.parse().ok()?, &self.url, &self.headers).ok()?;

@@ -18,17 +18,17 @@ use crate::input::{GatewayError, Input, Tables};
 
 pub(super) const GATEWAY: Field = Field::Named("Gateway");
 
-/// A Gateway with a pipeline of its own, since rate limits count in it.
+/// A Gateway with a pipeline of its own, since the pipeline holds the counters of rate limits.
 pub(super) struct Gateway<'i> {
-    /// Its position among the Gateways of its version.
+    /// The position of the Gateway among those of its version.
     pub(super) index: usize,
     pub(super) key: &'i ObjectKey,
     pub(super) config: &'i Config,
     input: &'i Input,
     plan: &'i Plan,
-    /// Its routes, for [`select`].
+    /// The table with all routes, for [`select`].
     routes: OnceLock<RouteTable<()>>,
-    /// Its listeners, without routes.
+    /// The table of the listeners, without routes.
     table: RouteTable<()>,
     explainer: Arc<Explainer>,
     /// The backends that are invalid, or known to have no endpoint.
@@ -41,7 +41,7 @@ pub(super) struct Run<'g> {
     /// `None` if no Gateway has the port.
     pub(super) gateway: Option<&'g Gateway<'g>>,
     pub(super) listener: Option<&'g str>,
-    /// With the first backendRef.
+    /// The decision with the first backendRef.
     pub(super) decision: Decision,
     /// The outcomes with the other backendRefs.
     others: Vec<Outcome>,
@@ -81,8 +81,8 @@ pub(super) fn compile(input: &Input) -> Result<Vec<Gateway<'_>>, GatewayError> {
     Ok(gateways)
 }
 
-/// Runs a request at the Gateway that has a rule for it, else at one with its listener or its port. It is undecided if several
-/// have a rule and disagree.
+/// Runs a request at the Gateway that has a rule for it, or else at a Gateway with its listener or its port. The run is undecided
+/// if several Gateways have a rule and disagree.
 pub(super) fn run<'g>(
     gateways: &'g [Gateway<'g>],
     evidence: &Evidence<'_>,
@@ -111,7 +111,8 @@ pub(super) fn run<'g>(
     best.or_else(without_listener).unwrap_or_default()
 }
 
-/// Finds the match for a request by its host, path and method, if exactly one Gateway has any. That costs far less than a [`run`].
+/// Finds the match for a request by its host, path and method, if exactly one Gateway has a match. This search costs far less
+/// than a [`run`].
 pub(super) fn select<'g>(
     gateways: &'g [Gateway<'g>],
     evidence: &Evidence<'_>,
@@ -148,7 +149,7 @@ pub(super) fn is_open(gateways: &[Gateway<'_>], attempt: &Attempt<'_>) -> Option
     each.all(|other| other == first).then_some(first)
 }
 
-/// Returns whether a client can send a request to a listener with this protocol, or to a port that has none for its host.
+/// Returns whether a client can send a request to a listener with this protocol, or to a port that has no listener for the host.
 fn connects(protocol: Option<&Protocol>, scheme: Scheme) -> bool {
     let Some(protocol) = protocol else { return scheme == Scheme::Http };
     !protocol.is_layer4()
@@ -159,7 +160,7 @@ fn connects(protocol: Option<&Protocol>, scheme: Scheme) -> bool {
 }
 
 impl Gateway<'_> {
-    /// Returns whether it has a port, and that is for the scheme.
+    /// Returns whether the Gateway listens on a port with this scheme.
     pub(super) fn serves(&self, port: u16, scheme: Scheme) -> bool {
         let first = self.table.port(port).and_then(|port| port.listeners().next());
         let listener = first.and_then(|first| self.config.listeners.get(&**first.name()));
@@ -253,7 +254,7 @@ impl<'g> Run<'g> {
         self.gateway?.taker(self.listener?, route.zip(self.rule()), self.decision.match_index)
     }
 
-    /// Returns this run, and those at further Gateways.
+    /// Returns this run, and the runs at further Gateways.
     pub(super) fn at_each_gateway(&self) -> impl Iterator<Item = &Self> {
         std::iter::once(self).chain(&self.elsewhere)
     }

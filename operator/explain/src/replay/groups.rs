@@ -18,7 +18,8 @@ use crate::{describe, expect};
 
 /// The most groups of each verdict.
 const MAX_GROUPS: usize = 5000;
-/// From this many groups on, requests without a rule are no longer told apart by host and path. Scanners send any number of those.
+/// From this many groups on, requests without a rule are no longer told apart by host and path. Scanners send any number of such
+/// requests.
 const MAX_DETAILED: usize = 1000;
 /// The number of groups that get a full explanation, which reads all rules of a listener.
 const EXPLAINED: usize = 50;
@@ -85,7 +86,7 @@ impl Groups {
     }
 }
 
-/// Hashes what the requests of a group have in common, so that a line of a known group costs no text.
+/// Hashes what the requests of a group have in common, so that a line of a known group needs no string to be built.
 fn key(Finding { past, likeness, ways, .. }: &Finding<'_>, is_detailed: bool) -> u64 {
     let hasher = &mut DefaultHasher::new();
     (likeness, past.backend().ok_or(past.record.status)).hash(hasher);
@@ -110,7 +111,7 @@ fn key(Finding { past, likeness, ways, .. }: &Finding<'_>, is_detailed: bool) ->
     hasher.finish()
 }
 
-/// Removes segments from a prefix until a path has it.
+/// Removes segments from a prefix until `path` begins with the prefix.
 fn shorten(prefix: &mut String, path: &str) {
     while !prefix.is_empty()
         && !path.strip_prefix(prefix.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
@@ -243,7 +244,7 @@ fn cause(run: &Run<'_>) -> Option<String> {
     }
 }
 
-/// Returns what `postern route` says about the example of a group, if that ends as the group does.
+/// Returns what `postern route` says about the example of a group, if the example has the group's rule and outcome there.
 fn explanation(input: &Input, group: &Group) -> Option<String> {
     let gateway: ObjectKey = group.gateway.as_ref()?.parse().ok()?;
     let explained = group.example.explain(input, &gateway)?;
@@ -253,7 +254,7 @@ fn explanation(input: &Input, group: &Group) -> Option<String> {
     match (explained.refused, explained.answer) {
         (Some(because), _) => Some(because),
         (None, Some(answer)) => {
-            // Its advice on credentials names options of that command.
+            // A 401 is left out, because its explanation names options of `postern route`.
             let status = answer.status.filter(|status| *status != 401)?;
             let reason = answer.reason.map_or(String::new(), |reason| format!(" ({reason})"));
             (group.replayed == Some(format!("would get {status}")))

@@ -1,4 +1,4 @@
-//! Judges one way in which a request can have arrived. The log decides, and the old manifests fill in what it lacks.
+//! Judges one way in which a request can have arrived. The log decides, and the old manifests fill in what the log lacks.
 
 use postern_dataplane::explain::replay::{Field, Outcome};
 
@@ -10,7 +10,7 @@ use super::past::{BACKEND, LOCATION, Likeness, Past};
 /// The run of the old manifests for the same request.
 pub(super) struct Earlier<'a> {
     pub(super) run: &'a Run<'a>,
-    /// Whether it [`explains`] the log.
+    /// Whether the run [`explains`] the log.
     pub(super) is_explained: bool,
     pub(super) pairs: &'a Pairs,
     pub(super) host: &'a str,
@@ -97,7 +97,7 @@ fn is_same_split(old: &Run<'_>, new: &Run<'_>) -> bool {
     old.iter().all(|share| new.contains(share)) && new.iter().all(|share| old.contains(share))
 }
 
-/// Compares an outcome with the log, and unless that contradicts it, with those of the old manifests.
+/// Compares a new outcome with the log. Unless the log contradicts the outcome, also compares it with the old outcomes.
 fn refine(past: &Past<'_>, new: &Outcome, sent: &str, old: Option<&Run<'_>>) -> Likeness {
     let likeness = past.compare(new);
     let is_same = likeness == Likeness::Same;

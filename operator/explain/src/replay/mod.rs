@@ -1,7 +1,7 @@
-//! Decides the requests of access logs under manifests, and compares the outcomes with the logged ones.
+//! Decides the requests of access logs under manifests, and compares the outcomes with the logged outcomes.
 //!
 //! For each line, `past` reads what happened, `ways` lists the hosts and schemes that the request can have had, `gateways` runs
-//! each through the pipeline, and `judge` compares, with `pairs` for the old and the new rule. `groups` and `rules` count, in
+//! each way through the pipeline, and `judge` compares, with `pairs` for the old and the new rule. `groups` and `rules` count, in
 //! memory that does not grow with the log.
 
 mod clock;
@@ -62,7 +62,7 @@ impl<'i> Replay<'i> {
         Ok(Self { input, versions, clock: Clock::start(), shown, report, groups, rules, unreadable })
     }
 
-    /// Adds the next line in the order of time. Returns its verdict if it is a request.
+    /// Adds the next line in the order of time. Returns the verdict if the line is a request.
     pub fn add(&mut self, line: &Line<'_>, place: Place<'_>) -> Option<Verdict> {
         match line {
             Line::Request(record) => return Some(self.add_request(record, place)),
@@ -107,7 +107,7 @@ impl<'i> Replay<'i> {
     /// Returns the report. Adds a test for each rule that was reached to `tests`.
     pub fn finish(self, tests: Option<&mut Tests>) -> Report {
         let Self { input, versions, mut report, groups, rules, unreadable, .. } = self;
-        // Explanations compile the Gateways again.
+        // Free the compiled Gateways first, since explanations compile them again.
         drop(versions);
         groups.finish(input, &mut report);
         Report { rules: rules.finish(input, tests), unreadable: unreadable.into_values().collect(), ..report }

@@ -1,4 +1,4 @@
-//! Finds the backend that a log names in another proxy's spelling, and the hosts that lead to it.
+//! Finds the backend that a log names in another proxy's spelling, and the hosts that lead to that backend.
 
 use std::borrow::Cow;
 use std::collections::{BTreeSet, HashMap, HashSet};
@@ -13,7 +13,7 @@ use crate::input::Input;
 
 /// The most hosts that are tried for a line without one.
 const MAX_HOSTS: usize = 32;
-/// Stands for the hosts that no manifest names.
+/// The host that stands for all hosts that no manifest names.
 const OTHER_HOST: &str = "unlisted.invalid";
 
 /// What the names in a log stand for. A lookup misses the processor's caches, so the usual entry holds no pointer.
@@ -142,17 +142,18 @@ impl Names {
         Self { meanings, aliases, all_hosts: Few::new(&all_hosts) }
     }
 
-    /// Returns the backends that have a spelling or an endpoint.
+    /// Returns the backends that have `name` as a spelling or as the address of an endpoint.
     pub(super) fn backends(&self, name: &str) -> Option<&[SmolStr]> {
         self.meanings.get(&*plain(name))?.backends.as_ref().map(Few::as_slice)
     }
 
-    /// Returns whether a name is that of an ExternalName Service with a port. Postern names what it leads to instead.
+    /// Returns whether a name is that of an ExternalName Service with a port. Postern names such a backend by its target instead.
     pub(super) fn is_alias(&self, name: &str) -> bool {
         name.match_indices('-').any(|(end, _)| self.aliases.contains(&name[..end]))
     }
 
-    /// Returns the hosts of a backend, or else all hosts, and whether they are all. There are none if they are too many.
+    /// Returns the hosts of a backend, or else all hosts, and whether the list has all hosts. The list is empty if there are more
+    /// than [`MAX_HOSTS`].
     pub(super) fn hosts(&self, backend: Option<&str>) -> (&[SmolStr], bool) {
         let hosts = backend.and_then(|name| self.meanings.get(&*plain(name))?.hosts.as_ref());
         let hosts = hosts.unwrap_or(&self.all_hosts).as_slice();
@@ -196,7 +197,8 @@ pub(super) fn of_istio(cluster: &str) -> Option<(&str, &str, &str)> {
     Some((namespace, service, port))
 }
 
-/// Returns Postern's name of a backend, and those of ingress-nginx and Traefik with the number, name or target of the port.
+/// Returns Postern's name of a backend, and the names that ingress-nginx and Traefik give it, with the number, name or target of
+/// the port.
 fn spellings(input: &Input, key: &BackendKey) -> Vec<String> {
     let ((namespace, name), number) = (key.object.parts(), key.port.number);
     let service = input.snapshot.objects.services.get(&key.object).and_then(|service| service.spec.as_ref());

@@ -1,4 +1,4 @@
-//! Remembers how each old rule compares with a new one, so that a line costs only a lookup.
+//! Remembers how each old rule compares with a new rule, so that a line costs only a lookup.
 
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -17,11 +17,11 @@ const MAX_PAIRS: usize = 100_000;
 /// The comparisons so far.
 #[derive(Default)]
 pub(super) struct Pairs {
-    /// By the two runs, and by whether the request is served.
+    /// The comparisons of rules, by the two runs and by whether the request is served.
     of_runs: Memo<([Position; 2], bool), Option<Pair>>,
-    /// By the addresses of the old listener and match, and by the new run.
+    /// The comparisons of rules, by the memory addresses of the old listener and match, and by the new run.
     of_matches: Memo<([usize; 2], Position), Option<Pair>>,
-    /// By the addresses of the names of the listeners.
+    /// The comparisons of certificates, by the memory addresses of the listeners' names.
     certificates: Memo<[usize; 2], Option<Arc<Certificates>>>,
 }
 
@@ -30,7 +30,7 @@ type Memo<K, V> = RefCell<HashMap<K, V, RandomState>>;
 /// Identifies a match on a listener.
 #[derive(Clone, Copy, Eq, Hash, PartialEq)]
 struct Position {
-    /// The address of its name, which also identifies the Gateway.
+    /// The memory address of the listener's name, which also identifies the Gateway.
     listener: Option<usize>,
     rule: Option<u32>,
     match_index: usize,
@@ -49,7 +49,7 @@ impl Pairs {
         self.at_each_gateway(old, new).find_map(|pair| pair?.for_host(host))
     }
 
-    /// Returns whether a request that the old rule has served passes the checks and limits of the new one.
+    /// Returns whether a request that the old rule has served passes the checks and limits of the new rule.
     pub(super) fn refuse_alike(&self, old: &Run<'_>, new: &Run<'_>) -> bool {
         self.at_each_gateway(old, new).all(|pair| pair.is_some_and(|pair| pair.refuses_alike))
     }

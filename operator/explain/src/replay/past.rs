@@ -1,4 +1,4 @@
-//! What the old proxy did with a request according to its log, and whether an outcome is like that.
+//! What the old proxy did with a request according to its log, and whether a replayed outcome is the same.
 
 use std::sync::Arc;
 
@@ -11,7 +11,8 @@ use crate::logs::{Logged, Proxy, Record};
 
 pub(super) const BACKEND: Field = Field::Named("backend");
 pub(super) const LOCATION: Field = Field::Named("redirect target");
-/// The reasons in Postern's log that stand for a faulty client or an outage. They are text, since any release may have written them.
+/// The reasons in Postern's log that stand for a faulty client or an outage. The reasons are strings, since any release may have
+/// written the log.
 const ACCIDENTS: &[&str] = &[
     "auth_failed",
     "backend_limit",
@@ -35,14 +36,14 @@ const ACCIDENTS: &[&str] = &[
     "upstream",
 ];
 
-/// How an outcome compares with the logged one.
+/// How an outcome compares with the logged outcome.
 #[derive(Clone, Debug, Eq, Hash, PartialEq)]
 pub(super) enum Likeness {
     Same,
     Different,
     /// Only the path that the backend gets, or the target of the redirect, is different.
     OtherTarget,
-    /// The outcome is the same, but the new rule treats the request in another way than the old one.
+    /// The outcome is the same, but the new rule treats the request in another way than the old rule.
     Changed(Arc<Differences>),
     Lacks(Field),
     /// The old manifests do not show how the request was treated.
@@ -66,7 +67,7 @@ pub(super) struct Past<'a> {
     pub(super) was_forwarded: Option<bool>,
     /// The backend in the proxy's spelling.
     name: Option<&'a str>,
-    /// The backends of the manifests that it can be; `None` for any.
+    /// The backends of the manifests that the logged name can stand for; `None` for any.
     backends: Option<&'a [SmolStr]>,
     /// Whether the backend is an ExternalName Service.
     pub(super) is_alias: bool,
@@ -139,7 +140,7 @@ impl<'a> Past<'a> {
     /// Returns whether a faulty or impatient client, or an outage, explains the response. Neither is a property of the configuration.
     fn has_failed_by_accident(&self) -> bool {
         match self.record.status {
-            // That is the status of a failed gRPC call, too.
+            // A failed gRPC call has the status 200 too.
             Some(200) => self.record.reason.as_deref().is_some_and(|reason| ACCIDENTS.contains(&reason)),
             status => matches!(status, Some(0 | 400 | 408 | 414 | 421 | 431 | 494..=499 | 501..=505 | 508)),
         }
@@ -162,7 +163,8 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// A path stands for a URL with the same host. The query is compared only if that of the request is logged.
+    /// Compares the targets of two redirects. A path stands for a URL with the request's host. Queries are compared only if the
+    /// log has the query of the request.
     fn is_same_location(&self, old: &str, new: &str) -> bool {
         let is_relative = old.starts_with('/') || new.starts_with('/');
         let [old, new] = [old, new].map(|location| {
@@ -178,7 +180,8 @@ impl<'a> Past<'a> {
     }
 }
 
-/// Returns whether a name identifies a Service and its port, so that it is no backend of the manifests unless it has a spelling there.
+/// Returns whether a name identifies a Service and its port, so that a name which the manifests lack stands for none of their
+/// backends.
 fn is_service(proxy: Proxy, name: &str) -> bool {
     let has_port = |name: &str| name.rsplit('-').next().is_some_and(|port| port.parse::<u16>().is_ok());
     match proxy {

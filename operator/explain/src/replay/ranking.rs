@@ -20,22 +20,22 @@ pub struct Ranking<'i> {
     versions: Versions<'i>,
     /// The changes of each Gateway.
     changes: HashMap<String, Changes>,
-    /// In the order of [`counts`], Gateway by Gateway.
+    /// The count of each change, in the order of [`counts`], Gateway by Gateway.
     counts: Vec<u64>,
     /// The number of requests that were added.
     pub requests: u64,
-    /// The number of those whose rule depends on something that was not logged.
+    /// The number of requests whose rule depends on something that was not logged.
     pub uncertain: u64,
 }
 
 /// Positions in [`Ranking::counts`].
 #[derive(Default)]
 struct Changes {
-    /// By the old and the new rule, with the hostname of the route.
+    /// The changes of routing, by the old and the new rule, with the hostname of the route.
     of_routing: HashMap<[Taker; 2], Vec<(Option<Hostname>, usize)>>,
-    /// By the new rule.
+    /// The changes of policies, by the new rule.
     of_policies: HashMap<Taker, Vec<usize>>,
-    /// The listeners of each of those. Without any, it is for all.
+    /// The listeners of each change of policies. A change without listeners applies to all listeners.
     listeners: HashMap<usize, BTreeSet<String>>,
 }
 
@@ -90,7 +90,8 @@ impl<'i> Ranking<'i> {
         });
     }
 
-    /// Writes the counts into the views that it was started with, and sorts Gateways and each kind of change by them.
+    /// Writes the counts into the views that were passed to [`Self::new`], and sorts Gateways and each kind of change by the
+    /// counts.
     pub fn finish(&self, views: &mut [GatewayView]) {
         for ((requests, example), count) in views.iter_mut().flat_map(counts).zip(&self.counts) {
             // Logs are read for HTTP requests only.

@@ -38,7 +38,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns the gaps that leave it undecided: those of the logs, and those of the old and the new manifests.
+    /// Returns the gaps that leave the replay undecided, in the logs and in the old and the new manifests.
     pub fn gaps(&self, old: Option<&Input>, new: &Input) -> Vec<Gap> {
         let cut = |fact: &String| {
             Gap::new(Reach::Unknown, fact, "get a complete copy, or pass only its intact lines")
@@ -57,7 +57,7 @@ impl Report {
         gaps
     }
 
-    /// Returns whether the old manifests cannot serve some requests. Even a few of them can hide a lost login.
+    /// Returns whether the old manifests cannot serve some requests. Even a few such requests can hide a lost login.
     pub fn lacks_old_rules(&self) -> bool {
         self.groups.iter().any(|group| group.missing.as_deref() == Some(OLD_RULE))
     }
@@ -78,15 +78,15 @@ pub struct Counts {
     pub other: u64,
 }
 
-/// How the new outcome of a request compares with the logged one.
+/// How the new outcome of a request compares with the logged outcome.
 #[derive(Clone, Copy, Debug, Eq, Hash, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Verdict {
-    /// It goes to the same backend, or gets the same response from the gateway, and its rule is like the old one.
+    /// The request goes to the same backend, or gets the same response from the gateway, and its rule is like the old rule.
     Same,
-    /// It does not.
+    /// The request goes to another backend, gets another response, or has a rule that is unlike the old rule.
     Different,
-    /// That depends on something that was not logged, or that the old manifests do not show.
+    /// The outcome depends on something that was not logged, or that the old manifests do not show.
     Undecided,
 }
 
@@ -94,17 +94,17 @@ pub enum Verdict {
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Group {
-    /// Never [`Verdict::Same`].
+    /// The verdict, which is never [`Verdict::Same`].
     pub verdict: Verdict,
     /// The number of requests.
     pub count: u64,
-    /// `1,204 requests under /apiv2 went to shop/api:80, and would get 404`.
+    /// The group in one sentence: `1,204 requests under /apiv2 went to shop/api:80, and would get 404`.
     pub summary: String,
-    /// The path segments that all of them begin with.
+    /// The path segments that all the requests begin with.
     pub prefix: String,
-    /// `went to shop/api:80`, or `got 404`.
+    /// The logged outcome: `went to shop/api:80`, or `got 404`.
     pub logged: String,
-    /// `would get 404`. For undecided requests, it is the worst outcome that was found.
+    /// The new outcome: `would get 404`. For undecided requests, it is the worst outcome that was found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replayed: Option<String>,
     /// For undecided requests, the field that the log lacks, or `old rule`.
@@ -113,10 +113,11 @@ pub struct Group {
     /// The Gateway, as `namespace/name`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub gateway: Option<String>,
-    /// The rule that would take them: `shop/api rule 0`.
+    /// The rule that would take the requests: `shop/api rule 0`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
-    /// Why the gateway would respond itself, why that rule wins, how it differs from the old one, or what is wrong with that.
+    /// Why the gateway would respond itself, why the rule wins, how it differs from the old rule, or what is wrong with the old
+    /// rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
     /// The first of the requests.
@@ -133,7 +134,7 @@ pub struct Example {
     /// The headers for which the rule names an exact value.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub headers: BTreeMap<String, String>,
-    /// The address of the client, only on request.
+    /// The address of the client, only if the user asks for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<IpAddr>,
     /// The file and the line: `access.log:17`.
@@ -143,9 +144,9 @@ pub struct Example {
 /// The requests that one setting would have refused.
 #[derive(Clone, Debug, Serialize)]
 pub struct Refusal {
-    /// `address list`, `body limit`, `timeout` or `rate limit`.
+    /// The kind of setting: `address list`, `body limit`, `timeout` or `rate limit`.
     pub kind: &'static str,
-    /// The policy or the rule that has it.
+    /// The policy or the rule that has the setting.
     pub of: String,
     /// The number of requests.
     pub count: u64,
@@ -160,18 +161,18 @@ pub struct RuleTraffic {
     pub route: String,
     /// The index of the rule in its route.
     pub index: usize,
-    /// `shop/api rule 0`.
+    /// The name of the rule: `shop/api rule 0`.
     pub rule: String,
     /// What a rule of the drop-in switch stands for: `path /api of Ingress shop/api`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
     /// Whether Postern has added the rule for Ingresses, as a redirect to HTTPS or a response of ingress-nginx itself.
     pub generated: bool,
-    /// Those with the logged outcome.
+    /// The number of requests with the logged outcome.
     pub same: u64,
-    /// Those with another outcome.
+    /// The number of requests with another outcome.
     pub different: u64,
-    /// Those that are undecided, or that it may take in place of another rule.
+    /// The number of requests that are undecided, or that the rule may take in place of another rule.
     pub undecided: u64,
 }
 
@@ -182,12 +183,12 @@ pub struct UnreadableLines {
     pub because: String,
     /// The number of lines.
     pub count: u64,
-    /// The first of them: `access.log:17`.
+    /// The first of the lines: `access.log:17`.
     pub place: String,
 }
 
 impl RuleTraffic {
-    /// Returns whether a user wrote the rule, and no logged request is known to reach it or suspected of it.
+    /// Returns whether a user wrote the rule, and no logged request reaches the rule or may reach it.
     pub fn is_unused(&self) -> bool {
         !self.generated && self.same + self.different + self.undecided == 0
     }

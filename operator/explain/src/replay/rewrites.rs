@@ -10,23 +10,23 @@ use super::rewriting::{RewritingHosts, rewrites_path};
 use crate::input::Input;
 use crate::logs::{Logged, Proxy, Record};
 
-/// The rewrites in the old manifests, or else in the new ones.
+/// The rewrites in the old manifests, or else in the new manifests.
 #[derive(Default)]
 pub(super) struct Rewrites<'i> {
     /// All routes, by `httproute/NAMESPACE/NAME`.
     routes: HashMap<String, (&'i RouteName, &'i [RouteRule])>,
-    /// The hosts that they write.
+    /// The hosts that the routes write into requests.
     hosts: HashSet<String>,
     of_paths: RewritingHosts<'i>,
     /// Whether an old rule [`is_unread`].
     has_unread: bool,
-    /// Only the old manifests can undo a rewrite. The new ones would confirm themselves.
+    /// Only the old manifests can undo a rewrite. The new manifests would only confirm themselves.
     are_old: bool,
 }
 
 /// The requests that can have led to a line.
 pub(super) struct Originals<'a> {
-    /// The likeliest is the first. There are none if they cannot be listed.
+    /// The requests, with the likeliest first. Empty if they cannot be listed.
     pub(super) records: Vec<Record<'a>>,
     /// Whether the old manifests rule out any other request.
     pub(super) are_all: bool,
@@ -56,7 +56,7 @@ impl<'i> Rewrites<'i> {
         found
     }
 
-    /// Returns `None` if the line has the request as it was sent.
+    /// Returns the requests before their rewrites, or `None` if the line has the request as it was sent.
     pub(super) fn undo<'a>(&'a self, record: &Record<'a>) -> Option<Originals<'a>> {
         // A request that has found no endpoint can be rewritten already.
         let is_own_reply = record.endpoint == Logged::Absent && !matches!(record.status, Some(502..=504));
@@ -109,7 +109,7 @@ impl<'a> EnvoyRoute<'a> {
     }
 }
 
-/// An old rule that Postern cannot serve may have a filter of Envoy Gateway's own.
+/// Returns whether Postern cannot serve an old rule. Such a rule may have a filter of Envoy Gateway's own.
 fn is_unread(rule: &RouteRule) -> bool {
     matches!(rule.action, RuleAction::Fail(_))
         || rule.all_filters().any(|filter| matches!(filter, Filter::Fail(_)))
@@ -123,7 +123,8 @@ fn hosts(rules: &[RouteRule]) -> impl Iterator<Item = &Hostname> {
     })
 }
 
-/// Returns the paths for which a rule logs this one: itself with `enableEnvoyHeaders`, or the one that is rewritten to it.
+/// Returns the paths that a client can have sent if a rule logs `logged`: the same path with `enableEnvoyHeaders`, or the path
+/// that the rule rewrites to `logged`.
 fn sent_paths(rule: &RouteRule, logged: &str) -> Vec<String> {
     let rewrites = Vec::from_iter(rule.all_filters().filter(|filter| rewrites_path(filter)));
     let modifier = match rewrites[..] {

@@ -20,11 +20,11 @@ impl<'i> RewritingHosts<'i> {
         Self::or_with(input, |_| false)
     }
 
-    /// Also includes the hosts of the rules for which `is_included` holds.
+    /// Like [`Self::new`], but also includes the hosts of the rules for which `is_included` holds.
     pub(super) fn or_with(input: &'i Input, is_included: fn(&RouteRule) -> bool) -> Self {
         let mut hosts = Self::default();
         for config in input.translation.plans.values().map(|plan| &plan.config) {
-            // These can change a request before its rule is selected.
+            // The filters of a listener can change a request before its rule is selected.
             hosts.has_all |= config.listeners.values().any(|listener| !listener.filters.is_empty());
             let routes = config.routes.values();
             let rewriting = routes.filter(|route| {
@@ -49,7 +49,7 @@ impl<'i> RewritingHosts<'i> {
         }
     }
 
-    /// Returns whether a host is among them. An unknown one can be any.
+    /// Returns whether a host is in the set. An unknown host can be any host.
     pub(super) fn may_have(&self, host: Option<&str>) -> bool {
         if self.has_all || self.exact.is_empty() && self.wildcards.is_empty() {
             return self.has_all;

@@ -1,4 +1,4 @@
-//! Counts the requests of each rule, and makes a test of one of them.
+//! Counts the requests of each rule, and makes a test from one request of each rule.
 
 use std::collections::{BTreeMap, HashMap};
 use std::net::IpAddr;
@@ -17,7 +17,7 @@ use crate::{describe, expect};
 /// The rules that requests have reached.
 #[derive(Default)]
 pub(super) struct Rules {
-    /// By the index of the Gateway and [`RuleRef::id`].
+    /// The counts of each rule, by the index of the Gateway and [`RuleRef::id`].
     reached: HashMap<(usize, u32), Reached, RandomState>,
     /// The numbers of unknown requests, by the route and the rule that their lines name.
     logged: HashMap<(RouteName, usize), u64>,
@@ -25,9 +25,9 @@ pub(super) struct Rules {
 
 struct Reached {
     rule: RuleRef,
-    /// By [`Verdict`].
+    /// The number of requests for each [`Verdict`].
     counts: [u64; 3],
-    /// The number of the last request, which several of its ways can lead here.
+    /// The number of the request that was counted last. Several ways of one request can reach the rule, and count once.
     last: u64,
     example: Option<(Verdict, Box<Example>)>,
 }
@@ -35,7 +35,7 @@ struct Reached {
 /// A test for `postern test`, which expects what the manifests do.
 #[derive(Serialize)]
 pub struct Test {
-    /// How that compares with the log.
+    /// How the expected outcome compares with the log.
     #[serde(skip)]
     pub verdict: Verdict,
     request: String,
@@ -64,9 +64,9 @@ struct Expectation {
 /// The tests for the rules that were reached.
 #[derive(Default)]
 pub struct Tests {
-    /// In the order of the rules.
+    /// The tests, in the order of the rules.
     pub tests: Vec<Test>,
-    /// The rules whose request does not reach them without the parts that may not be shown.
+    /// The rules without a test: their example reaches them only with personal data that may not be shown.
     pub untested: Vec<String>,
 }
 

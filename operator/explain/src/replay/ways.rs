@@ -21,15 +21,15 @@ const ORIGINAL: Field = Field::Named("original URL");
 /// What the user knows about the requests of a log.
 #[derive(Clone, Debug, Default)]
 pub struct Given {
-    /// The host of the lines that have none.
+    /// The host of the lines that lack a host.
     pub host: Option<String>,
-    /// The scheme of the lines that have none.
+    /// The scheme of the lines that lack a scheme.
     pub scheme: Option<Scheme>,
     /// The listener port of all lines.
     pub port: Option<u16>,
 }
 
-/// The new manifests, and the old ones if they are known.
+/// The new manifests, and the old manifests if they are known.
 pub(super) struct Versions<'i> {
     new: Vec<Gateway<'i>>,
     old: Option<Vec<Gateway<'i>>>,
@@ -40,7 +40,7 @@ pub(super) struct Versions<'i> {
     pairs: Pairs,
     written: WrittenHeaders,
     given: Given,
-    /// Whether each way gets its old run, also where that cannot change the verdict.
+    /// Whether each way gets its old run, also where that run cannot change the verdict.
     pub(super) needs_old_runs: bool,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct Way<'a> {
 pub(super) struct Finding<'a> {
     pub(super) past: &'a Past<'a>,
     pub(super) likeness: Likeness,
-    /// The worst one is the first, or else the most telling one.
+    /// The ways that were tried: different ones first, then undecided ones. Among equals, a way that reaches a rule is first.
     pub(super) ways: &'a [Way<'a>],
     /// The rule that the line names, if the request is unknown.
     pub(super) logged_rule: Option<(&'a RouteName, usize)>,
@@ -139,7 +139,8 @@ impl<'i> Versions<'i> {
             (way.new.decision.rule.is_none(), way.new.decision.outcome == Outcome::Closed)
         });
         let mut likeness = agreement(&ways);
-        // The hosts of a backend in the new manifests can only show that none of them sends the request there.
+        // The hosts of a backend in the new manifests can only show that the request no longer reaches that backend, whichever
+        // host it had.
         let is_lost = likeness.differs() && past.was_forwarded == Some(true);
         if !are_all && self.old.is_none() && !is_lost {
             likeness = Likeness::Lacks(HOST);
@@ -148,7 +149,8 @@ impl<'i> Versions<'i> {
         found(&Finding { past, likeness, ways: &ways, logged_rule: None });
     }
 
-    /// Returns the ways that lead to the logged outcome under the old manifests, or else all that were open.
+    /// Returns the ways that lead to the logged outcome under the old manifests, or else all ways on which a client could
+    /// connect.
     fn ways<'a>(&'a self, past: &Past<'_>, evidence: &Evidence<'_>, hosts: &'a [SmolStr]) -> Vec<Way<'a>> {
         let record = past.record;
         let of_port = || {
@@ -191,7 +193,7 @@ impl<'i> Versions<'i> {
         ways
     }
 
-    /// Returns the attempt that the old listeners leave, if they close all others.
+    /// Returns the only attempt on which a client could connect to the old listeners, if there is exactly one.
     fn only_open<'a>(&self, attempts: impl Iterator<Item = Attempt<'a>>) -> Option<Attempt<'a>> {
         let (old, mut only) = (self.old.as_ref()?, None);
         for attempt in attempts {
@@ -207,8 +209,8 @@ impl<'i> Versions<'i> {
         way.is_explained = way.old.as_ref().is_some_and(|old| explains(past, old));
     }
 
-    /// Returns whether a way is the same without an old run: the request reaches the logged backend with its own path, and its old
-    /// rule is like the new one.
+    /// Returns whether a way is the same without an old run: the request reaches the logged backend with its own path, and its
+    /// old rule is like the new rule.
     fn is_confirmed(&self, way: &Way<'_>, evidence: &Evidence<'_>) -> bool {
         let Way { attempt, new, .. } = way;
         let select = || gateways::select(self.old.as_ref()?, evidence, attempt);
@@ -219,14 +221,14 @@ impl<'i> Versions<'i> {
             && select().is_some_and(|old| self.pairs.is_same(&old, new, attempt.host))
     }
 
-    /// Most proxies log the port of their container, which counts only if a listener has it.
+    /// Most proxies log the port of their container, which counts only if a listener has that port.
     fn port(&self, record: &Record<'_>, scheme: Scheme) -> u16 {
         let mut gateways = self.new.iter().chain(self.old.iter().flatten());
         let served = record.port.filter(|port| gateways.any(|gateway| gateway.serves(*port, scheme)));
         self.given.port.or(served).or_else(|| listener_port(record)).unwrap_or(scheme.port())
     }
 
-    /// Runs each way under the new manifests. Rate limits count a line once, on the first way that has any.
+    /// Runs each way under the new manifests. Rate limits count a line once, on the first way that has a limit.
     fn judge<'a>(&'a self, ways: &mut [Way<'a>], past: &Past<'_>, evidence: &Evidence<'_>, moment: Moment) {
         let mut counted: Option<(Attempt<'a>, Option<u32>, Likeness)> = None;
         for way in ways {
@@ -268,7 +270,7 @@ fn reads_headers_or_query(rule: &RouteRule) -> bool {
     rule.matches.iter().any(|wanted| !wanted.headers.is_empty() || !wanted.query.is_empty())
 }
 
-/// Returns the port of the listener, if the log shows it. Envoy Gateway adds 10,000 to a privileged one.
+/// Returns the port of the listener, if the log shows it. Envoy Gateway adds 10,000 to a privileged port.
 fn listener_port(record: &Record<'_>) -> Option<u16> {
     let is_of_envoy_gateway = || {
         record

@@ -35,13 +35,13 @@ impl WrittenHeaders {
         written
     }
 
-    /// `None` stands for all headers.
+    /// Adds the names of written headers. `None` stands for all headers.
     fn add<'n>(&mut self, names: Option<impl IntoIterator<Item = &'n String>>) {
         self.has_all |= names.is_none();
         self.entries.extend(names.into_iter().flatten().map(|name| name.to_ascii_lowercase()));
     }
 
-    /// Returns a line of Postern without these headers, or `None` if it has none of them.
+    /// Returns a line of Postern's log without the written headers, or `None` if the line has no such header.
     pub(super) fn remove_from<'a>(&self, record: &Record<'a>) -> Option<Record<'a>> {
         let is_written = |name: &str| self.has_all || self.entries.iter().any(|entry| covers(entry, name));
         (record.proxy == Proxy::Postern && record.headers.iter().any(|(name, _)| is_written(name))).then(

@@ -13,21 +13,22 @@ pub(crate) struct Certificates([Vec<Offered>; 2]);
 #[derive(PartialEq)]
 struct Offered {
     secret: ObjectKey,
-    /// The hosts that it is configured for; `None` for all.
+    /// The hosts that the certificate is configured for; `None` for all.
     hostname: Option<Hostname>,
-    /// The names in it; `None` if the Secret was not read.
+    /// The names in the certificate; `None` if the Secret was not read.
     names: Option<Vec<String>>,
 }
 
 impl Certificates {
-    /// Returns `None` if both listeners have the same ones.
+    /// Returns `None` if both listeners have the same certificates.
     pub(crate) fn new(takers: [&Taker<'_>; 2]) -> Option<Self> {
         let mut offered = takers.map(offered);
         offered[0].retain(|old| old.names.is_some() || !is_left_to_cluster(takers[1], &old.secret));
         (offered[0] != offered[1]).then_some(Self(offered))
     }
 
-    /// Returns the Secret that a host had, unless it still has that, or another one that is known to be valid for it.
+    /// Returns the Secret that a host had, unless the host still has that Secret, or a certificate that is known to be valid for
+    /// the host.
     pub(crate) fn lost(&self, host: &str) -> Option<&ObjectKey> {
         let [old, new] = self.0.each_ref().map(|all| {
             all.iter()
@@ -43,7 +44,7 @@ impl Certificates {
             if !new.clone().any(is_kept) {
                 return Some(&earlier.secret);
             }
-            // The further ones are fallbacks.
+            // The remaining certificates are only fallbacks.
             if earlier.hostname.is_some() || earlier.names.is_some() {
                 break;
             }

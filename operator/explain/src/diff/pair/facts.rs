@@ -25,7 +25,7 @@ pub(super) struct Facts<'t> {
     own: &'t Taker<'t>,
     other: &'t Taker<'t>,
     is_migration: bool,
-    /// By aspect and path, in the order in which they apply.
+    /// The values of each aspect and path, in the order in which they apply.
     pub(super) values: BTreeMap<(Aspect, String), Vec<Value>>,
 }
 
@@ -45,7 +45,7 @@ impl<'t> Facts<'t> {
             self.add_fields(Aspect::Settings, "listener", rest);
         }
         let validations = [listener, self.other.place.listener].map(describe::client_validation);
-        // One that is required is a check.
+        // A required validation is a check, which `protection` compares.
         if !validations.iter().flatten().any(|validation| validation.is_required()) {
             self.add(Aspect::Settings, "listener.clientValidation", self.resolved(&validations[0]));
         }
@@ -81,7 +81,7 @@ impl<'t> Facts<'t> {
                 (twin.weight == 0) == is_standby
                     && twin.target.backend().is_some_and(|twin| twin.without_filter() == key.without_filter())
             };
-            // The logged request went to a backend that both have.
+            // The logged request went to a backend that both rules have.
             if !references(other).iter().any(is_twin) {
                 continue;
             }
@@ -91,7 +91,8 @@ impl<'t> Facts<'t> {
         settings.iter().for_each(|setting| self.add_setting(setting));
     }
 
-    /// Serializes a part, with what its backends and CA bundles stand for in place of their names, which can be generated.
+    /// Serializes a part of the configuration. The names of backends and CA bundles can be generated, so each is replaced by what
+    /// it stands for.
     pub(super) fn resolved(&self, part: &impl Serialize) -> Value {
         let mut value = to_value(part);
         self.resolve(&mut value);
@@ -262,7 +263,7 @@ impl<'t> Facts<'t> {
         }
     }
 
-    /// Adds the fields of an object, so that an empty one is like none.
+    /// Adds the fields of an object, so that an empty object equals a missing object.
     fn add_fields(&mut self, aspect: Aspect, path: &str, object: Value) {
         if let Value::Object(fields) = object {
             fields.into_iter().for_each(|(field, value)| self.add_field(aspect, path, &field, value));

@@ -25,7 +25,7 @@ use crate::describe::policy::{Policies, Setting};
 use crate::describe::{first_few, retry};
 use crate::input::Input;
 
-/// What takes a request in one version.
+/// The Gateway, listener and rule that take a request in one version.
 pub(crate) struct Taker<'i> {
     pub(crate) input: &'i Input,
     pub(crate) gateway: &'i ObjectKey,
@@ -57,7 +57,7 @@ enum Aspect {
 pub(crate) struct Differences(BTreeMap<Aspect, Vec<String>>);
 
 impl Differences {
-    /// Compares the listeners and their Gateways, and the rules if they serve the request.
+    /// Compares the listeners and their Gateways, and also the rules if the request is served.
     pub(crate) fn new(takers @ [old, new]: [&Taker<'_>; 2], is_served: bool) -> Self {
         let mut found = Self::default();
         let mut facts = [Facts::new(old, new), Facts::new(new, old)];
@@ -162,7 +162,7 @@ fn to_value(part: &impl serde::Serialize) -> Value {
     serde_json::to_value(part).unwrap_or_default()
 }
 
-/// Removes a field from an object. Returns `null` if there is none.
+/// Removes a field from an object. Returns `null` if the field is missing.
 fn take(object: &mut Value, name: &str) -> Value {
     object.as_object_mut().and_then(|fields| fields.remove(name)).unwrap_or_default()
 }

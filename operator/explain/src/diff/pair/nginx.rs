@@ -1,5 +1,5 @@
-//! The exceptions for a migration: what ingress-nginx does without being asked. Few routes repeat all of it, so it would hide the
-//! differences that somebody did ask for.
+//! The exceptions for a migration: what ingress-nginx does without being asked. Few routes repeat all these defaults, so
+//! reporting them would hide the loss of settings that somebody did ask for.
 
 use serde_json::Value;
 
@@ -8,7 +8,7 @@ use super::{Taker, take};
 /// The default of `proxy-body-size`.
 pub(super) const BODY_LIMIT: u64 = 1 << 20;
 
-/// The headers that it removes, or fills in from the request. A name that ends with `-` is a prefix.
+/// The headers that ingress-nginx removes, or fills in from the request. A name that ends with `-` is a prefix.
 const HEADERS: [&str; 14] = [
     "date",
     "forwarded",
@@ -38,7 +38,7 @@ pub(super) fn is_migration(takers: [&Taker<'_>; 2]) -> bool {
     old != new
 }
 
-/// Returns whether ingress-nginx writes a header by itself. A constant comes from an annotation.
+/// Returns whether ingress-nginx writes a header by itself. A constant value comes from an annotation instead.
 pub(super) fn is_default_header(name: &str, value: &str) -> bool {
     let is_listed = |listed: &&str| name == *listed || (listed.ends_with('-') && name.starts_with(listed));
     name == "strict-transport-security"

@@ -1,4 +1,4 @@
-//! Finds the checks and limits that a rule has lost. A log cannot show those unless it happens to have a refusal.
+//! Finds the checks and limits that a rule has lost. A log shows such a loss only if it happens to contain a refusal.
 
 use postern_compare::protection::Check;
 use postern_config::{AccessPolicy, ObjectKey};
@@ -17,7 +17,7 @@ use crate::diff::headline::{Headline, Side, opens_exit};
 use crate::diff::limits;
 use crate::diff::settings::lost_body_limit;
 
-/// Says how the new rule may admit requests that the old one refused.
+/// Says how the new rule may admit requests that the old rule refused.
 pub(super) fn lost_checks(takers @ [old, new]: [&Taker<'_>; 2], facts: &[Facts<'_>; 2]) -> Option<String> {
     let checks = takers.map(|taker| taker.place.checks());
     if checks[0].is_empty() {
@@ -47,7 +47,8 @@ fn side<'t>(Taker { place, matched, .. }: &Taker<'t>) -> Side<'t> {
     Side { place: place.clone(), wanted: Some(wanted) }
 }
 
-/// Returns whether two rules have the same checks, limits and timeouts, so that a request which one has served passes the other.
+/// Returns whether two rules have the same checks, limits and timeouts, so that a request which one rule has served passes the
+/// other rule.
 pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
     let limits = |taker: &Taker<'_>| {
         let mut settings = taker.settings();
@@ -57,7 +58,7 @@ pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
             taker.place.rule.map(timeouts),
         )
     };
-    // The stand-ins for two Secrets that were not read are equal, so the references have to be.
+    // The stand-ins for two Secrets that were not read are equal, so the references to the Secrets are compared instead.
     let has_same_sources = |key: ObjectKey| {
         let policies = [old, new].map(|taker| taker.input.snapshot.objects.access_policies.get(&key));
         let [before, after] = policies.map(|policy| policy.map(|policy| &policy.spec.authentication));
