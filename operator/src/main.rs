@@ -1,4 +1,4 @@
-//! The `postern` program: one subcommand a line.
+//! The `postern` program, which dispatches to its subcommands.
 
 mod cli;
 mod cmd;

@@ -28,7 +28,7 @@ pub fn adapt(command: Command) -> Command {
     })
 }
 
-/// Those who have installed only the plugin have no program named `postern`.
+/// Rewrites the examples in the help to `kubectl postern`: users of only the plugin have no program named `postern`.
 fn adapt_examples(command: Command) -> Command {
     let adapted = |help: &StyledStr| {
         help.to_string()

@@ -25,7 +25,7 @@ is installed as `kubectl-postern`, you can call it as `kubectl postern`. Command
 cluster by default, except for `diff`.
 ";
 
-/// The variables that are no alternative to an option: name, who reads it, and its effect.
+/// The environment variables that no option duplicates: the name, the programs that read it, and its effect.
 const VARIABLES: &[[&str; 3]] = &[
     [
         "POSTERN_LOG",
@@ -91,7 +91,7 @@ const EXIT_CODES: &[[&str; 2]] = &[
     ],
 ];
 
-/// Program, path and response.
+/// The admin endpoints, each as program, path and response.
 const ENDPOINTS: &[[&str; 3]] = &[
     [
         "operator",
@@ -159,7 +159,7 @@ fn variables_that_the_sources_read_are_listed() {
     let calls = ["env::var(\"", "env::var_os(\"", "variable(\"", "either_case(\"", "log_filter(\""];
     let names = Vec::from_iter(folders.iter().flat_map(|folder| literals(Path::new(folder), &calls)));
     assert!(names.len() > 5, "only {names:?} were found");
-    // Only tests read these.
+    // Only tests read these variables.
     for name in names.iter().filter(|name| *name != "UPDATE" && !name.starts_with("MISTAKES_")) {
         assert!(VARIABLES.iter().any(|[listed, ..]| listed == name), "add {name} to VARIABLES");
     }
@@ -186,7 +186,7 @@ fn listed_endpoints_are_those_of_the_sources() {
     }
 }
 
-/// Returns the string literals that follow one of the prefixes in a source, or in those below a folder, without their tests.
+/// Returns the string literals that follow one of the prefixes in a source file, or in all files below a folder, except tests.
 fn literals(path: &Path, prefixes: &[&str]) -> Vec<String> {
     if let Ok(entries) = fs::read_dir(path) {
         return entries.flat_map(|entry| literals(&entry.expect("readable").path(), prefixes)).collect();
@@ -315,7 +315,7 @@ fn row(argument: &Arg) -> [String; 3] {
     let mut default: String = defaults.map(|value| format!("`{}`", value.display())).collect();
     let mut help = argument.get_help().map(ToString::to_string).unwrap_or_default();
     assert!(!help.is_empty(), "{argument} has no help");
-    // Defaults that depend on other settings are only in the text.
+    // A default that depends on other settings is stated only in the help text.
     if let Some((text, stated)) = help.strip_suffix(')').and_then(|it| it.split_once(" (default: ")) {
         (help, default) = (text.to_owned(), stated.to_owned());
     }

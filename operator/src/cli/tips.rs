@@ -28,7 +28,7 @@ pub fn add(mut error: Error, program: &Command, words: &[String]) -> Error {
         None => None,
     };
     if let Some(tip) = tip {
-        // clap goes by spelling, and suggests `test` for `get`.
+        // clap suggests commands by similar spelling, such as `test` for `get`.
         error.remove(ContextKind::SuggestedSubcommand);
         error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
     }
@@ -52,7 +52,7 @@ fn for_arguments(error: &Error, command: &Command, arguments: &[String]) -> Opti
     let is_input_missing = error.kind() == ErrorKind::MissingRequiredArgument
         && error.get(ContextKind::InvalidArg).is_some_and(|names| names.to_string().contains("--filename"));
     let is_about_files = match (command.get_name(), error.kind()) {
-        // These two also take files as arguments.
+        // `diff` and `test` also take files as positional arguments.
         ("diff", kind) => kind == ErrorKind::ArgumentConflict && has_filename(arguments),
         ("test", _) if is_input_missing => {
             return Some(format!("put -f before the manifests: `{} test -f MANIFESTS TESTS`", program()));

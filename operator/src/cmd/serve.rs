@@ -60,7 +60,7 @@ fn rank(option: clap::Arg) -> clap::Arg {
     if let Some(place) = USUAL.iter().position(|usual| option.get_id() == *usual) {
         return option.display_order(place);
     }
-    // Manual pages take only the long text of such an option.
+    // Man pages show only the long help of an option that `-h` hides.
     let text = option.get_long_help().or(option.get_help()).cloned().unwrap_or_default();
     let place = USUAL.len() + option.get_display_order();
     option.long_help(text).hide_short_help(true).display_order(place)
@@ -184,7 +184,7 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
     let save = |reloader: &mut Reloader| state.as_ref().is_some_and(|folder| reloader.save(folder));
     let mut is_unsaved = save(&mut reloader);
     let mut is_ready = !first.fails_everywhere;
-    // Without a page, this drops the objects, which would take memory until the end.
+    // Without `--ui`, this drops the objects of the first load, which would otherwise take memory until the process ends.
     let page = match prepared.zip(Some(first)) {
         Some((prepared, Reloaded { served, .. })) => {
             let (page, url) = prepared.start(args.ui_port.unwrap_or(0), served, gateways.clone()).await?;
@@ -296,7 +296,7 @@ fn require_service(
     let mut invalid = served.input.snapshot.objects.invalid.keys();
     let lacks_listeners =
         *open == 0 || invalid.any(|(kind, _)| [Kind::Gateway, Kind::ListenerSet].contains(kind));
-    // An address that is missing, such as that of a VPN, closes only its own Gateway.
+    // A missing IP address, such as that of a VPN, closes only the Gateway that uses it.
     if is_production && *open == 0 && *without_address > 0 {
         Err(Message::new("no port could be opened").hint("fix the problems above"))
     } else if is_production && failed > without_address {

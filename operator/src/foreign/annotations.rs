@@ -1,4 +1,4 @@
-//! Annotations of other implementations that keep no request out, on objects that Postern serves.
+//! Annotations of other implementations that do not restrict access, on objects that Postern serves.
 
 use postern_convert::foreign::IGNORE;
 use postern_convert::foreign::annotations::{self, Annotation};
@@ -7,7 +7,7 @@ use super::Finding;
 use super::served::Served;
 use crate::input::Input;
 
-/// Returns one finding for each annotation. Translation closes the objects that have a guard, and their conditions say so.
+/// Returns one finding for each annotation. Translation handles those that restrict access, and reports them in conditions.
 pub fn check(input: &Input, served: &Served) -> Vec<Finding> {
     let mut findings = Vec::new();
     for target in &served.objects {

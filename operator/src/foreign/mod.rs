@@ -1,6 +1,6 @@
 //! Finds the policies, filters and annotations of other implementations on objects that Postern serves without them.
 //!
-//! Translation closes the targets of guards, and conditions report those. This module reports the rest.
+//! Where such a setting restricts access, translation refuses the requests and sets a condition. This module reports the rest.
 
 mod annotations;
 mod policies;
@@ -23,7 +23,7 @@ use crate::output::notice::Notice;
 pub struct Finding {
     /// File and line of the object that has the setting.
     pub origin: Option<String>,
-    /// Its kind, namespace and name.
+    /// The kind, namespace and name of that object.
     pub object: String,
     /// The field.
     pub path: String,
@@ -38,7 +38,7 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// Returns whether something that it affects is in a namespace that is shown.
+    /// Returns whether an object that the setting affects is in a namespace that is shown.
     pub fn is_in(&self, shows: impl Fn(&str) -> bool) -> bool {
         self.served.iter().any(|target| shows(&target.key.namespace))
     }

@@ -20,8 +20,8 @@ pub fn is_read(group: &str, kind: &str) -> bool {
         && !postern_convert::foreign::kinds::is_watched(group, kind)
 }
 
-/// Returns one finding for each policy that is neither replaced nor ignored, unless translation has closed its targets. The `unwatched`
-/// ones are not among the objects that were translated.
+/// Returns one finding for each policy that is neither replaced nor ignored, unless translation refuses the requests of its
+/// targets. The `unwatched` policies are not among the objects that were translated.
 pub fn check(unwatched: &[Foreign], input: &Input, served: &Served) -> Vec<Finding> {
     let objects = &input.snapshot.objects;
     let all = objects.foreign.values().map(|it| &**it).chain(unwatched);
@@ -63,7 +63,7 @@ pub fn check(unwatched: &[Foreign], input: &Input, served: &Served) -> Vec<Findi
     all.into_values().filter_map(finding).collect()
 }
 
-/// Says how to get `own`, which are kinds of Postern, in place of an object of this group.
+/// Returns advice on replacing an object of this API group with `own`, the matching kinds of Postern.
 pub fn replacement(group: &str, own: &str) -> String {
     match group {
         ENVOY_GATEWAY => format!("convert it with `{} from-envoy-gateway`", crate::plugin::program()),

@@ -1,4 +1,4 @@
-//! What Postern serves, and which of it a setting on some object is meant for.
+//! The objects that Postern serves, and which of them a setting of another implementation would affect.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ pub struct Served {
 }
 
 impl Served {
-    /// Collects them from a translation.
+    /// Collects the served objects from a translation.
     pub fn new(Input { snapshot, translation, .. }: &Input) -> Self {
         let statuses = &translation.statuses;
         let routes = Vec::from_iter(statuses.routes.keys().map(|it| Target::new(it.kind.into(), &it.key)));
@@ -41,8 +41,8 @@ impl Served {
         self.objects.is_empty()
     }
 
-    /// Returns what Postern serves without a setting on `target`. That is the target itself, or else the routes that it shares with a
-    /// Gateway of Postern.
+    /// Returns the served objects that a setting on `target` would affect: the target itself, or else the routes that the target
+    /// shares with a Gateway of Postern.
     pub fn without(&self, target: &Target, input: &Input) -> Vec<Target> {
         if target.kind == Kind::GatewayClass {
             let gateways = input.snapshot.objects.gateways.iter();

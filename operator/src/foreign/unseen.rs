@@ -15,7 +15,7 @@ use crate::input::Input;
 /// Returns a finding for each such guard, unless it has a served target and so is reported already.
 pub fn check(input: &Input) -> Vec<lint::Finding> {
     let objects = &input.snapshot.objects;
-    // `lint` then fails because it has examined nothing, and says how to adopt the Gateways.
+    // If all Gateways belong to other controllers, `lint` fails because it has examined nothing, and says how to adopt them.
     let is_of_others = input.translation.statuses.gateways.is_empty() && !objects.gateways.is_empty();
     if objects.foreign.is_empty() || input.is_live() || is_of_others {
         return Vec::new();

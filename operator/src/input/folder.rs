@@ -19,9 +19,9 @@ pub struct Folder {
     pub manifests: BTreeSet<PathBuf>,
     /// The folders that cannot be listed, with the reason.
     pub unreadable: BTreeMap<PathBuf, String>,
-    /// All folders, and those that links to manifests lead to: the places where a change matters.
+    /// All folders, including those that symbolic links to manifests lead to. A change in any of them matters.
     pub folders: BTreeSet<PathBuf>,
-    /// Where the folders really are, so that each is visited once even if links form a loop.
+    /// The canonical paths of the visited folders, so that each is visited once even if links form a loop.
     visited: BTreeSet<PathBuf>,
     entries: usize,
 }
@@ -80,7 +80,7 @@ pub fn is_manifest(path: &Path) -> bool {
 /// How strongly a word of the command line looks like manifests whose `-f` was forgotten, from the weakest sign to the strongest.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Forgotten {
-    /// Nothing suggests it.
+    /// Nothing suggests that the word names manifests.
     No,
     /// The word ends like a manifest, but there is no such file.
     Name,

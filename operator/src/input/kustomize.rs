@@ -19,7 +19,7 @@ const BUILDERS: [[&str; 2]; 2] = [["kustomize", "build"], ["kubectl", "kustomize
 const FILE_NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 /// The most paths that are followed for one kustomization.
 const MAX_INPUTS: usize = 10_000;
-/// Fields whose strings are no paths, although they may equal that of a log which is always open for writing.
+/// Fields whose strings are not paths. Such a string could match the name of a log file that is always open for writing.
 const TEXT_FIELDS: [&str; 8] =
     ["annotations", "commonAnnotations", "commonLabels", "images", "labels", "literals", "name", "namespace"];
 /// Why nothing can be built.
@@ -58,9 +58,9 @@ pub fn run(folder: &Path, flags: &[&str]) -> Option<(String, io::Result<String>)
 
 /// The local files that a build may read, whether or not they exist.
 pub struct Inputs {
-    /// All of them.
+    /// All files.
     pub paths: BTreeSet<PathBuf>,
-    /// Those of a `secretGenerator`.
+    /// The files that a `secretGenerator` reads.
     pub secrets: BTreeSet<PathBuf>,
 }
 
@@ -87,7 +87,7 @@ pub fn inputs(folder: &Path) -> Inputs {
                 }
             }
         }
-        // What is missing may become a base.
+        // A path that is not a file may later become a base with a kustomization of its own.
         if !path.is_file() {
             paths.extend(files);
         }

@@ -18,7 +18,7 @@ pub fn unknown_scope(place: &Origin) -> String {
     format!("the document with the error at {place} may protect requests, and its scope cannot be read")
 }
 
-/// Returns a warning if stand-ins are among the objects.
+/// Returns a warning if invalid objects were replaced by stand-ins that refuse requests.
 pub fn refusals(loaded: &Loaded) -> Option<Notice> {
     let mut closing = loaded.rejections.iter().filter(|rejection| {
         matches!(&rejection.effect, Effect::StandIn(it) if loaded.objects.get(it.kind(), &it.key()).as_ref() == Some(it))
@@ -42,7 +42,7 @@ pub fn load_messages(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
     without_effects(loaded, shows_ignored).into_iter().chain(refusals(loaded)).chain(unknown).collect()
 }
 
-/// Does the same without what the errors mean.
+/// Formats load errors, duplicates and what was ignored as messages, without their consequences for `serve`.
 pub fn without_effects(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
     let mut lines = Vec::from_iter(loaded.errors.iter().filter(|it| it.variable().is_none()).map(error));
     lines.extend(unset_variables(&loaded.errors));
@@ -54,7 +54,7 @@ pub fn without_effects(loaded: &Loaded, shows_ignored: bool) -> Vec<Notice> {
         )),
         all => warnings.extend(all.iter().map(ToString::to_string)),
     }
-    // These change what a Gateway does with other controllers, so a summary must not hide them.
+    // Ignored routing objects change what a Gateway does with other controllers, so a summary must not hide them.
     let is_routing = |it: &&Ignored| {
         let group = it.api_version.split('/').next().unwrap_or_default();
         it.kind == Kind::Ingress || [GROUP, X_GROUP, OWN_GROUP].contains(&group)
@@ -83,7 +83,7 @@ pub fn note_messages<'n>(notes: impl Iterator<Item = &'n Note>) -> impl Iterator
             count if count <= FEW => String::new(),
             count => counts.remove(&(*kind, message)).map(|_| format!(" and {} more", count - 1))?,
         };
-        // Objects without a namespace have a name alone.
+        // A cluster-scoped object is named without the leading slash.
         let object = object.to_string();
         Some(Notice::warning(format!("{kind} {}{more}: {message}", object.trim_start_matches('/'))))
     })

@@ -51,7 +51,7 @@ fn texts(files: &Files) -> Result<(Texts, bool), Failure> {
         let name = path.display().to_string();
         match text {
             Ok(text) => sources.push(Source { name, text: std::mem::take(text) }),
-            // `Texts` counts these.
+            // `Texts` keeps track of encrypted files, so they are not reported here.
             Err(reason) if reason.as_str() == text::ENCRYPTED => {}
             Err(reason) => {
                 Notice::error(format!("cannot read `{name}`: {reason}")).print();
@@ -71,7 +71,7 @@ pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result
             postern_translate::translate(&snapshot(loaded, Observed::Assumed));
         notes.iter().count() + conditions::findings(&statuses).len()
     })?;
-    // `serve` has neither of the two options, so they say that the files are deployed by other means.
+    // `serve` has neither `--root` nor `--render`, so either option means that the files are deployed by other means.
     if options.compares_with_serve && options.root.is_empty() && !options.render {
         readings
             .iter_mut()
@@ -152,20 +152,20 @@ pub struct Sources {
     pub is_incomplete: bool,
 }
 
-/// Reads the objects of the files, and reports problems with them on standard error. Those that name no namespace are of
-/// `namespace`. See [`texts`].
+/// Reads the objects of the files, and reports problems with them on standard error. Objects without a namespace get `namespace`.
+/// See [`texts`].
 pub fn read(files: &Files, namespace: &str) -> Result<(Loaded, Unread), Failure> {
     Ok(report(read_versions(&[files], namespace)?.remove(0), &files.options))
 }
 
-/// What the files have beside the objects that were loaded.
+/// What loading the files has left out: unreadable files, and parts that were not applied.
 pub struct Unread {
     is_incomplete: bool,
     gaps: Vec<Gap>,
 }
 
 impl Unread {
-    /// Records it in the input that was made from those objects.
+    /// Records what was left out in the `input` that was made from the same files.
     pub fn add_to(self, mut input: Input) -> Input {
         input.is_incomplete |= self.is_incomplete;
         if self.gaps.iter().any(|gap| gap.changes_pods) {
@@ -190,7 +190,7 @@ pub fn load(files: &Files) -> Result<Input, Failure> {
     load_versions([files]).map(|[input]| input)
 }
 
-/// Does the same with versions of manifests that have the same options, and reads all of them in the same way.
+/// Works like [`load`] for several versions of manifests that have the same options, and reads all of them in the same way.
 pub fn load_versions<const N: usize>(versions: [&Files; N]) -> Result<[Input; N], Failure> {
     let readings = read_versions(&versions, manifest::DEFAULT_NAMESPACE)?;
     let mut options = versions[0].options.clone();
@@ -209,7 +209,7 @@ pub fn translate(loaded: Loaded, options: &Options) -> Input {
     input
 }
 
-/// Does the same with a translator that may know an earlier version, and returns the lines for standard error.
+/// Works like [`translate`] with a translator that may know an earlier version, and returns the messages instead of printing.
 pub fn translate_with(
     translator: &mut Translator,
     mut loaded: Loaded,

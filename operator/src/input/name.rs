@@ -71,7 +71,7 @@ impl GatewayName {
 
     /// Returns the Gateway. Without a namespace, it is the only one of this name, and it is an error if there are more or none.
     pub fn find(&self, input: &Input, option: Option<&str>) -> Result<ObjectKey, Failure> {
-        // A namespace can also use the Gateways of others.
+        // The Gateway may be outside of `--namespace`, since routes can attach to the Gateways of other namespaces.
         let is_named = |key: &&ObjectKey| {
             key.name == self.name && self.namespace.as_ref().is_none_or(|own| *own == key.namespace)
         };
@@ -114,7 +114,7 @@ impl FromStr for Selector {
 }
 
 impl Selector {
-    /// Returns whether it names an object.
+    /// Returns whether the selector matches an object.
     pub fn matches(&self, kind: Kind, key: &ObjectKey) -> bool {
         match &self.0[..] {
             [word] => *word == key.name || is_kind(word, kind),
@@ -126,12 +126,12 @@ impl Selector {
         }
     }
 
-    /// Returns whether it is nothing but the name of this kind.
+    /// Returns whether the selector is nothing but the name of this kind.
     pub fn is_kind(&self, kind: Kind) -> bool {
         matches!(&self.0[..], [word] if is_kind(word, kind))
     }
 
-    /// Returns it followed by a slash and another one.
+    /// Returns the selector `self/other`.
     pub fn join(&self, other: &Self) -> Self {
         Self([&self.0[..], &other.0].concat())
     }

@@ -78,7 +78,7 @@ pub struct Options {
 pub struct VariablesFile {
     /// The file.
     pub path: PathBuf,
-    /// What it had when it was last read.
+    /// The variables that the file had when it was last read.
     pub variables: Variables,
 }
 
@@ -97,7 +97,7 @@ impl Options {
         (!self.var.is_empty() || !self.var_file.is_empty()).then(|| Arc::new(values.collect()))
     }
 
-    /// Returns whether `--exclude` covers a file below a folder. Its paths begin at the current folder or at that one.
+    /// Returns whether `--exclude` covers a file below a folder. Its paths are relative to the current folder or to `folder`.
     pub fn excludes(&self, folder: &Path, file: &Path) -> bool {
         let mut paths = self.exclude.iter().flat_map(|path| [location(path), location(&folder.join(path))]);
         paths.any(|path| location(file).starts_with(path))

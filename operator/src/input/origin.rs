@@ -1,4 +1,4 @@
-//! Where the commands that explain have their objects from: files, or a cluster.
+//! The source of the objects for the read-only commands: files, or a cluster.
 
 use clap::{Arg, ArgGroup};
 use kube::core::discovery::ApiResource;
@@ -40,7 +40,7 @@ impl Origin {
         Ok(self.narrow(self.load_all(self.connect()?.as_ref())?))
     }
 
-    /// Does the same with the Gateways of all namespaces, of a cluster if there is a connection.
+    /// Loads the objects with the Gateways of all namespaces: from the cluster if there is a connection, or else from the files.
     pub fn load_all(&self, connection: Option<&Connection>) -> Result<Input, Failure> {
         match connection {
             Some(connection) => live::load(connection, self.namespace.as_deref()),
@@ -48,14 +48,14 @@ impl Origin {
         }
     }
 
-    /// Does the same for a verdict on which users rely when they serve the files.
+    /// Works like [`Self::load_all`], and notes where `serve` would read the files differently, since users rely on the verdict.
     pub fn load_to_check(&self, connection: Option<&Connection>) -> Result<Input, Failure> {
         let mut files = self.files.clone();
         files.options.compares_with_serve = true;
         if connection.is_some() { self.load_all(connection) } else { super::load(&files) }
     }
 
-    /// Does the same with other options for Ingresses.
+    /// Works like [`Self::load_all`], with other options for Ingresses.
     pub fn load_served(&self, ingresses: IngressOptions) -> Result<Input, Failure> {
         if let Some(mut connection) = self.connect()? {
             connection.ingresses = ingresses.for_cluster();
@@ -71,7 +71,7 @@ impl Origin {
         self.sources_of(&self.files, kinds)
     }
 
-    /// Does the same, and loads the Ingresses of files as they are served.
+    /// Works like [`Self::sources`], and loads the Ingresses of files as they are served.
     pub fn sources_with_ingresses(&self, kinds: &[(ApiResource, &str)]) -> Result<Sources, Failure> {
         let mut files = self.files.clone();
         files.options.ingresses = files.options.ingresses.or_drop_in();
@@ -79,7 +79,7 @@ impl Origin {
     }
 
     fn sources_of(&self, files: &Files, kinds: &[(ApiResource, &str)]) -> Result<Sources, Failure> {
-        // `from-ingress --controller` prints the values for the switch, so it may be given.
+        // `--ingress-drop-in` is allowed, because `from-ingress --controller` prints the chart values for that mode.
         if self.files.options.ingresses.ingress && !self.files.options.ingresses.is_drop_in() {
             let message = Message::new("--ingress does not apply to a conversion");
             return Err(Failure::Usage(

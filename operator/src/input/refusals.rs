@@ -12,7 +12,7 @@ use serde_json::Value;
 use super::live::stand_ins;
 use crate::status::conditions::is_unhealthy;
 
-/// The reasons that no further object can change.
+/// The reasons of conditions that no additional object could resolve.
 const REASONS: [&str; 3] = ["IncompatibleFilters", "UnsupportedProtocol", "UnsupportedValue"];
 
 /// Returns the kind, the name and the message of each refusal, once the `converted` objects have joined the others.

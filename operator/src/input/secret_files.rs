@@ -23,7 +23,7 @@ pub struct SecretFile {
     key: String,
     /// The file.
     pub path: PathBuf,
-    /// What it had when it was last read.
+    /// The content that the file had when it was last read.
     pub content: Vec<u8>,
 }
 

@@ -50,9 +50,9 @@ pub enum ArgumentKind {
 pub struct Argument {
     /// The path.
     pub path: PathBuf,
-    /// What it stands for.
+    /// Whether the path is a file, a folder or a kustomization to build.
     pub kind: ArgumentKind,
-    /// Whether it is read only once: standard input, another stream, or a revision.
+    /// Whether the path is read only once: standard input, another stream, or a revision.
     pub is_stream: bool,
     /// The file itself, or all manifests below a folder in the order of their names.
     pub files: Vec<InputFile>,
@@ -229,7 +229,7 @@ pub fn read(path: &Path, options: &Options) -> Result<Vec<InputFile>, String> {
     manifests.into_iter().map(file).chain(folders).collect()
 }
 
-/// Reads a file that nobody named: a pipe or device among manifests must not block.
+/// Reads a file that was found below a folder. Only regular files are read, because a pipe or a device could block.
 pub fn read_regular(path: &Path) -> io::Result<String> {
     let metadata = fs::metadata(path)?;
     if !metadata.is_file() {

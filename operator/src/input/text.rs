@@ -24,7 +24,7 @@ pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     if text.is_ascii() || !text.contains(BOM) {
         return Ok(text);
     }
-    // Files that were joined keep their marks.
+    // Concatenated files can have a byte order mark at the start of any line.
     Ok(text.split_inclusive('\n').map(|line| line.trim_start_matches(BOM)).collect())
 }
 

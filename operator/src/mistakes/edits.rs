@@ -1,4 +1,4 @@
-//! The mistakes: those of people and tools in a text, and the differences of a newer CRD in an object.
+//! Generates mistakes: those that people and tools make in a text, and the changes that a newer CRD allows in an object.
 
 use postern_translate::api::OWN_GROUP;
 use postern_translate::kinds::Kind;
@@ -26,12 +26,12 @@ impl Random {
 
 /// A text with one mistake.
 pub(super) struct Edit {
-    /// From 1; 0 is the whole file.
+    /// The line of the mistake, counted from 1; 0 is the whole file.
     pub line: usize,
     pub what: String,
     pub text: String,
     pub is_cut: bool,
-    /// Whether it is in a Secret, whose content `diff` does not compare.
+    /// Whether the mistake is in a Secret, whose content `diff` does not compare.
     pub is_of_secret: bool,
 }
 

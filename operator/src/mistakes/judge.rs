@@ -42,7 +42,7 @@ impl Served {
         Self(input::translate_with(&mut Translator::default(), loaded, &OPTIONS).0)
     }
 
-    /// Notes that a part of the manifests is known to be rejected.
+    /// Records that a part of the manifests is known to be rejected.
     pub(super) fn rejecting(self) -> Self {
         Self(Input { has_errors: true, ..self.0 })
     }
@@ -55,7 +55,7 @@ impl Served {
         self.0.has_errors
     }
 
-    /// Returns whether `changed` has all of its Secrets.
+    /// Returns whether `changed` has all Secrets of these manifests.
     pub(super) fn has_secrets_in(&self, changed: &Self) -> bool {
         self.0
             .origins
@@ -129,7 +129,7 @@ impl Served {
     }
 }
 
-/// Returns the class of a result, or fails with what it opens. What valid `remainders` of the file lose too does not count.
+/// Returns the class of a result, or fails with the lost protection. Losses that valid `remainders` share do not count.
 pub(super) fn verdict(
     original: &Served,
     changed: &Served,
@@ -137,7 +137,7 @@ pub(super) fn verdict(
     is_of_secret: bool,
 ) -> Result<&'static str, String> {
     let mut losses = original.losses_in(changed);
-    // Without policies, no check needs the address. That they are gone is a loss of its own.
+    // Without AccessPolicies, no check needs the client's address. The loss of the policies is reported separately.
     if changed.0.translation.plans.values().all(|plan| plan.config.access_policies.is_empty()) {
         losses.retain(|loss| !loss.starts_with(OTHER_SOURCE));
     }

@@ -79,7 +79,7 @@ struct Site<'s> {
     folder: Folder,
     with: Server,
     without: Server,
-    /// The bystanders that the sample itself applies to, as a policy of their Gateway does.
+    /// The routes of `bystanders.yaml` that the sample itself affects, for example through a policy on their Gateway.
     related: BTreeSet<String>,
 }
 
@@ -148,7 +148,7 @@ impl<'s> Site<'s> {
         self.with.reset();
     }
 
-    /// Checks both halves. What an `earlier` input lacks too is no loss.
+    /// Checks that bystanders are unaffected and that no protection is lost. What an `earlier` input lacks too is no loss.
     fn judge(&self, edit: &Edit, served: &Served, earlier: Option<&Served>) -> Result<&'static str, String> {
         self.spares_bystanders(served, &[])?;
         let verdict = judge::verdict(&self.with.served, served, earlier.as_slice(), edit.is_of_secret);
@@ -185,7 +185,7 @@ impl<'s> Site<'s> {
                     .map(|object| loaded.objects.insert(object));
                 let served =
                     if is_understood { Served::new(loaded) } else { Served::new(loaded).rejecting() };
-                // An operator cannot exit, so a policy whose targets are not understood closes its own namespace.
+                // An operator cannot exit, so a policy whose targets are not understood makes its own namespace refuse requests.
                 let hides_targets =
                     what.starts_with("/spec/target") || what.starts_with("/spec =") && !is_understood;
                 let spared =

@@ -42,7 +42,7 @@ impl Server {
         choose(&mut self.running.clone(), &self.follower.candidate()).expect("a reload never fails")
     }
 
-    /// Lets it see the good files again.
+    /// Lets the server see the good files again.
     pub(super) fn reset(&mut self) {
         self.follower.reread();
         self.follower.candidate();

@@ -57,7 +57,7 @@ pub fn line(object: &dyn Display, subject: &str, verdict: &Verdict) -> String {
     format!("{object}: {}: {}{}", one_line(subject), paint(style, name), one_line(&rest))
 }
 
-/// Returns the same without colors.
+/// Returns a line of the report without colors.
 pub fn plain_line(object: &dyn Display, subject: &str, verdict: &Verdict) -> String {
     let (_, name, rest) = words(verdict);
     format!("{object}: {subject}: {name}{rest}")

@@ -23,7 +23,7 @@ pub enum Severity {
 /// A message that is not a condition of an object.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Notice {
-    /// How much it matters.
+    /// How much the message matters.
     pub severity: Severity,
     /// What has happened, without a full stop.
     pub fact: String,
@@ -53,7 +53,7 @@ impl Notice {
         Self { hint: Some(hint.to_string()), ..self }
     }
 
-    /// Writes it to standard error.
+    /// Writes the message to standard error.
     pub fn print(&self) {
         stderr(&self.to_string());
     }

@@ -15,7 +15,7 @@ pub fn during<T>(step: &str, work: impl FnOnce() -> T) -> T {
     following(&|| step.into(), work)
 }
 
-/// Does the same with a name that says how far the step has got.
+/// Works like [`during`], with a function whose text says how far the step has got.
 pub fn following<T>(step: &(dyn Fn() -> String + Sync), work: impl FnOnce() -> T) -> T {
     if io::stderr().is_terminal() { show(io::stderr(), INTERVAL, step, work) } else { work() }
 }

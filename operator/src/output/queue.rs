@@ -29,7 +29,7 @@ struct Queue {
 
 struct State {
     messages: VecDeque<Vec<u8>>,
-    /// Their bytes, and those of the message that is being written.
+    /// The bytes of the queued messages, and of the message that is being written.
     size: usize,
     /// The messages that had no room, since the queue was last empty.
     dropped: usize,

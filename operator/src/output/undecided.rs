@@ -14,12 +14,12 @@ pub fn notices(gaps: &[&Gap]) -> Vec<Notice> {
     lines(gaps).map(|line| Notice::warning(format!("undecided: {line}"))).collect()
 }
 
-/// Returns the same as lines for standard output.
+/// Returns the messages of [`notices`] as lines for standard output.
 pub fn text(gaps: &[&Gap]) -> String {
     lines(gaps).map(|line| format!("{}: {}\n", paint(WARN, "undecided"), escape_line(&line))).collect()
 }
 
-/// Writes them to standard error if the format has no place for them.
+/// Writes the gaps to standard error if the output format has no place for them.
 pub fn warn(format: Format, gaps: &[&Gap]) {
     if format != Format::Text {
         notices(gaps).iter().for_each(Notice::print);

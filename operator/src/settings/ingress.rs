@@ -42,7 +42,7 @@ pub struct Annotations {
 }
 
 impl Annotations {
-    /// Returns the options with the switch and the same waivers, which serve only these classes.
+    /// Returns options with `--ingress-drop-in` and the same waivers, which serve only these classes.
     pub fn only_for(&self, ingress_class: Vec<(String, ClassSettings)>) -> Self {
         let ingress_waive = self.ingress_waive.clone();
         Self { ingress_drop_in: true, ingress_class, ingress_waive, ..Self::default() }

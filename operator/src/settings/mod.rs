@@ -186,7 +186,7 @@ fn peers(text: &str) -> Result<Value, String> {
     Ok(given)
 }
 
-/// Reads the URL of a collector. One for OTLP over HTTP has a path.
+/// Reads the URL of an OTLP/gRPC collector. A URL with a path is refused, since it is meant for OTLP over HTTP.
 fn collector(text: &str) -> Result<Uri, String> {
     let url = text.parse::<Uri>().map_err(|error| error.to_string())?;
     if url.scheme_str() != Some("http") || url.port_u16().is_none() || url.path() != "/" {
@@ -238,7 +238,7 @@ impl Settings {
     /// Returns the settings of translation for an operator with this memory limit in bytes, if it has one.
     pub fn translation_within(&self, memory_limit: Option<u64>) -> snapshot::Settings {
         let mut settings = self.translation();
-        // Configurations and messages to data planes hold further copies.
+        // Secrets get only a quarter of the memory, because configurations and messages to data planes hold further copies.
         let quarter = memory_limit.and_then(|limit| usize::try_from(limit / 4).ok());
         settings.quotas.total_secret_bytes = settings.quotas.total_secret_bytes.or(quarter);
         settings

@@ -1,4 +1,4 @@
-//! Compares the statuses that follow from the objects of a cluster with those that it has.
+//! Compares the statuses that translation computes from a cluster's objects with the statuses stored in the cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,11 +14,11 @@ use postern_translate::{Part, SHADOWED, Statuses};
 use super::conditions::{Finding, subject, summary};
 use super::stamp;
 
-/// Conditions of what data planes, networks and the operator's release do, which does not follow from objects. The winner
-/// over a shadowed route may be in a namespace that the user cannot read.
+/// The conditions that cannot be computed from the objects, since they depend on data planes, networks or the operator's release.
+/// The route that shadows another may be in a namespace that the user cannot read.
 const OBSERVED: [&str; 5] = ["AddressesAssigned", "Programmed", "SupportedVersion", SHADOWED, WAITING];
 
-/// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Those that the command has
+/// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Gateways that the command has
 /// `supplied` count as served.
 pub fn observed(objects: &ObjectSet, supplied: &[ObjectRef]) -> Observed {
     let sets = listener_sets(objects, |set| last_programmed_generation(&set.status.as_ref()?.conditions));
@@ -50,7 +50,7 @@ pub fn ours(snapshot: &Snapshot) -> Statuses {
     reported
 }
 
-/// Completes the statuses that follow from objects by what only the cluster can tell, and returns where it says something else.
+/// Adds what only the cluster can tell to the computed statuses, and returns a finding wherever the cluster disagrees.
 pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     let reported = ours(snapshot);
     stamp::pair(wanted, &reported, &mut complete);
@@ -59,7 +59,7 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     let differences = wanted.conditions().filter_map(|it| {
         let reported = reported.get(&subject(&it)).copied().unwrap_or_default();
         let fact = match behind(it.conditions, reported) {
-            // Its Gateway or ListenerSet says it, too.
+            // An outdated status is reported for the Gateway or ListenerSet, not again for each listener.
             Some(_) if matches!(it.part, Part::Listener(_)) => return None,
             Some(behind) => behind,
             None => disagreement(it.conditions, reported)?,
@@ -69,8 +69,8 @@ pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     differences.collect()
 }
 
-/// Takes the cluster's word for what it observes, and its message where both say the same. What it says of an earlier generation is
-/// left out.
+/// Copies the `reported` conditions that only the cluster can observe, and those that agree with the computed ones, for their
+/// messages. Conditions of an earlier generation are left out.
 fn complete(wanted: &mut Vec<Condition>, reported: &[Condition]) {
     let generation = wanted.first().and_then(|condition| condition.observed_generation);
     for said in reported.iter().filter(|said| said.observed_generation == generation) {
@@ -86,7 +86,7 @@ fn complete(wanted: &mut Vec<Condition>, reported: &[Condition]) {
     wanted.sort_by(|a, b| a.kind.cmp(&b.kind));
 }
 
-/// Returns how far the status is behind its object.
+/// Describes how the reported status lags behind the generation of its object, if it does.
 fn behind(wanted: &[Condition], reported: &[Condition]) -> Option<String> {
     let generation =
         |conditions: &[Condition]| conditions.iter().filter_map(|it| it.observed_generation).max();

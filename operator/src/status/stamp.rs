@@ -34,7 +34,7 @@ pub fn present(objects: &ObjectSet) -> Statuses {
             .descendants()
             .filter_map(|it| Some(((it.kind, it.key.clone()), Arc::new(it.status?.clone()))))
             .collect(),
-        // These have no conditions.
+        // The statuses of Ingresses have no conditions.
         ingresses: Default::default(),
     }
 }
@@ -45,7 +45,7 @@ pub fn stamped(mut new: Statuses, old: &Statuses, now: Timestamp) -> Statuses {
     new
 }
 
-/// What is done with conditions, given those that the same object, listener or parent had before.
+/// A function that changes conditions, given those that the same object, listener or parent had before.
 type Change<'a> = &'a mut dyn FnMut(&mut Vec<Condition>, &[Condition]);
 
 /// Changes all conditions, given the statuses before.

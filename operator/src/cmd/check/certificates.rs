@@ -15,9 +15,9 @@ use crate::input::live::access::Connection;
 use crate::input::live::unread;
 
 const NAME: &str = "certificates";
-/// Whoever renews certificates by itself has done so by then.
+/// Automatic renewal replaces a certificate at least this long before it expires.
 const RENEWED_BEFORE_END: SignedDuration = SignedDuration::from_hours(14 * 24);
-/// Requests for Secrets at a time.
+/// The most concurrent requests for Secrets.
 const MAX_CONCURRENT: usize = 16;
 
 /// Loads the certificates of files, or of a cluster if there is a connection. `shows` selects the Gateways of a cluster by their
@@ -49,7 +49,7 @@ async fn read(client: &Client, input: &Input, shows: impl Fn(&str) -> bool) -> C
     Certificates(stream::iter(keys).map(get).buffer_unordered(MAX_CONCURRENT).collect().await)
 }
 
-/// Checks the certificates, given the time.
+/// Checks the expiry and the hostnames of the certificates at the time `now`.
 pub fn check(all: &Certificates, input: &Input, now: Timestamp) -> Check {
     let read = all.0.iter().filter_map(|(key, it)| Some((key, it.as_ref().ok()?)));
     let mut problems = Vec::from_iter(read.filter_map(|(key, leaf)| ending(key, leaf, now)));

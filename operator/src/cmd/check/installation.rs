@@ -1,4 +1,4 @@
-//! Looks at what files cannot tell: CRDs, the operator with its rights, and the pods of data planes.
+//! Checks what only a cluster can show: the CRDs, the operator with its RBAC permissions, and the pods of data planes.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ pub struct Workloads {
 }
 
 impl Workloads {
-    /// Lists them in all namespaces.
+    /// Lists the workloads in all namespaces.
     pub async fn list(client: &Client) -> Self {
         let api = Api::<Deployment>::all(client.clone());
         let operators = api.list(&of_component("operator")).await;
@@ -61,7 +61,7 @@ pub async fn checks(client: &Client, input: &Input, workloads: &Workloads) -> Ve
     checks
 }
 
-/// Names the release of the Gateway API that is installed. All of its CRDs say so.
+/// Reports which release of the Gateway API is installed. Each of its CRDs names the release.
 fn gateway_api(input: &Input) -> Check {
     const NAME: &str = "Gateway API";
     let Snapshot { absent_kinds, settings, .. } = &input.snapshot;

@@ -1,4 +1,4 @@
-//! Checks what follows from the objects, whether they are in files or in a cluster.
+//! Makes the checks that need only the objects, whether those come from files or from a cluster.
 
 use postern_config::{BackendKind, ObjectKey};
 use postern_explain::describe::service_of;
@@ -31,7 +31,7 @@ pub fn checks(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Check> {
     checks
 }
 
-/// Lists who serves the GatewayClasses. Files may leave ours out.
+/// Lists the controller of each GatewayClass. Files need not contain Postern's class.
 fn classes(input: &Input, causes: &Causes<'_>) -> Check {
     const NAME: &str = "GatewayClasses";
     if input.snapshot.absent_kinds.contains_key(&Kind::GatewayClass) {
@@ -135,7 +135,7 @@ fn backends(input: &Input, shows: &impl Fn(&str) -> bool) -> Check {
     Check::new("backends", format!("{} used by routes", backends.len()), problems.collect())
 }
 
-/// Looks for objects whose status in the cluster is not what follows from them.
+/// Looks for objects whose status in the cluster differs from the status that translation computes.
 fn changes(input: &Input, shows: impl Fn(&str) -> bool) -> Check {
     let behind = input.differences.iter().filter(|it| shows(&it.namespace));
     let problems = behind.map(|Finding { subject, fact, .. }| {

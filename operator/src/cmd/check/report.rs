@@ -5,36 +5,36 @@ use serde::Serialize;
 use crate::output::columns::Columns;
 use crate::output::{BAD, DIM, GOOD, TITLE, WARN, paint};
 
-/// One thing that was looked at.
+/// The result of one check.
 #[derive(Debug, Serialize)]
 pub struct Check {
-    /// What it is, in a word or two.
+    /// What was checked, in a word or two.
     pub name: &'static str,
-    /// Whether it is as it should be.
+    /// Whether the check has passed.
     pub result: CheckResult,
-    /// What was seen, or why it could not be looked at.
+    /// What the check has seen, or why it was skipped.
     pub seen: String,
-    /// What is wrong with it.
+    /// The problems that the check has found.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub problems: Vec<Problem>,
 }
 
-/// Whether something is as it should be.
+/// The outcome of a check.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum CheckResult {
     Passed,
     Failed,
-    /// It works, but may not do what its author expects.
+    /// The configuration works, but may not do what its author expects.
     Warning,
-    /// It could not be looked at.
+    /// The check could not be made.
     Skipped,
 }
 
 /// Something that is wrong.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Problem {
-    /// The object that it is about.
+    /// The object that the problem is about.
     pub subject: String,
     /// The fact, then what to do.
     pub message: String,

@@ -17,14 +17,14 @@ use crate::input::Input;
 use crate::input::live::{operators, unread};
 
 const NAME: &str = "operator's rights";
-/// Questions at a time.
+/// The most concurrent SubjectAccessReviews.
 const MAX_CONCURRENT: usize = 16;
 
-/// Something that the operator does.
+/// An RBAC permission that the operator needs.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 struct Right {
     group: String,
-    /// The plural, with `/status` for that alone.
+    /// The plural name of the resource, followed by `/status` for the status subresource.
     resource: String,
     /// Empty for all namespaces.
     namespace: String,
@@ -33,7 +33,7 @@ struct Right {
     verb: &'static str,
 }
 
-/// Checks that operators may do what they have to.
+/// Checks that the ServiceAccounts of the operators have the RBAC permissions that they need.
 pub async fn check(client: &Client, operators: &[Deployment], input: &Input) -> Check {
     if operators.is_empty() {
         return Check::skipped(NAME, "there is no operator");
@@ -75,7 +75,7 @@ fn needed(found: &Discovered, input: &Input, settings: &Settings) -> BTreeSet<Ri
         .map(|it| it.namespace.as_str())
         .filter(|namespace| settings.watches(namespace))
         .collect();
-    // Without it, no data plane can show who it is.
+    // Without TokenReviews, the operator cannot authenticate any data plane.
     let reviews = Right {
         group: "authentication.k8s.io".into(),
         resource: "tokenreviews".into(),

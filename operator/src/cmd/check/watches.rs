@@ -13,16 +13,16 @@ use crate::input::live::pods::{is_running, metrics};
 use crate::input::live::unread;
 
 const NAME: &str = "watches";
-/// The age in seconds above which a watch is stale, as in the chart's alert. One that works is renewed every 30 seconds.
+/// The age in seconds above which a watch is stale, as in the chart's alert. A working watch is renewed every 30 seconds.
 const MAX_AGE: u64 = 120;
-/// The same for a change that waits. With a slow API server, it waits for a few lists of up to 30 seconds each.
+/// The longest that a change may wait, in seconds. With a slow API server, it waits for a few lists of up to 30 seconds each.
 const MAX_WAIT: u64 = 120;
 
 /// The metrics of the running replicas.
 #[derive(Default)]
 struct Scrape {
     metrics: Vec<(ObjectKey, String)>,
-    /// Why those of some replica are missing.
+    /// Why the metrics of some replica are missing.
     failure: Option<String>,
     replicas: usize,
 }

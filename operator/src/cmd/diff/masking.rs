@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use postern_translate::manifest::Variables;
 
-/// Shorter values, such as `80`, keep no secret, and occur in any output by chance.
+/// The shortest value that is masked. Shorter ones, such as `80`, keep no secret, and occur in any output by chance.
 const SHORTEST: usize = 4;
 /// From this length on, a value is replaced inside of a word too.
 const DISTINCT: usize = 8;
@@ -17,7 +17,7 @@ impl Mask {
     pub fn new(variables: &Variables) -> Self {
         let mut spellings = Vec::new();
         for (name, value) in variables.iter().map(|(name, value)| (name, value.trim())) {
-            // A placeholder is its own name.
+            // A placeholder in angle brackets is printed as it is, not as `${NAME}`.
             let name = if name.starts_with('<') { name.clone() } else { format!("${{{name}}}") };
             let unquoted = |quoted: String| quoted[1..quoted.len() - 1].to_owned();
             let forms = [

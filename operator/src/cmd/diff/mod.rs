@@ -1,4 +1,4 @@
-//! `postern diff`: the requests that two versions of manifests answer differently, or a cluster once it gets some manifests.
+//! `postern diff`: the requests whose responses differ between two versions of manifests, or after applying some to a cluster.
 
 mod markdown;
 mod masking;
@@ -126,7 +126,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     })
 }
 
-/// Loads the objects as they were and as they are now: two versions of manifests, or a cluster before and after it gets some.
+/// Loads the old and the new objects: two versions of manifests, or a cluster before and after manifests are applied.
 fn versions(args: &Args) -> Result<[Input; 2], Failure> {
     let files = |paths: &[PathBuf]| Files::of(paths, !args.kustomize.is_empty(), &args.options);
     let paths = Vec::from_iter(

@@ -22,9 +22,9 @@ pub const NO_CHANGES: &str = "no request changes its answer\n";
 
 /// One difference. Changed lines begin as in a diff, which tools color.
 pub struct Block {
-    /// Why a reviewer should look at it.
+    /// Why a reviewer should look at the difference.
     pub concern: Concern,
-    /// Its lines.
+    /// The rendered lines.
     pub text: String,
 }
 
@@ -35,7 +35,7 @@ pub enum Concern {
     Protection,
     /// There may be further differences.
     NotCompared,
-    /// All others.
+    /// All other differences.
     Other,
 }
 
@@ -77,7 +77,7 @@ pub fn blocks(view: &GatewayView) -> Vec<Block> {
     blocks
 }
 
-/// Begins with `GET http://shop.test/admin: login required -> open`.
+/// Renders a change of access. The text begins like `GET http://shop.test/admin: login required -> open`.
 fn access(AccessChange { headline, removed, added, reach }: &AccessChange) -> String {
     let subject = match &reach.example {
         Some(Example::Request(sent)) if sent.headers.is_empty() => format!("{} {}", sent.method, sent.url),
@@ -98,7 +98,7 @@ fn access(AccessChange { headline, removed, added, reach }: &AccessChange) -> St
     )
 }
 
-/// Begins with `backend shop/app:443: TLS -> cleartext`.
+/// Renders a change of trust. The text begins like `backend shop/app:443: TLS -> cleartext`.
 fn trust(TrustChange { subject, summary, removed, added, .. }: &TrustChange) -> String {
     format!("  {subject}: {}\n{}", paint(TITLE, summary), changed_lines(removed, added))
 }
@@ -126,10 +126,10 @@ fn traffic(requests: Option<u64>) -> String {
     })
 }
 
-/// Returns `cafe/menu rule 0: cafe/menu-v1:8080; RequestHeaderModifier: set x-team: menu`, without the further parts that
-/// the `other` version has too.
+/// Renders a rule and its response, as in `cafe/menu rule 0: cafe/menu-v1:8080; RequestHeaderModifier: set x-team: menu`. Parts
+/// after the first are left out if the `other` version has them too.
 fn taken(Taken { by, answer }: &Taken, other: &Taken) -> String {
-    // Then only their order or their number differs.
+    // If both versions have the same parts, only their order or their number differs, so all parts are shown.
     let has_same_parts = BTreeSet::from_iter(answer) == BTreeSet::from_iter(&other.answer);
     let differs =
         |(index, part): &(usize, &String)| *index == 0 || has_same_parts || !other.answer.contains(part);
@@ -144,7 +144,7 @@ fn setting(change @ SettingChange { name, reach, backends, .. }: &SettingChange)
     format!("  {name} {place}\n{}", details(reach, &[old], &[new], &count))
 }
 
-/// Begins with `limit per-client changed on listener http`.
+/// Renders a change of a rate limit. The text begins like `limit per-client changed on listener http`.
 fn limit(LimitChange { name, old, new, removed, added, reach }: &LimitChange) -> String {
     let verb = match (old, new) {
         (None, _) => "added",

@@ -1,4 +1,4 @@
-//! Reads the input of a conversion. It fails where an object of Envoy Gateway may be missing, because that could be a guard.
+//! Reads the input of a conversion. Reading fails if an object of Envoy Gateway may be missing, since it could protect requests.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ pub struct Read {
     pub sources: Vec<Foreign>,
     /// Whether an invalid object was left out, or a policy that only Helm or Kustomize can render.
     pub has_errors: bool,
-    /// Whether a file below a folder could not be read, or a kind of a cluster.
+    /// Whether a file below a folder, or a kind in a cluster, could not be read.
     pub is_incomplete: bool,
 }
 
@@ -78,7 +78,7 @@ fn files(origin: &Origin) -> Result<Read, Failure> {
     })
 }
 
-/// Returns the files that name a kind with guards, and from which no object of Envoy Gateway was read.
+/// Returns the files that name a kind that can protect requests, and from which no object of Envoy Gateway was read.
 fn unrendered<'a>(texts: &'a [Placed], read: &[Foreign]) -> BTreeSet<&'a str> {
     let read = BTreeSet::from_iter(read.iter().filter_map(|it| Some(&it.origin.as_ref()?.source)));
     let kinds = ["ClientTrafficPolicy", "EnvoyExtensionPolicy", "EnvoyPatchPolicy", "SecurityPolicy"];

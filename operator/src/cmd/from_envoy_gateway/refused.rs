@@ -1,4 +1,4 @@
-//! Finds the rules that need no conversion, but that Postern refuses once their Gateway is its own.
+//! Finds the rules that need no conversion, but that Postern refuses once it serves their Gateway.
 
 use postern_convert::Verdict;
 use postern_convert::envoy_gateway::{Finding, Written};

@@ -1,4 +1,4 @@
-//! Prints a conversion: the objects with comments on their holes, the verdicts, and a summary.
+//! Prints a conversion: the objects with comments on what was not converted exactly, the verdicts, and a summary.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ impl Summary {
     }
 }
 
-/// Returns the result for programs.
+/// Returns the result as JSON.
 pub fn json(written: &[Written], findings: &[Finding]) -> Value {
     let verdicts = findings.iter().map(|Finding { object, subject, verdict, .. }| {
         let (name, message) = conversion::fields(verdict);
@@ -47,7 +47,7 @@ pub fn json(written: &[Written], findings: &[Finding]) -> Value {
     json!({ "objects": objects, "verdicts": Vec::from_iter(verdicts), "summary": Summary::new(findings) })
 }
 
-/// Returns the manifests. A hole is a comment on the first object that stands for its source, or else at the end.
+/// Returns the manifests. A verdict about a difference is a comment on the first object converted from its source, or at the end.
 pub fn yaml(written: &[Written], findings: &[Finding]) -> Result<String, Failure> {
     let mut comments = BTreeMap::<&str, BTreeSet<String>>::new();
     for Finding { object, subject, verdict, .. } in findings.iter().filter(|it| !it.verdict.is_same()) {

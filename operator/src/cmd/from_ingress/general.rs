@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::output::conversion;
 
-/// A subject, with what differs.
+/// The subject of a general difference, and its description.
 type Difference = (&'static str, &'static str);
 
 /// What differs for routes of a Gateway that exists already. Default retries would replace those of its policies.
@@ -15,7 +15,7 @@ pub(super) const OF_EXISTING_GATEWAY: Difference = (
     "routes inherit `retry` from the Gateway: for nginx's three tries, set it in a TrafficPolicy there",
 );
 
-/// What differs even with the drop-in switch. The comparison with nginx allows a general difference only under one of these.
+/// What differs even with `--ingress-drop-in`. The tests against nginx allow a general difference only under these subjects.
 pub(super) const OF_DROP_IN: &[Difference] = &[
     (
         "added headers",
@@ -97,10 +97,10 @@ pub(super) const OF_DROP_IN: &[Difference] = &[
     ),
 ];
 
-/// Without the switch, the report has only the differences that can break a whole application. The manual lists the others.
+/// What differs without `--ingress-drop-in`: only differences that can break a whole application. The manual lists the others.
 pub(super) const OF_SERVED: &[Difference] = &[INTERNAL_REDIRECTS];
 
-/// The same for converted routes.
+/// The differences that can break a whole application, for Ingresses that are converted to routes.
 pub(super) const OF_ROUTES: &[Difference] = &[
     (
         "server names",
@@ -112,7 +112,7 @@ pub(super) const OF_ROUTES: &[Difference] = &[
 const INTERNAL_REDIRECTS: Difference =
     ("X-Accel-Redirect", "it is not followed: the client gets the response that had it");
 
-/// A verdict for programs.
+/// A verdict in the JSON output.
 #[derive(Serialize)]
 pub(super) struct Entry {
     subject: &'static str,
@@ -120,7 +120,7 @@ pub(super) struct Entry {
     message: &'static str,
 }
 
-/// Returns the verdicts for programs.
+/// Returns the verdicts for the JSON output.
 pub(super) fn entries(differences: &[Difference]) -> Vec<Entry> {
     differences.iter().map(|&(subject, message)| Entry { subject, verdict: "changed", message }).collect()
 }
@@ -132,7 +132,7 @@ pub(super) fn lines(differences: &[Difference]) -> impl Iterator<Item = String> 
         .map(|&(subject, what)| conversion::line(&"all Ingresses", subject, &Verdict::Changed(what.into())))
 }
 
-/// Returns one line in place of those, for a report in which they would hide what concerns this installation.
+/// Returns one line that sums up the general differences, for a report in which they would hide those of this installation.
 pub(super) fn overview(differences: &[Difference]) -> String {
     let what = "X-Accel-Redirect is followed only within an Ingress, among others: `-o json` describes them under `ingresses.general`";
     let subject = format!("{} differences", differences.len());

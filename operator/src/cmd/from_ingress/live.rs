@@ -18,7 +18,7 @@ use crate::output::failure::{Failure, Message, Verdict};
 pub(super) struct Judged {
     ingresses: BTreeSet<ObjectKey>,
     pub(super) findings: Vec<Finding>,
-    /// The number of the other Ingresses of each class.
+    /// The number of Ingresses of each class that were not judged.
     pub(super) skipped: Skipped,
 }
 

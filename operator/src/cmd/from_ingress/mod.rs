@@ -182,7 +182,7 @@ impl Args {
     }
 }
 
-/// Keeps the objects of the chosen namespace, and the policies of their backends in others, which would otherwise get cleartext.
+/// Keeps the objects of the chosen namespace, and the policies of their backends elsewhere, which would otherwise get cleartext.
 fn keep_shown(objects: &mut Vec<Converted>, origin: &Origin) {
     let shown = objects.iter().filter(|object| origin.shows(&key_of(&object.value).namespace));
     let backends = BTreeSet::from_iter(shown.flat_map(|object| backends_of(&object.value)));

@@ -1,4 +1,4 @@
-//! Judges the result of a conversion as an API server and the operator would, so that no verdict is better than the objects.
+//! Checks converted objects as an API server and the operator would, so that no verdict says "kept" of an object that is refused.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Prints a conversion: the objects with comments on their holes, the verdicts, and a summary.
+//! Prints a conversion: the objects with comments on what was not converted exactly, the verdicts, and a summary.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -96,7 +96,7 @@ pub(super) fn grouped<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<St
     lines.chain(kept).collect()
 }
 
-/// Returns the result for programs.
+/// Returns the result as JSON.
 pub(super) fn json(
     objects: &[Converted],
     findings: &[Finding],

@@ -34,7 +34,7 @@ pub fn add(apps: &[App], manifests: &Path, tests: &Path) -> Result<String, Messa
             .map(|mut it| it.any(|backend| leads_to(backend, &app.url, &taken)))
         {
             None => {
-                // A listener of its own would take the host away from the policies and the certificate of that one.
+                // A new listener for the host would bypass the policies and the certificate of the listener that covers it now.
                 if let Some(listener) = listeners.iter().find(|listener| covers(listener, &app.host)) {
                     let why = format!("the listener {} already serves {}", listener["name"], app.host);
                     return Err(refused(why).hint("add a route for the host to that listener"));
@@ -80,7 +80,7 @@ fn items(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// Returns whether an object has a kind, and is in the namespace of those that `init` writes.
+/// Returns whether an object is of this kind, and in `default`, where `init` puts its objects.
 fn is(object: &Value, kind: &str) -> bool {
     object["kind"] == kind && object["metadata"]["namespace"].as_str().is_none_or(|it| it == "default")
 }
@@ -156,7 +156,7 @@ fn leads_to(backend: &Value, url: &Url, taken: &Taken) -> bool {
         && backend["port"] == url.port
 }
 
-/// Returns a text that has the `objects` as they were, with the new listeners in the one at `gateway`, and the new objects.
+/// Returns `text` with the new listeners in the Gateway at index `gateway`, and the new objects. All other `objects` are kept.
 fn extend(text: &str, objects: &[Value], gateway: usize, parts: &Parts) -> Option<String> {
     let mut expected = objects.to_vec();
     let listeners = expected[gateway].pointer_mut("/spec/listeners")?.as_array_mut()?;
@@ -208,8 +208,8 @@ fn add_tests(path: &Path, tests: &str) -> io::Result<()> {
     overwrite(path, &text, &extended)
 }
 
-/// Writes a longer text in place, which keeps links, owners and the mounts of containers. The end comes first, so that a full disk
-/// leaves the `old` text whole.
+/// Writes a longer text in place, which keeps links, owners and the mounts of containers. The end is written first, so that a
+/// full disk leaves the `old` text whole.
 fn overwrite(path: &Path, old: &str, new: &str) -> io::Result<()> {
     let file = File::options().write(true).open(path)?;
     let bytes = fs::read(path)?;

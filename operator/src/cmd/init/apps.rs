@@ -36,7 +36,7 @@ spec:
           requestRedirect: { scheme: https, statusCode: 308 }
 ";
 
-/// Names that those manifests use, and words that YAML does not read as strings.
+/// Names that the generated manifests use, and words that YAML does not read as strings.
 const RESERVED: [&str; 11] =
     ["http", "to-https", "true", "false", "yes", "no", "y", "n", "on", "off", "null"];
 
@@ -104,11 +104,11 @@ fn is_dns_name(name: &str) -> bool {
             && label.trim_matches('-') == label
             && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
     };
-    // The name of a wildcard's Secret must fit, too.
+    // The limit leaves room for `wildcard.`, with which the name of the Secret for a wildcard host begins.
     name.len() <= 253 - "wildcard.".len() && name.split('.').all(is_label) && name.parse::<IpAddr>().is_err()
 }
 
-/// What manifests have already.
+/// The names and Services that existing manifests already have.
 #[derive(Default)]
 pub(super) struct Taken {
     /// The names of objects and listeners.
@@ -117,10 +117,10 @@ pub(super) struct Taken {
     pub(super) services: BTreeMap<Url, String>,
 }
 
-/// The texts that some hosts need.
+/// The YAML that is generated for some hosts.
 #[derive(Default)]
 pub(super) struct Parts {
-    /// Items of a list, with an indentation of four spaces.
+    /// The listeners as items of a YAML list, indented by four spaces.
     pub(super) listeners: String,
     pub(super) objects: String,
     pub(super) tests: String,
@@ -146,7 +146,7 @@ pub fn texts(apps: &[App]) -> Result<[String; 2], String> {
     ])
 }
 
-/// Returns the texts for these hosts. Those with one URL share a Service, so that a proof about it covers all of them.
+/// Returns the YAML for these hosts. Hosts with the same URL share a Service, so that a proof about the Service covers them all.
 pub(super) fn parts(apps: &[App], Taken { mut names, mut services }: Taken) -> Parts {
     names.extend(RESERVED.map(String::from));
     let mut parts = Parts::default();
@@ -179,7 +179,7 @@ impl App {
         self.host.replace('*', "any-name")
     }
 
-    /// Takes a name that is valid for a Service, after the first label of the host.
+    /// Reserves and returns an unused name that is valid for a Service, derived from the first label of the host.
     fn name(&self, taken: &mut BTreeSet<String>) -> String {
         let label = String::from_iter(self.secret().chars().take_while(|letter| *letter != '.').take(50));
         let prefix = if label.starts_with(char::is_alphabetic) { "" } else { "app-" };

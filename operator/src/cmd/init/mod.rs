@@ -107,7 +107,7 @@ fn another_folder() -> String {
     format!("choose another folder: `{} init FOLDER`", program())
 }
 
-/// Looks at the size first, so that a pipe or a huge file is not read.
+/// Returns whether a file has exactly this text. Its size is compared first, so that a pipe or a huge file is not read.
 fn has_text(path: &Path, text: &str) -> bool {
     fs::metadata(path).is_ok_and(|file| file.is_file() && file.len() == text.len() as u64)
         && fs::read(path).is_ok_and(|found| found == text.as_bytes())

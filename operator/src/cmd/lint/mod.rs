@@ -1,4 +1,4 @@
-//! `postern lint`: what is valid in manifests or a cluster, and does nothing or something else than it seems to.
+//! `postern lint`: finds settings in manifests or a cluster that are valid, but have no effect or a surprising one.
 
 mod github;
 
@@ -163,7 +163,7 @@ fn text(findings: &[Finding]) -> String {
     lines.collect()
 }
 
-/// Renders the openings as a table.
+/// Renders what is reachable without credentials as a table.
 fn open_text(openings: &[Opening]) -> String {
     if openings.is_empty() {
         return "nothing is reachable without credentials\n".into();

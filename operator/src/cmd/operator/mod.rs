@@ -101,7 +101,7 @@ async fn bind(flag: &str, address: SocketAddr) -> Result<(TcpListener, SocketAdd
 /// Starts logging to standard error, at level `info` unless the environment says otherwise.
 fn log(format: LogFormat) {
     let mut filter = log_filter(log_variable(), LevelFilter::INFO);
-    // Callers of the client log its errors themselves, with their consequences.
+    // Callers of the Kubernetes client log its errors themselves, with their consequences.
     if !std::env::var(log_variable()).is_ok_and(|asked| asked.contains("kube")) {
         for module in ["kube_client=off", "kube_runtime=off"] {
             filter = filter.add_directive(module.parse().expect("a directive"));

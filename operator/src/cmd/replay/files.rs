@@ -1,4 +1,4 @@
-//! Writes tests and verdicts. No file is replaced, since a misplaced option would take the name of a log.
+//! Writes the files with tests and verdicts. No file is overwritten: a misplaced option could take a log's name as its value.
 
 use std::fmt;
 use std::fs::File;
@@ -34,7 +34,7 @@ impl<'p> NewFile<'p> {
         Ok(Self { path, writer: Ok(BufWriter::new(file)) })
     }
 
-    /// Writes the verdict on a line, unless that is no request.
+    /// Writes the verdict about a line of the log, unless the line is not a request.
     pub fn add_verdict(&mut self, place: Place<'_>, line: &Line<'_>, verdict: Option<Verdict>) {
         let word = match verdict {
             Some(Verdict::Same) => "same",

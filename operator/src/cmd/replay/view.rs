@@ -77,7 +77,7 @@ fn group(Group { summary, example, rule, because, missing, replayed, .. }: &Grou
     format!("{summary}\n    {request}  {}\n    {details}", paint(DIM, &example.place)).trim_end().into()
 }
 
-/// Returns the option that would decide the most requests, or compare more.
+/// Returns advice on the option that would let replay decide the most requests, or compare more of them.
 pub fn advice(report: &Report, has_old: bool) -> Option<&'static str> {
     if report.formats.is_empty() {
         return Some("the log has no request in a known format: describe yours with --log-format");
@@ -86,7 +86,7 @@ pub fn advice(report: &Report, has_old: bool) -> Option<&'static str> {
     if unreadable > same + different + undecided {
         return Some("describe the format of the unreadable lines with --log-format");
     }
-    // Its users have no old manifests.
+    // Users of plain nginx have no old manifests to pass with `--against`.
     let is_plain_nginx = report.formats.iter().all(|format| *format == Proxy::Nginx.as_str());
     let of_group = report.groups.iter().find_map(|group| match (group.missing.as_deref()?, has_old) {
         ("host" | "backend", false) if is_plain_nginx => Some(FOR_NGINX),

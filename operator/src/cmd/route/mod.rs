@@ -119,7 +119,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 impl Args {
     /// Returns the request, or `None` if a connection or a datagram is asked for.
     ///
-    /// The first argument is the URL if it is the only one. clap could do that only if no option stood between the two.
+    /// The first argument is the URL if it is the only one. clap could tell that only if no option stood between method and URL.
     fn request(&self) -> Result<Option<ExplainRequest>, Failure> {
         let usage = |fact| Failure::Usage(Message::new(fact));
         let (method, url) = match (&self.method, &self.url) {
@@ -151,7 +151,7 @@ impl Args {
     }
 }
 
-/// Refuses manifests that lack their `-f`. `b.yaml` would be a valid method.
+/// Parses a method or a URL, and refuses the name of a manifest that lacks its `-f`: `b.yaml` would be a valid HTTP method.
 fn method_or_url(text: &str) -> Result<String, &'static str> {
     let standard = ["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"];
     let is_method = standard.iter().any(|method| method.eq_ignore_ascii_case(text));

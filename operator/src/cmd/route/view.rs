@@ -155,7 +155,7 @@ fn add_backend(columns: &mut Columns, share: &Share, role: &str) {
     share.tls.iter().for_each(|tls| columns.line(format!("TLS: {tls}")));
     share.proxy_protocol.iter().for_each(|version| columns.line(format!("PROXY protocol: {version}")));
     share.retry_budget.iter().for_each(|budget| columns.line(format!("retries: {budget}")));
-    // `tls` has its line above.
+    // The setting `tls` is already printed above.
     for setting in share.settings.iter().filter(|it| it.name != "tls") {
         let value = setting.described.description.join("; ");
         columns.line(format!("{}: {value}  {}", setting.name, paint(DIM, setting.full_origin())));

@@ -1,4 +1,4 @@
-//! `postern status`: the conditions that a cluster would report, and where it reports others.
+//! `postern status`: the conditions that the operator would report for the objects, and where a cluster's statuses differ.
 
 mod select;
 mod view;
@@ -96,7 +96,7 @@ impl Args {
         foreign: &[foreign::Finding],
         text: impl FnOnce() -> String,
     ) -> Result<(), Failure> {
-        // A `List` of objects has no place for them.
+        // JSON and YAML print a `List` of objects, which has no place for these findings, so they go to standard error.
         for finding in foreign.iter().filter(|_| self.output != Format::Text) {
             let line = format!("{}: {}", finding.object, finding.message());
             if finding.is_guard { Notice::error(line).print() } else { Notice::warning(line).print() }
@@ -111,7 +111,7 @@ impl Args {
         output::print(self.output, list, text)
     }
 
-    /// Conditions are worded for a cluster, which can have more objects than its repository.
+    /// Renders the conditions. For folders, "does not exist" becomes "is not in the input": the cluster can have more objects.
     fn text(&self, input: &Input, problems: &[Finding], foreign: &[foreign::Finding]) -> String {
         let text = self.conditions(input, problems, foreign);
         if !self.origin.files().filename.iter().any(|path| path.is_dir()) {

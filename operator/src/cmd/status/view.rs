@@ -123,7 +123,7 @@ fn route_table<'a>(
         for ParentStatus { parent_ref, conditions, .. } in answered {
             table.row([&name, &parent_name(parent_ref, &route.key.namespace), &hostnames], conditions);
         }
-        // No controller answers for the other parentRefs.
+        // The remaining parentRefs have no entry in the status, so their rows have no conditions.
         for reference in route
             .parent_refs
             .iter()
@@ -180,7 +180,7 @@ fn descendant_table<'a>(
         for AncestorStatus { ancestor_ref, conditions, .. } in ancestors {
             table.row([&name, &parent_name(ancestor_ref, &descendant.key.namespace), &targets], conditions);
         }
-        // No Gateway of ours sends requests to its targets.
+        // A policy without ancestors still gets a row: no Gateway of ours sends requests to its targets.
         if ancestors.is_empty() {
             table.row([&name, "-", &targets], &[]);
         }
@@ -188,7 +188,7 @@ fn descendant_table<'a>(
     table.render()
 }
 
-/// Lists the statuses in the cluster that are not those above: a change has just been made, or the operator does not follow.
+/// Lists the statuses in the cluster that differ from the computed ones: a change has just been made, or the operator lags.
 fn difference_table<'a>(differences: impl Iterator<Item = &'a Finding>) -> String {
     let mut table = Table::new(["OBJECT", "STATUS IN THE CLUSTER"], &[]);
     for Finding { subject, fact, .. } in differences {

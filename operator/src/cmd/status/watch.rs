@@ -71,7 +71,7 @@ impl Printer<'_> {
         let statuses = (args.output != Format::Text).then(|| input.translation.statuses.clone());
         foreign.retain(|finding| args.shows(&input, finding));
         let mut text = args.text(&input, &args.problems(&input), &foreign);
-        // Otherwise the last problem would stay the last line after it is fixed.
+        // Without this line, the last problem would remain the last output after it is fixed.
         if args.quiet && text.is_empty() && !input.has_errors && warning.is_none() {
             text = "no problems\n".into();
         }

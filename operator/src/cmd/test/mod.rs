@@ -91,7 +91,7 @@ struct Report {
     tests: Vec<Outcome>,
     /// The rules that take the request of a test, or one that an entry with `every` selects.
     covered: Vec<String>,
-    /// The rules that do not.
+    /// The rules that no test covers.
     uncovered: Vec<String>,
     /// Whether any test is a single request. Otherwise no rule is listed as covered.
     #[serde(skip)]
@@ -112,7 +112,7 @@ struct Outcome {
     /// The requests that refute an entry with `every`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     counterexamples: Vec<Counterexample>,
-    /// The checks on which its proof rests.
+    /// The checks on which the proof of an entry with `every` rests.
     #[serde(rename = "restsOn", skip_serializing_if = "BTreeSet::is_empty")]
     grounds: BTreeSet<String>,
 }
@@ -148,7 +148,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         tests.push(match case {
             Test::Request(case) => judge(&input, file, &case)?,
             Test::Every(entry) => {
-                // The search takes as long as the proof, and only a file with requests shows its result.
+                // Finding the covered rules takes as long as the proof, and coverage is shown only if a test is a request.
                 if has_requests {
                     tested.extend(every::rules(&whole, &entry));
                 }
@@ -199,7 +199,7 @@ fn judge(input: &Input, file: String, case: &Case) -> Result<Outcome, Failure> {
     })
 }
 
-/// Prints what a true statement can overlook, such as an open route that rewrites to a protected path.
+/// Warns of risks that a passing `every` test can overlook, such as an open route that rewrites to a protected path.
 fn warn_of_risks(input: &Input) {
     let risks = input.translation.risks.iter().map(|found| (found.kind, &found.object, &found.risk));
     for (kind, object, risk) in BTreeSet::from_iter(risks) {
@@ -222,7 +222,7 @@ fn rules(input: &Input) -> BTreeSet<String> {
 }
 
 impl Outcome {
-    /// Returns the command that refutes a part, with what else it takes as a comment.
+    /// Returns the command that sends the counterexample to a part of a test, with any further conditions as a shell comment.
     fn command(&self, part: &str) -> Option<String> {
         let Counterexample { command, conditions, .. } =
             self.counterexamples.iter().find(|example| example.part == part)?;

@@ -22,20 +22,20 @@ const IDLE: Duration = Duration::from_secs(60);
 pub struct Subject {
     /// The paths, or `cluster`.
     pub name: String,
-    /// The same of the older version.
+    /// The name of the older version, if there is one.
     pub against: Option<String>,
     /// Whether edits of some of the manifests are not followed.
     pub is_read_once: bool,
 }
 
-/// A model, and what has happened since.
+/// The latest model, with its version and any failure to read a newer one.
 #[derive(Clone)]
 pub struct Posted {
     /// Increases with every change. It begins at 1.
     pub version: u64,
     /// The last model that could be read.
     pub model: Arc<Model>,
-    /// Why there is no newer one.
+    /// Why no newer model could be read.
     pub failure: Option<Notice>,
 }
 
@@ -83,7 +83,7 @@ impl Board {
         self.posted.send_modify(|posted| *posted = Posted { version: posted.version + 1, model, failure });
     }
 
-    /// Has the pages ask again, although the model is the same.
+    /// Increases the version without a new model, so that open pages fetch their data again.
     pub fn announce(&self) {
         self.posted.send_modify(|posted| posted.version += 1);
     }

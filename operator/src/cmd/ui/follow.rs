@@ -34,7 +34,7 @@ enum Source {
 struct Manifests {
     follower: Follower,
     options: Options,
-    /// One for the newer and one for the older version, so that only what has changed is translated again.
+    /// One translator for the newer and one for the older version, so that only what has changed is translated again.
     translators: [Translator; 2],
 }
 
@@ -66,7 +66,7 @@ impl Reader {
         Ok(Self { source: Source::Cluster(Box::new(Cluster { connection, applied })), namespace })
     }
 
-    /// Returns whether the models show a cluster as it is, so that its traffic belongs to their rules.
+    /// Returns whether the models show a cluster without applied manifests, so that its traffic matches their rules.
     pub fn is_plain_cluster(&self) -> bool {
         matches!(&self.source, Source::Cluster(cluster) if cluster.applied.is_none())
     }
@@ -151,7 +151,7 @@ impl Cluster {
                 let ([before, mut after], more) = live::load_applied(connection, own, &loaded.objects)?;
                 after.gaps.extend(gaps);
                 lines.extend(more);
-                // The statuses in the cluster cannot follow manifests that are not applied.
+                // Differences from the cluster's statuses mean nothing here, since the cluster has not seen these manifests.
                 after.differences.clear();
                 (after.origins, after.errors) = (loaded.origins, loaded.errors);
                 (after, Some(before), Reports::new(lines, &outdated))

@@ -19,13 +19,13 @@ use crate::output::undecided;
 pub struct Model {
     /// The objects and their translation, with only the Gateways that are shown.
     pub input: Arc<Input>,
-    /// The same with all Gateways, because `lint` also has findings about the routes on a Gateway of another namespace.
+    /// The objects with all Gateways, because `lint` also has findings about the routes on a Gateway of another namespace.
     pub whole: Arc<Input>,
-    /// The older version that they are compared with.
+    /// The older version that the objects are compared with.
     pub before: Option<Input>,
     /// What reading and translating have reported.
     pub notices: Vec<Notice>,
-    /// The files that are not shown as they are now.
+    /// Warnings about files whose current content is not what the page shows.
     pub outdated: Vec<Notice>,
     /// The value of `--namespace`.
     pub namespace: Option<String>,
@@ -94,7 +94,7 @@ impl Model {
 pub struct Reports {
     /// All messages.
     pub notices: Vec<Notice>,
-    /// Those about files that are not shown as they are now.
+    /// The messages about files whose current content is not what the page shows.
     pub outdated: Vec<Notice>,
 }
 
@@ -104,7 +104,7 @@ impl Reports {
         Self { notices, outdated: outdated.iter().map(Notice::warning).collect() }
     }
 
-    /// Adds what makes the older version incomplete, because a missing object looks like a change. Its warnings do not matter.
+    /// Adds the messages about what the older version lacks, since a missing object looks like a change. Drops its warnings.
     pub fn add_older(&mut self, older: Self) {
         let mark =
             |notice: Notice| Notice { fact: format!("in the older version: {}", notice.fact), ..notice };

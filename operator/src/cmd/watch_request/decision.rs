@@ -32,7 +32,7 @@ pub fn explain(record: &Record, table: &RouteTable<()>) -> Option<Decision> {
         headers: &HeaderMap::new(),
     };
     let explanation = listener.explain(&request);
-    // Conditions on headers and query parameters are looked at last.
+    // Headers and query parameters are matched last, so a rule that fails only on them may have matched the real request.
     let may_match = |verdict: &Verdict| match verdict {
         Verdict::Mismatch(mismatch) => {
             matches!(mismatch.condition, Condition::Header(_) | Condition::Query(_))

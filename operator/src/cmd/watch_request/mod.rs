@@ -1,7 +1,7 @@
 //! `postern watch-request`: the requests of a Gateway in a cluster as they are served, each with the rule that takes it and why.
 //!
-//! They come from the access log, which data planes write anyway: watching costs them nothing, and shows nothing that the log does
-//! not have. No query and no cookie is among it, and only those headers that the owner of the Gateway has named.
+//! The requests come from the access log, which data planes write anyway: watching costs them nothing, and shows nothing that the
+//! log does not have. No query and no cookie is among it, and only those headers that the owner of the Gateway has named.
 
 mod decision;
 mod record;
@@ -60,7 +60,7 @@ pub struct Args {
     access: Access,
 }
 
-/// How old the routes may be by which requests are explained.
+/// The longest time for which requests are explained with the same routes, before these are read again.
 const MAX_AGE: Duration = Duration::from_secs(10);
 
 /// Prints requests until there have been enough, or the process is told to end.
@@ -68,7 +68,7 @@ const MAX_AGE: Duration = Duration::from_secs(10);
 /// Fails if there is no such Gateway, if it has no access log, or if that may not be read.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let named = args.gateway.key(args.namespace.as_deref())?;
-    // Nothing may be said for a long time where there are no requests.
+    // The connection has no read timeout, because the log is silent while there are no requests.
     let connection = args.access.connect(None)?;
     let gateway = &named.unwrap_or_else(|| ObjectKey::new(&connection.namespace, args.gateway.to_string()));
     let input = live::load(&connection, Some(&gateway.namespace))?;
@@ -116,7 +116,7 @@ fn check_log(args: &Args, gateway: &ObjectKey, mut log: AccessLogSettings) -> Re
     Ok(())
 }
 
-/// What lines are read and explained by.
+/// The routing table and the log decoder with which lines are read and explained.
 struct Routes {
     table: RouteTable<()>,
     decoder: Decoder,

@@ -10,7 +10,7 @@ use super::decision::Decision;
 use crate::input::access_log::Record;
 use crate::output::{BAD, DIM, GOOD, TITLE, paint};
 
-/// Formats the request, and below it these of its headers and what became of it.
+/// Formats a request, and below it the given `headers` and the outcome.
 pub fn text(record: &Record, headers: &[Header], decision: Option<&Decision>) -> String {
     let Record { time, method, scheme, host, port, path, status, client, duration, .. } = record;
     let is_default = matches!((scheme.as_str(), port), ("http", 80) | ("https", 443) | (_, 0));
@@ -36,7 +36,7 @@ pub fn text(record: &Record, headers: &[Header], decision: Option<&Decision>) ->
     text + &backend_text(record)
 }
 
-/// Names the rule where it is not in the cluster any more, or not yet, or not in the line.
+/// Names the rule of a request that cannot be explained: the cluster lacks the rule, or the log line does not name it.
 fn rule_text(record: &Record) -> String {
     if let Some(inferred) = &record.inferred {
         let rules = Vec::from_iter(inferred.rules.iter().map(|(route, rule)| format!("{route} rule {rule}")));
@@ -104,9 +104,9 @@ impl Filter {
 /// A header that requests have to have.
 #[derive(Clone, Debug)]
 pub struct Header {
-    /// In lower case.
+    /// The name, in lower case.
     pub name: String,
-    /// Any if there is none.
+    /// The required value; `None` accepts any.
     value: Option<String>,
 }
 

@@ -13,7 +13,7 @@ pub struct Throttle {
 }
 
 impl Throttle {
-    /// Admits so many in a second.
+    /// Creates a throttle that admits `rate` requests in a second.
     pub fn new(rate: u32) -> Self {
         Self { rate, second: None, admitted: 0, skipped: 0 }
     }

@@ -52,7 +52,7 @@ impl Decoder {
     }
 }
 
-/// Takes what the default format would have had. The query and the user stay behind.
+/// Converts a line of a custom format to the fields of the default format. The query and the user are left out.
 fn convert(logged: &logs::Record<'_>) -> Record {
     let text = |value: Option<&Text<'_>>| value.map(|value| value.replace(char::is_control, "\u{fffd}"));
     let end = logged.time.map(|start| start.saturating_add(logged.duration.unwrap_or_default()));

@@ -18,7 +18,7 @@ use crate::input::live::access::unanswered;
 use crate::input::live::{is_forbidden, pods};
 use crate::output::failure::{Failure, Message};
 
-/// Lines that wait to be looked at.
+/// The most lines that may wait to be processed.
 pub const MAX_WAITING: usize = 4096;
 /// The container that writes the log. Others may have been injected beside it.
 const CONTAINER: &str = "postern";
@@ -71,7 +71,7 @@ impl<'a> Lines<'a> {
                     () = &mut pause => break,
                     Some((name, result)) = logs.next() => match result {
                         Err(error) if is_forbidden(&error) => return self.forbidden(),
-                        // One that has not started yet has no log, and a log ends with its pod.
+                        // The pod may be tried again: it has no log before it starts, and its log ends when it stops.
                         _ => _ = names.remove(&name),
                     },
                 }
@@ -79,7 +79,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// Sends the lines of a pod until its log ends. Pauses where it has too many: each passes the kubelet and the API server.
+    /// Sends the lines of a pod until its log ends. Pauses if there are too many: each passes the kubelet and the API server.
     async fn follow_pod(&self, name: String) -> (String, kube::Result<()>) {
         loop {
             match self.read(&name).await {
@@ -90,7 +90,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// Sends lines until their quota is used up, and returns how many a pause leaves out then; `None` if the log ends first.
+    /// Sends lines until the quota is used up, and returns how many lines the pause will skip; `None` if the log ends first.
     async fn read(&self, pod: &str) -> kube::Result<Option<u64>> {
         let container = Some(CONTAINER.into());
         let params = LogParams { container, follow: true, tail_lines: Some(0), ..LogParams::default() };

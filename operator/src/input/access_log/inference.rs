@@ -15,7 +15,7 @@ const MAX_ROUTES: usize = 64;
 /// The most tables that are kept. Clients choose the hosts.
 const MAX_TABLES: usize = 1_000;
 
-/// What fits a line. Both are empty if nothing does, or too much.
+/// The rules and hosts that fit a log line. Both are empty if no rule fits, or if too many routes do.
 #[derive(Debug, Default)]
 pub struct Inferred {
     /// Routes, each with the index of a rule.
@@ -61,7 +61,7 @@ impl Inference {
                 found.extend(possible(listener, &host, record).into_iter().map(|rule| (rule, host.clone())));
             }
         }
-        // A redirect to HTTPS has the backend of the rule that it leads to.
+        // A rule that redirects to HTTPS logs the same backend as the rule that it leads to, so the response tells them apart.
         let own_status = |rule: &Rule<bool>| describe::answer(rule.rule()).and_then(|answer| answer.status);
         if record.endpoint.value().is_some() || record.is_cached {
             found.retain(|(rule, _)| own_status(rule).is_none());

@@ -24,7 +24,7 @@ pub struct Record {
     pub port: u16,
     #[serde(rename = "url.path")]
     pub path: String,
-    /// 0 if the client disconnected before there was one.
+    /// The status of the response; 0 if the client disconnected before there was one.
     #[serde(rename = "http.response.status_code")]
     pub status: Option<u16>,
     pub reason: Option<String>,
@@ -46,10 +46,10 @@ pub struct Record {
     #[serde(rename = "duration.first_byte")]
     pub first_byte: Option<f64>,
     pub trace_id: Option<String>,
-    /// What fits a line that does not name its rule.
+    /// The rules that may have taken the request, if the line does not name its rule.
     #[serde(skip)]
     pub inferred: Option<inference::Inferred>,
-    /// Headers are among these.
+    /// All other fields of the line, including logged headers.
     #[serde(flatten)]
     others: BTreeMap<String, serde_json::Value>,
 }

@@ -1,4 +1,4 @@
-//! Limits how much of a log is read, and works out what a pause leaves out. It goes by the times in the lines, which arrive in batches.
+//! Limits how many log lines are read, and estimates how many a pause skips. Lines arrive in batches, so their timestamps count.
 
 use std::time::Duration;
 
@@ -15,12 +15,12 @@ pub struct Quota {
 }
 
 impl Quota {
-    /// Permits so many lines in a second.
+    /// Creates a quota of `rate` lines in a second.
     pub fn new(rate: u32) -> Self {
         Self { limit: u64::from(rate) * PERIOD.as_secs(), since: Timestamp::UNIX_EPOCH, count: 0 }
     }
 
-    /// Counts a line. If it is one too many, returns how many the next period has at the pace of this one.
+    /// Counts a line. If it exceeds the quota, returns how many lines the next period will have at the current rate.
     pub fn spend(&mut self, line: &str) -> Option<u64> {
         let written = line.strip_prefix(r#"{"time":""#).and_then(|rest| rest.split('"').next()?.parse().ok());
         let time = written.unwrap_or_else(Timestamp::now);

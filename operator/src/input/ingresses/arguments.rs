@@ -4,14 +4,14 @@ use k8s_openapi::api::core::v1::{Container, EnvVar};
 
 /// The name of the program.
 const PROGRAM: &str = "nginx-ingress-controller";
-/// Flags by which it is recognized where the image's entry point names the program.
+/// Flags that identify ingress-nginx if the container leaves the program's name to the entry point of its image.
 const TYPICAL: [&str; 4] = ["configmap", "controller-class", "publish-service", "tcp-services-configmap"];
 
 /// The flags without their dashes, in order, each with its last value. A flag without a value has `true`.
 pub struct Arguments(Vec<(String, String)>);
 
 impl Arguments {
-    /// Reads those of a container in a namespace; `None` if it does not run ingress-nginx.
+    /// Reads the arguments of a container in a namespace; `None` if it does not run ingress-nginx.
     pub fn of(container: &Container, namespace: &str) -> Option<Self> {
         let words = || container.command.iter().chain(&container.args).flatten();
         let variables = container.env.as_deref().unwrap_or_default();

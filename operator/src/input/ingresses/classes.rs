@@ -1,4 +1,4 @@
-//! Chooses the Gateway of each Ingress, and supplies the IngressClasses that lead there.
+//! Chooses the Gateway of each Ingress, and supplies the IngressClasses that name those Gateways.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,7 +28,7 @@ pub(super) fn complete(
         chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
     let mut needed =
         drop_in.map(|settings| adopt(options, settings, &common, doubts, objects)).unwrap_or_default();
-    // Such options are those of an operator, which supplies no class.
+    // Options that name the Gateway of a class are those of an operator, and an operator supplies no IngressClass.
     let is_exact =
         options.given().is_some_and(|given| given.classes.values().any(|class| class.gateway.is_some()));
     let given = objects.ingress_classes.clone();
@@ -73,11 +73,11 @@ fn adopt(
     settings.all().filter_map(|class| class.gateway.clone()).collect()
 }
 
-/// What decides where the Ingresses without a class of ours go.
+/// The inputs that decide which Gateway serves an Ingress without a class of ours.
 struct Completion<'a> {
     /// The classes of the input.
     given: &'a Objects<IngressClass>,
-    /// The Gateway for those that have no other.
+    /// The Gateway for the Ingresses that have no other.
     common: &'a ObjectKey,
     /// The Gateways of a conversion. `from-ingress` makes one in each namespace, unless it is asked for a shared one.
     counterparts: &'a [ObjectKey],

@@ -3,8 +3,8 @@
 use k8s_openapi::api::core::v1::Container;
 use postern_translate::snapshot::NginxVersion;
 
-/// Returns the version in the tag of the image, if it has one. An old version allows more, so it is believed only of an image that
-/// has a usual name: the tag of a private build may be a number of its own.
+/// Returns the version in the tag of the image, if it has one. An old version allows more, so the tag is trusted only if the
+/// image has a usual name: the tag of a private build may be a number of its own.
 pub fn version(container: &Container) -> Option<NginxVersion> {
     let (name, tag) = container.image.as_deref()?.split('@').next()?.rsplit('/').next()?.split_once(':')?;
     let version: NginxVersion =

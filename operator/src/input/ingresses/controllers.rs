@@ -33,12 +33,12 @@ pub(super) struct Controllers {
 struct Controller {
     classes: Vec<String>,
     settings: ClassSettings,
-    /// The namespaces that it watches, unless those are all.
+    /// The namespaces that the controller watches; `None` for all.
     namespaces: Option<LabelSelector>,
 }
 
 impl Controllers {
-    /// Adds those of manifests. Returns a line that says where the settings come from.
+    /// Adds the controllers found in manifests. Returns a line that says where the settings come from.
     pub(super) fn follow(&mut self, loaded: &Loaded) -> Notice {
         let objects = &loaded.objects;
         let read = |workload: &Foreign| Some((workload.key.clone(), Controller::read(workload, objects)?));
@@ -80,8 +80,8 @@ impl Controllers {
         all.find(|controller| controller.classes.iter().any(|name| name == class))?.namespaces.as_ref()
     }
 
-    /// Adds what the command line does not say. The controller of the class `nginx`, or else the first, gets the `common` Gateway, and
-    /// any other gets one with the name of its workload.
+    /// Adds the controllers' settings where the command line has none. The controller of the class `nginx`, or else the first,
+    /// gets the `common` Gateway, and any other gets a Gateway with the name of its workload.
     pub(super) fn complete(&self, settings: &mut Annotations, common: &ObjectKey) {
         if self.all.is_empty() {
             for class in settings.classes.values_mut().chain([&mut settings.common]) {
@@ -134,7 +134,7 @@ impl Controller {
     }
 }
 
-/// Reads the fields with the command line one by one, so that a mistake in another does not hide the ConfigMap.
+/// Reads the command-line fields of a container one by one, so that another, invalid field does not hide the ConfigMap.
 fn container(value: &Value) -> Container {
     let words =
         |field: &str| Some(items(&value[field]).iter().filter_map(Value::as_str).map(String::from).collect());

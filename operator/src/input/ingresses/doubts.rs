@@ -1,5 +1,5 @@
-//! Withholds the Gateway of a class that fails to name one of the files. A supplied one would serve Ingresses without the policies and
-//! TLS settings of their own. A likely typo in the name of a class gets only a hint.
+//! Withholds a supplied Gateway if an IngressClass fails to name a Gateway of the files: its Ingresses would be served without
+//! the policies and TLS settings of the intended Gateway. A likely typo in the name of a class gets only a hint.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,17 +15,17 @@ use postern_translate::snapshot::Settings;
 use super::IngressOptions;
 use crate::output::notice::Notice;
 
-/// What must not be supplied, and why.
+/// The Gateways that must not be supplied, each with its warning.
 #[derive(Default)]
 pub(super) struct Doubts {
-    /// False for a cluster, which may have objects that the user cannot read.
+    /// Whether Gateways are withheld at all. False for a cluster, which may have objects that the user cannot read.
     is_active: bool,
     gateways: BTreeMap<ObjectKey, Notice>,
     near_misses: Vec<Notice>,
 }
 
 impl Doubts {
-    /// Finds the missing Gateways that only IngressClasses name, if the files have another one that they may have meant.
+    /// Finds the missing Gateways that only IngressClasses name, if the files have another Gateway that may have been meant.
     pub(super) fn new(options: &IngressOptions, settings: &Settings, objects: &ObjectSet) -> Self {
         let mut doubts = Self { is_active: !settings.is_in_cluster(), ..Self::default() };
         let has_other = objects.invalid.keys().any(|(kind, _)| *kind == Kind::Gateway)
@@ -47,7 +47,7 @@ impl Doubts {
         doubts
     }
 
-    /// Returns the Gateway that a class names. If the class tries to name one and fails, returns one that is withheld.
+    /// Returns the Gateway that a class names. If the class has invalid parameters, returns a Gateway that will not be supplied.
     pub(super) fn gateway_of(&mut self, class: &IngressClass) -> Option<ObjectKey> {
         let named = gateway_of(class);
         let has_parameters = class.spec.as_ref().is_some_and(|spec| spec.parameters.is_some());
@@ -67,7 +67,7 @@ impl Doubts {
         Some(unknown)
     }
 
-    /// Returns the Gateway for a class that is named after the `common` one. It is withheld whenever that one is.
+    /// Returns the Gateway for a class, named after the `common` Gateway. If that one is withheld, it is returned instead.
     pub(super) fn derive(&self, common: &ObjectKey, class: &str) -> ObjectKey {
         match self.is_withheld(common) {
             true => common.clone(),
@@ -75,7 +75,7 @@ impl Doubts {
         }
     }
 
-    /// Takes an Ingress that has none of the `given` classes, and notes a hint if it nearly has one.
+    /// Records a hint if an Ingress has none of the `given` classes, but would have one without a typo.
     pub(super) fn suggest(&mut self, ingress: &Ingress, given: &Objects<IngressClass>) {
         let hint = given.iter().find_map(|(key, class)| near_miss(ingress, &key.name, class));
         self.near_misses.extend(hint.filter(|hint| self.is_active && !self.near_misses.contains(hint)));
@@ -104,7 +104,7 @@ fn near_miss(ingress: &Ingress, name: &str, class: &IngressClass) -> Option<Noti
         Notice::warning(format!("Ingresses {which} go to the default Gateway")).hint(hint)
     };
     if let Some(written) = fields::class(ingress) {
-        // Two letters would confuse `nginx-internal` with `nginx-external`.
+        // Only one letter may differ: two would confuse `nginx-internal` with `nginx-external`.
         return is_within(1, written, name).then(|| {
             warning(
                 format!("of the missing class `{written}`"),

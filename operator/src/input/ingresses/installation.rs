@@ -55,7 +55,7 @@ impl Reader<'_> {
         self.arguments.is_on(flag, false)
     }
 
-    /// A doubtful name counts too, because Ingresses must not be served without the guards of their ConfigMap.
+    /// Reads a flag that names an object. A doubtful name counts too, so that Ingresses keep the guards of their ConfigMap.
     fn object(&mut self, flag: &'static str) -> Option<ObjectKey> {
         let value = self.arguments.get(flag)?;
         let fix = |_| format!("`{value}` is not NAMESPACE/NAME: correct the setting in the values");

@@ -67,8 +67,8 @@ pub struct Supplied {
 }
 
 impl IngressOptions {
-    /// Returns the options for one of several versions of the objects. If another one has Gateways and no Ingresses, it is taken for
-    /// the conversion, and the supplied Gateways get the names of those.
+    /// Returns the options for one of several versions of the objects. A version with Gateways and no Ingresses is assumed to be
+    /// the result of `from-ingress`, and the supplied Gateways get the names of its Gateways.
     pub fn among<'a>(&self, versions: impl Iterator<Item = &'a ObjectSet>) -> Self {
         let converted = versions.filter(|objects| objects.ingresses.is_empty());
         Self { counterparts: converted.flat_map(|it| it.gateways.keys().cloned()).collect(), ..self.clone() }
@@ -89,7 +89,7 @@ impl IngressOptions {
         self.annotations.ingress_drop_in
     }
 
-    /// Returns the options with Ingresses and their annotations turned on, and with settings for what they do not say.
+    /// Returns the options with Ingresses and their annotations turned on, and with `implied` for unset settings.
     pub fn with_annotations(&self, mut implied: ClassSettings) -> Self {
         let mut options = self.clone();
         (options.ingress, options.annotations.ingress_annotations) = (true, true);
@@ -99,7 +99,7 @@ impl IngressOptions {
         Self { implied, ..options }
     }
 
-    /// Returns the options with which Ingresses behave as in ingress-nginx, unless they say how to read them.
+    /// Returns the options with `--ingress-drop-in` turned on, unless they already turn Ingresses on.
     pub fn or_drop_in(&self) -> Self {
         if self.ingress {
             return self.clone();
@@ -109,8 +109,8 @@ impl IngressOptions {
         options
     }
 
-    /// Returns the options of an operator that has the switch, these classes and the same waivers. `admitted` has the namespaces of
-    /// each Gateway that does not admit all.
+    /// Returns the options of an operator with `--ingress-drop-in`, these classes and the same waivers. `admitted` has the
+    /// namespaces of each Gateway that does not admit all.
     pub fn planning(
         &self,
         classes: Vec<(String, ClassSettings)>,
@@ -149,7 +149,7 @@ impl IngressOptions {
             return Supplied::default();
         }
         settings.hosts.ingresses = true;
-        // The switch alone says nothing that the operator of a cluster does not know better.
+        // `--ingress-drop-in` without further options must not replace the fuller settings of the cluster's operator.
         let bare = snapshot::Annotations { is_drop_in: self.is_drop_in(), ..Default::default() };
         let given = self.given().filter(|given| !(settings.is_drop_in() && *given == bare));
         settings.annotations = given.or(settings.annotations.take());
@@ -166,14 +166,14 @@ pub fn translate(snapshot: &mut Snapshot) -> Translation {
     translate_with(&mut Translator::default(), snapshot)
 }
 
-/// Does the same with a translator that may know an earlier snapshot.
+/// Works like [`translate`], with a translator that may know an earlier snapshot.
 pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> Translation {
     let translation = translator.translate(snapshot);
     translator.add_converted(snapshot);
     translation
 }
 
-/// Removes those objects again.
+/// Removes the objects that Ingresses were converted into.
 pub fn remove_converted(objects: &mut ObjectSet) {
     for (kind, key) in objects.names().into_iter().filter(|(_, key)| key.is_converted()) {
         objects.remove(kind, &key);

@@ -7,7 +7,7 @@ use super::arguments::Arguments;
 
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";
 
-/// Returns the namespaces that a controller watches, unless those are all. A selector that is not understood admits only its `own`.
+/// Returns the namespaces that a controller watches; `None` for all. A selector that cannot be parsed admits only `own`.
 pub fn watched(arguments: &Arguments, own: &str) -> Option<LabelSelector> {
     let only = |namespace: &str| vec![requirement(NAME_LABEL, "In", Some(namespace))];
     let all = match arguments.get("watch-namespace") {
@@ -17,7 +17,7 @@ pub fn watched(arguments: &Arguments, own: &str) -> Option<LabelSelector> {
     Some(LabelSelector { match_expressions: Some(all), match_labels: None })
 }
 
-/// Returns what lets a listener serve the [`watched`] namespaces.
+/// Returns the `allowedRoutes` with which a listener serves the [`watched`] namespaces.
 pub fn allowed_routes(selector: Option<LabelSelector>) -> AllowedRoutes {
     let from = Some(if selector.is_some() { FromNamespaces::Selector } else { FromNamespaces::All });
     AllowedRoutes {

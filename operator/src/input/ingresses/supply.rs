@@ -24,7 +24,7 @@ static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
     [pair.cert.pem(), pair.signing_key.serialize_pem()].map(|pem| STANDARD.encode(pem))
 });
 
-/// Adds a class of ours for a Gateway. If it replaces a default class, it is one too.
+/// Adds an IngressClass of ours for a Gateway. If it replaces a default class, it becomes a default class too.
 pub(super) fn class(name: &str, gateway: &ObjectKey, is_default: bool, objects: &mut ObjectSet) {
     let key = ObjectKey::new("", name);
     let is_default =
@@ -62,7 +62,7 @@ pub(super) fn gateways(
             }
         });
         let first = |spec: Value| json!({ "metadata": { "generation": 1 }, "spec": spec });
-        // Files can do without a class.
+        // Only a cluster needs a GatewayClass: in files, a missing class counts as ours.
         if ours.is_none() && settings.is_in_cluster() {
             let spec = json!({ "controllerName": settings.controller_name });
             added.push(insert(objects, Kind::GatewayClass, &ObjectKey::new("", &class), first(spec)));

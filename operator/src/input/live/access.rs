@@ -104,7 +104,7 @@ impl Access {
         };
         config.connect_timeout = Some(CONNECT_TIMEOUT);
         (config.read_timeout, config.reset_reader_on_write) = (read_timeout, true);
-        // An empty one in a kubeconfig is none.
+        // An empty namespace in a kubeconfig counts as unset.
         let namespace = Some(config.default_namespace.clone()).filter(|namespace| !namespace.is_empty());
         Ok((decodable(Client::try_from(config)?), namespace.unwrap_or_else(|| DEFAULT_NAMESPACE.into())))
     }
@@ -122,7 +122,7 @@ pub fn unanswered(asked_for: &str, error: &kube::Error) -> Failure {
     )
 }
 
-/// Formats an error with its causes, but for those that it repeats.
+/// Formats an error with its causes, except for causes that the text already has.
 fn with_causes(error: &dyn Error) -> String {
     let mut text = String::new();
     for cause in std::iter::successors(Some(error), |error| (**error).source()).map(ToString::to_string) {

@@ -31,7 +31,7 @@ fn missing(kind: Kind, objects: &ObjectSet, settings: &Settings) -> BTreeSet<Obj
 }
 
 impl Reading {
-    /// Gets those ConfigMaps. One that may not be read counts as empty.
+    /// Gets the ConfigMaps that Ingresses or their settings name. A ConfigMap that the user may not read counts as empty.
     pub(super) async fn follow_annotations(&mut self, client: &Client) -> Result<(), Failure> {
         let Some(resource) = self.config_maps.clone().filter(|_| self.settings.annotations.is_some()) else {
             return Ok(());
@@ -63,7 +63,7 @@ impl Reading {
     }
 }
 
-/// Stands in for those Secrets of annotations for which `exists` holds, and returns their names.
+/// Adds placeholders for the Secrets that annotations name and for which `exists` holds, and returns their names.
 pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool) -> BTreeSet<ObjectKey> {
     if snapshot.settings.annotations.is_none() {
         return BTreeSet::new();
@@ -75,7 +75,7 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
     }
     // Only the converted policies tell which entries a Secret with passwords needs.
     let mut converted = snapshot.clone();
-    // With the switch, an Ingress whose Secret is missing gets no policy.
+    // With `--ingress-drop-in`, an Ingress whose Secret is missing gets no policy.
     add_missing_secrets(&mut converted.objects, &keys);
     ingresses::translate(&mut converted);
     converted.objects.secrets = snapshot.objects.secrets.clone();

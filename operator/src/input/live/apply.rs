@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use crate::status::stamp;
 
-/// Returns an object as it is after its manifest has been applied, given the one that is there. It keeps the age of that one, which
-/// decides between routes, and its status, which says what the cluster permits.
+/// Returns an object as it is after its manifest has been applied over the `present` object. The result keeps the present
+/// creation time, which decides conflicts between routes, and the present status, which says what the cluster permits.
 pub fn applied(manifest: &AnyObject, present: Option<&AnyObject>) -> DynamicObject {
     let mut object = dynamic(manifest);
     let Some(mut present) = present.map(dynamic) else {

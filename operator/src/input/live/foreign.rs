@@ -31,7 +31,7 @@ const VENDORS: [&str; 12] = [
     "traefik.io",
 ];
 
-/// What follows from policies that cannot be read.
+/// The consequence that a warning names if policies cannot be read.
 pub const MAY_BE_OPEN: &str = "routes may be shown or served without the protection of such a policy";
 
 /// The objects that were found, and what could not be read.
@@ -54,7 +54,7 @@ pub fn read(
     runtime.block_on(read_with(client, namespace.unwrap_or(default), is_wanted, consequence))
 }
 
-/// Does the same within the runtime.
+/// Does the work of [`read`], for callers that are already in the async runtime.
 pub(super) async fn read_with(
     client: &Client,
     namespace: &str,

@@ -19,9 +19,9 @@ const MAX_NAMED: usize = 12;
 pub enum Limit {
     /// The objects of one namespace.
     Namespace(String),
-    /// Nothing.
+    /// No object may be read.
     Nothing,
-    /// Nothing, since the API server fails to list them, with its reason. It goes on with all others.
+    /// The API server fails to list this kind, for this reason. The other kinds are still read.
     Failing(String),
 }
 

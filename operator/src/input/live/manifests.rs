@@ -11,8 +11,8 @@ use super::list::{Limit, list, summary};
 use crate::output::failure::Failure;
 use crate::output::notice::Notice;
 
-/// Reads the objects of some kinds that have namespaces. Each kind comes with what follows where not all of its objects may be read,
-/// which is said on standard error. The second result is whether the API server fails to list a kind.
+/// Reads the objects of some namespaced kinds. Each kind comes with the consequence that a warning on standard error names if not
+/// all of its objects may be read. The second result is whether the API server fails to list a kind.
 ///
 /// Fails if the API server does not answer.
 pub fn read(
@@ -30,7 +30,7 @@ pub fn read(
             .inspect(|it| Notice::warning(it).print());
         is_incomplete |= matches!(limit, Some(Limit::Failing(_)));
         for mut object in objects {
-            // Those in a list have no type.
+            // The items of a list have no `apiVersion` and `kind`.
             object.types = Some(TypeMeta { api_version: api_version.clone(), kind: kind.clone() });
             text += &format!("{}\n", json!(object));
         }

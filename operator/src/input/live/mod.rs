@@ -1,5 +1,5 @@
-//! Reads the objects of a cluster with the rights of whoever asks, and translates them. What may not be read is said, and stops no
-//! answer.
+//! Reads the objects of a cluster with the user's permissions, and translates them. Missing permissions cause warnings, not
+//! failures.
 
 pub mod access;
 pub(super) mod annotations;
@@ -42,9 +42,9 @@ use crate::output::failure::Failure;
 use crate::output::notice::Notice;
 use crate::status::reported;
 
-/// Requests for single objects at a time.
+/// The most concurrent requests for single objects.
 const MAX_CONCURRENT: usize = 16;
-/// What follows from kinds that cannot be read in full.
+/// The consequence that a warning names if kinds cannot be read in full.
 const LIMITED: &str =
     "what you cannot read is left out, so rules may seem open, and references to it are assumed to be valid";
 /// The shortest pause between two readings of a cluster.
@@ -65,13 +65,13 @@ struct Reading {
     limits: BTreeMap<Kind, Limit>,
     /// Which guards of other implementations cannot be read.
     unread_guards: Vec<String>,
-    /// Secrets that the cluster calls invalid.
+    /// Secrets that statuses in the cluster report as invalid.
     invalid_certificates: BTreeSet<ObjectKey>,
-    /// Where ConfigMaps are got, if the cluster has them.
+    /// The API resource of ConfigMaps, if the cluster serves it.
     config_maps: Option<ApiResource>,
     /// What the objects refer to.
     references: BTreeSet<Reference>,
-    /// Those that lead into other namespaces, unless the cluster says that nobody permits them.
+    /// The references into other namespaces, except those that statuses in the cluster report as not permitted.
     crossings: Vec<Crossing>,
     /// The references to Services, which may be aliases, unless the cluster says that they cannot be followed.
     service_references: Vec<Crossing>,
@@ -81,12 +81,12 @@ struct Reading {
     left_out: Vec<String>,
     /// What the command line says about Ingresses.
     ingresses: IngressOptions,
-    /// The objects that were supplied for them, and so have no status in the cluster.
+    /// The objects that were supplied for Ingresses, and so have no status in the cluster.
     supplied: Vec<ObjectRef>,
 }
 
-/// Reads and translates the objects of a cluster, and reports on standard error what may not be read. Where that is not everything,
-/// the objects of `namespace` are asked for.
+/// Reads and translates the objects of a cluster, and reports on standard error what may not be read. If the user may not list a
+/// kind in all namespaces, it is listed in `namespace`.
 ///
 /// Fails if the API server does not answer.
 pub fn load(connection: &Connection, namespace: Option<&str>) -> Result<Input, Failure> {
@@ -96,13 +96,13 @@ pub fn load(connection: &Connection, namespace: Option<&str>) -> Result<Input, F
     Ok(input)
 }
 
-/// Does the same, and returns the lines for standard error.
+/// Works like [`load`], but returns the messages instead of printing them.
 pub fn load_silently(connection: &Connection, namespace: &str) -> Result<(Input, Vec<Notice>), Failure> {
     Ok(connection.runtime.block_on(read(connection, namespace))?.translate_with_messages())
 }
 
-/// Does the same with the objects as they are, and as they are after `kubectl apply` of some manifests. The lines are about the
-/// latter.
+/// Returns the cluster's objects as they are, and as they would be after `kubectl apply` of some manifests. The messages are
+/// about the second version.
 pub fn load_applied(
     connection @ Connection { runtime, client, .. }: &Connection,
     namespace: &str,
@@ -120,7 +120,7 @@ pub fn load_applied(
     Ok(([before.translate(), after], lines))
 }
 
-/// Reads and translates the objects for somebody who has been told already what may not be read.
+/// Reads and translates the objects again, without repeating the warnings about missing permissions.
 pub async fn read_again(connection: &Connection, namespace: &str) -> Result<Input, Failure> {
     Ok(read(connection, namespace).await?.translate())
 }
@@ -169,7 +169,8 @@ async fn list_all(
         reading.limits.extend(limit.map(|limit| (kind, limit)));
         listed_objects.extend(objects.into_iter().map(|object| (kind, object)));
     }
-    // After all limits are known, because `insert` asks for them. The classes lead to the settings, and these name the namespaces.
+    // Objects are inserted only now, because `insert` needs all limits. GatewayClasses come first: they select the operator's
+    // settings, which name the watched namespaces.
     let (classes, others): (Vec<_>, Vec<_>) =
         listed_objects.into_iter().partition(|(kind, _)| *kind == Kind::GatewayClass);
     classes.into_iter().for_each(|(kind, object)| reading.insert(kind, object));
@@ -207,7 +208,7 @@ impl Reading {
             return;
         }
         let mut value = serde_json::to_value(&object).expect("what was JSON can be JSON again");
-        // Nothing can stand in for a filter, and a missing one would make its rule fail.
+        // References to unreadable filters are removed: a filter can have no placeholder, and a missing one fails its rule.
         for kind in [Kind::OwnFilter, Kind::AccessPolicy] {
             if !self.may_read(kind, &namespace) {
                 stand_ins::remove_own_filters(&mut value, kind);
@@ -247,13 +248,13 @@ impl Reading {
     }
 
     fn leave_out(&mut self, kind: Kind, key: &ObjectKey, why: &str) {
-        // Objects without a namespace have a name alone.
+        // A cluster-scoped object is named without the leading slash.
         let key = key.to_string();
         self.left_out.push(format!("{} {}: {why}", kind, key.trim_start_matches('/')));
     }
 
-    /// Puts manifests into the place of the objects of their names. Those of kinds that the cluster does not have are refused, as
-    /// `kubectl apply` is.
+    /// Replaces the cluster's objects with the manifests of the same names. Manifests of kinds that the cluster does not have are
+    /// refused, as with `kubectl apply`.
     fn apply(&mut self, manifests: &ObjectSet) {
         self.objects.invalid.extend(manifests.invalid.iter().map(|(name, it)| (name.clone(), it.clone())));
         manifests.foreign.values().for_each(|policy| self.insert_foreign(Foreign::clone(policy)));
@@ -268,7 +269,7 @@ impl Reading {
         }
     }
 
-    /// Gets the ConfigMaps that are referred to, and finds out which references cannot be followed for want of a right.
+    /// Gets the ConfigMaps that are referred to, and finds out which references cannot be followed for lack of permission.
     async fn follow_references(&mut self, client: &Client) -> Result<(), Failure> {
         self.supplied = self.ingresses.apply(&mut self.settings, &mut self.objects).objects;
         self.follow_annotations(client).await?;
@@ -365,7 +366,7 @@ impl Reading {
     fn translate_with_messages(mut self) -> (Input, Vec<Notice>) {
         let input = self.translate();
         let mut lines = self.messages(&input);
-        // Translation takes a parent that it does not get for a missing one.
+        // Translation reports a parent that the user may not read as missing, so those notes are left out.
         let notes = input.translation.notes.iter().filter(|note| !parents::is_about_unreadable(note, &input));
         lines.extend(note_messages(notes));
         (input, lines)

@@ -1,4 +1,4 @@
-//! Finds the operator of a cluster and reads its settings from its arguments, so that objects are translated as it does.
+//! Finds the operator of a cluster and reads its settings from its arguments, so that objects are translated the same way.
 
 use clap::{Args, Command, FromArgMatches};
 use k8s_openapi::api::apps::v1::Deployment;
@@ -23,7 +23,7 @@ pub struct Operators(Vec<Operator>);
 
 struct Operator {
     deployment: ObjectKey,
-    /// Its settings, or why its arguments are not understood.
+    /// The operator's settings, or why its arguments are not understood.
     settings: Result<snapshot::Settings, String>,
 }
 
@@ -49,9 +49,9 @@ impl Operators {
 
     /// Returns the settings to translate with, and warnings for the user. `asked` is the controller name of the command line.
     ///
-    /// Any team can label a Deployment of its own as an operator, but only administrators create GatewayClasses. So the classes
-    /// decide about the name, those of the chart first. Of the Deployments with that name, one in the namespace of the chart's
-    /// release counts, or else the oldest.
+    /// Any team can label a Deployment of its own as an operator, but only administrators create GatewayClasses. So the
+    /// GatewayClasses decide the controller name, the chart's classes first. Of the Deployments with that name, one in the
+    /// namespace of the chart's release counts, or else the oldest.
     pub fn settings(&self, asked: Option<&str>, objects: &ObjectSet) -> (snapshot::Settings, Vec<String>) {
         let understood = || self.0.iter().filter_map(|it| Some((&it.deployment, it.settings.as_ref().ok()?)));
         let mut warnings = Vec::from_iter(self.0.iter().filter_map(|Operator { deployment, settings }| {

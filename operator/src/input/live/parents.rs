@@ -12,14 +12,14 @@ use postern_translate::{Note, Statuses};
 use crate::input::Input;
 use crate::status::reported;
 
-/// Returns whether a note says that one of those Gateways does not exist.
+/// Returns whether a note says that a Gateway that the user may not read does not exist.
 pub fn is_about_unreadable(note: &Note, input: &Input) -> bool {
     let named = note.message.split('`').nth(1).and_then(|name| name.parse().ok());
     note.message.contains("parentRef")
         && named.is_some_and(|key: ObjectKey| input.unreadable_gateways().contains(&key))
 }
 
-/// Adds the entries that the cluster has for such Gateways to the statuses that follow from the objects.
+/// Copies the cluster's status entries for unreadable Gateways into the computed statuses.
 pub fn keep_statuses(wanted: &mut Statuses, snapshot: &Snapshot, may_read: impl Fn(Kind, &str) -> bool) {
     let (objects, stored) = (&snapshot.objects, reported::ours(snapshot));
     let is_unreadable = |parent: &ParentReference, key: &ObjectKey| {

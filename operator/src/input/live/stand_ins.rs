@@ -1,5 +1,4 @@
-//! Stands in for objects that may not be read. A missing right says nothing about an object, so references to it are taken to be
-//! valid.
+//! Makes placeholders for objects that the user may not read. Such an object may well exist, so references to it count as valid.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +21,7 @@ pub struct Crossing {
     pub from: Kind,
     /// The namespace of that object.
     pub namespace: String,
-    /// What it refers to.
+    /// The object that is referred to.
     pub to: Reference,
 }
 
@@ -115,7 +114,7 @@ pub fn insert(objects: &mut ObjectSet, kind: Kind, object: &Value) {
     }
 }
 
-/// Returns the ports that references need. Those with numbers come first in the order of needs, so that names can use them.
+/// Returns the Service ports that references need. `needs` sorts numbered ports first, so that named ports can reuse them.
 fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
     let mut ports = Vec::<Value>::new();
     for need in needs {
@@ -127,7 +126,7 @@ fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
             Need::Section(name) | Need::PortName(name) if ports.iter().all(|it| it["name"] != *name) => {
                 let is_unnamed = |it: &Value| it["name"].as_str().is_some_and(|name| name.starts_with("tcp-"));
                 let free = (ports.len() + 1..).find(|number| ports.iter().all(|it| it["port"] != *number));
-                // A policy that names a port probably means one that a route uses.
+                // A policy that names a port probably means a port that a route uses by number.
                 match ports.iter().position(is_unnamed).filter(|_| matches!(need, Need::Section(_))) {
                     Some(index) => ports[index]["name"] = name.as_str().into(),
                     None => ports.push(json!({ "name": name, "port": free })),
@@ -152,7 +151,7 @@ pub fn remove_own_filters(value: &mut Value, kind: Kind) {
     }
 }
 
-/// Returns the Secrets that the cluster calls invalid for want of another certificate: nothing can stand in for them.
+/// Returns the Secrets of the listeners whose status reports no usable certificate. These Secrets must get no placeholder.
 pub fn invalid_certificates(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
     let gateways = objects.gateways.iter().filter_map(|(key, gateway)| {
         Some((key, &*gateway.spec.listeners, &*gateway.status.as_ref()?.listeners))
@@ -176,7 +175,7 @@ pub fn invalid_certificates(objects: &ObjectSet) -> BTreeSet<ObjectKey> {
     invalid
 }
 
-/// Returns the Secret keys of the HTTPFilters whose references the cluster calls unresolved: nothing can stand in for them.
+/// Returns the Secret keys of the HTTPFilters whose status reports unresolved references. These must get no placeholder.
 pub fn invalid_credentials(objects: &ObjectSet) -> BTreeSet<Reference> {
     let mut invalid = BTreeSet::new();
     for (key, filter) in &objects.own_filters {

@@ -1,4 +1,4 @@
-//! Reads several logs as one in the order of time, which rate limits need of replicas and of rotated files.
+//! Merges several logs in the order of time. Rate limits can be replayed only in that order, across replicas and rotated files.
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -24,7 +24,7 @@ type Visit<'v> = &'v mut dyn FnMut(&Line<'_>, Place<'_>);
 pub struct Logs<'p> {
     paths: &'p [PathBuf],
     parser: Parser,
-    /// Their size together; `None` if one is a stream.
+    /// The total size of the logs; `None` if one is a stream.
     size: Option<u64>,
     bytes_read: AtomicU64,
     lines_read: AtomicU64,
@@ -34,7 +34,7 @@ pub struct Logs<'p> {
 struct Open<'r> {
     name: String,
     reader: Reader<'r>,
-    /// Its next request, with its end and the number of its line.
+    /// The next request of the log, with the time at which it ended and its line number.
     waiting: Option<(Duration, u64, Line<'static>)>,
 }
 

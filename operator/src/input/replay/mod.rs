@@ -38,7 +38,7 @@ pub struct LogOptions {
 }
 
 impl LogOptions {
-    /// Returns what they say about requests.
+    /// Returns the host, the scheme and the port that the options give for logged requests.
     pub fn given(&self) -> Given {
         Given { host: self.log_host.clone(), scheme: self.log_scheme, port: self.log_port }
     }

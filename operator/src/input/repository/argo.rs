@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::patterns::Pattern;
 use super::tree::Tree;
 
-/// How the API version of its kinds begins.
+/// The prefix of the `apiVersion` of Argo CD's kinds.
 pub const GROUP: &str = "argoproj.io/";
 /// The most Applications of one matrix. A larger one is not evaluated.
 const MAX_APPLICATIONS: usize = 10_000;
@@ -18,8 +18,8 @@ const MAX_APPLICATIONS: usize = 10_000;
 /// The values of the expressions in a template.
 type Parameters = BTreeMap<String, String>;
 
-/// Returns the document if it is an Application, or those that it generates. A generator that cannot be evaluated gives one
-/// Application, in which its expressions stay as they are.
+/// Returns the document if it is an Application, or the Applications that an ApplicationSet generates. A generator that cannot be
+/// evaluated gives one Application, in which its expressions stay as they are.
 pub fn applications(tree: &Tree, file: &Path, document: &Value) -> Vec<Value> {
     if !text(&document["apiVersion"]).starts_with(GROUP) {
         return Vec::new();
@@ -51,7 +51,7 @@ pub fn release_name<'a>(application: &'a Value, source: &'a Value) -> &'a str {
     text(source["helm"].get("releaseName").unwrap_or(&application["metadata"]["name"]))
 }
 
-/// Returns whether no expression of an ApplicationSet is left in what decides the objects of a source.
+/// Returns whether the fields that decide the objects of a source have no unfilled `{{...}}` of an ApplicationSet.
 pub fn is_filled(application: &Value, source: &Value, is_chart: bool) -> bool {
     let name = is_chart.then(|| release_name(application, source));
     let deciding = json!([name, application["spec"]["destination"]["namespace"], source]);

@@ -9,8 +9,8 @@ use postern_translate::manifest::Generated;
 use crate::input::live::{credentials, stand_ins};
 use crate::input::messages::count;
 
-/// Adds an object for each reference to one that is generated, and returns their names. Their content is made up, so they must never
-/// be served.
+/// Adds a placeholder for each referenced object that is missing from the files but generated in the cluster, and returns their
+/// names. Their content is made up, so they must never be served.
 pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
     if generated.is_empty() {
         return Assumed::new();

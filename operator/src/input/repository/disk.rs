@@ -10,14 +10,14 @@ use crate::input::source::{io_message, read_regular};
 use crate::input::{program, revision};
 use crate::output::failure::{Failure, Message};
 
-/// The folders of one version. Those of Git revisions are checked out until it is dropped.
+/// The folders of one version of the input. Git revisions stay checked out until this value is dropped.
 #[derive(Default)]
 pub struct Disk(Vec<Folder>);
 
 struct Folder {
     location: PathBuf,
     git: Option<Git>,
-    /// Has all files of its revision in `files`, since kustomizations and charts refer to other folders.
+    /// For a Git revision, a checkout of all its files below `files/`, since kustomizations and charts refer to other folders.
     checkout: Option<Scratch>,
 }
 
@@ -123,7 +123,7 @@ impl Git {
         self.remotes.contains(&address(url))
     }
 
-    /// Returns whether a revision is a branch, into which the files can be merged. The checkouts of CI have not even the usual ones.
+    /// Returns whether a revision is a branch that the files can be merged into. The usual names always count: CI may lack them.
     pub fn has_branch(&self, revision: &str) -> bool {
         let name = revision.trim_start_matches("refs/heads/");
         ["", "HEAD", "main", "master"].contains(&name)

@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::argo;
 use super::tree::{closeness, location};
 
-/// One of these is in every text that has an object of Flux or Argo CD.
+/// Strings of which every text with an object of Flux or Argo CD contains at least one.
 pub const MARKS: [&str; 2] = ["toolkit.fluxcd.io", argo::GROUP];
 
 /// A deployed object with its file.
@@ -21,7 +21,7 @@ pub struct Document {
     pub value: Value,
 }
 
-/// Returns the documents of the loaded texts that can have such objects.
+/// Returns the documents of the loaded texts that can have objects of Flux or Argo CD, or their values.
 pub fn of(placed: &[Placed]) -> Vec<Document> {
     let has_values = placed.iter().any(|file| file.source.text.contains("valuesFrom"));
     let marks = [&MARKS[..], if has_values { &["ConfigMap", "Secret"] } else { &[] }].concat();
@@ -41,22 +41,22 @@ pub fn parse(text: &str) -> Vec<Value> {
 }
 
 impl Document {
-    /// Returns the location of its file.
+    /// Returns the location of the object's file.
     pub fn file(&self) -> PathBuf {
         location(Path::new(&self.source.name))
     }
 
-    /// Returns its name.
+    /// Returns the object's name.
     pub fn name(&self) -> &str {
         text(&self.value["metadata"]["name"])
     }
 
-    /// Returns its namespace.
+    /// Returns the object's namespace.
     pub fn namespace(&self) -> &str {
         self.value["metadata"]["namespace"].as_str().unwrap_or(manifest::DEFAULT_NAMESPACE)
     }
 
-    /// Follows one of its references. Where clusters have objects of the same name, the one whose file is closest counts.
+    /// Returns the object that a reference names. If several clusters have one of that name, the one in the closest file counts.
     pub fn follow<'a>(&self, reference: &Value, all: &'a [Self]) -> Option<&'a Self> {
         let namespace = reference["namespace"].as_str().unwrap_or(self.namespace());
         let found = all.iter().filter(|other| {

@@ -17,16 +17,16 @@ pub const GROUP: &str = "kustomize.toolkit.fluxcd.io";
 /// The variables of a `postBuild`, or of one of its sources.
 #[derive(Clone, Default, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Substitution {
-    /// Those that are substituted.
+    /// The variables that are substituted.
     pub values: Variables,
-    /// Those that are encrypted or in Secrets, as they are written. They are left out, because they would appear in the output.
+    /// The variables that are encrypted or in Secrets, as written. They are not substituted, to keep them out of the output.
     pub hidden: Variables,
     /// Whether a source is not in the input, so that any other variable may have a value.
     pub is_partial: bool,
 }
 
 impl Substitution {
-    /// Returns one with these values.
+    /// Returns a substitution with these values.
     pub fn new(values: Variables) -> Self {
         Self { values, ..Self::default() }
     }
@@ -34,7 +34,7 @@ impl Substitution {
     /// Adds variables that take precedence.
     pub fn then(mut self, later: Self) -> Self {
         if later.is_partial {
-            // The source that is missing may set them, too.
+            // The source that is missing may override the earlier variables.
             self.hidden.extend(self.values.keys().map(|name| (name.clone(), String::new())));
         }
         self.hidden.retain(|name, _| !later.values.contains_key(name));
@@ -48,7 +48,7 @@ impl Substitution {
 pub struct VariableSources(BTreeMap<[String; 2], Vec<(PathBuf, Substitution)>>);
 
 impl VariableSources {
-    /// Finds those that variables can come from.
+    /// Finds the ConfigMaps and Secrets that variables can come from.
     pub fn find(tree: &Tree) -> Self {
         let mut sources: BTreeMap<_, Vec<_>> = BTreeMap::new();
         let is_needed = tree.files().any(|(_, text)| text.contains("substituteFrom"));
@@ -87,7 +87,7 @@ impl VariableSources {
     pub fn for_children(&self, spec: &Value, entry: &Path) -> Option<Substitution> {
         let is_for_all = |patch: &&Value| {
             let target = &patch["target"];
-            // `notin` is the usual way to let single ones opt out.
+            // A `notin` selector counts as selecting all: it is the usual way to let single Kustomizations opt out.
             let selects_all = target["labelSelector"].as_str().is_none_or(|it| it.contains(" notin "));
             target["kind"] == "Kustomization" && target["name"].is_null() && selects_all
         };

@@ -44,7 +44,7 @@ use crate::output::progress;
 /// The longest chain of charts that install each other.
 const MAX_NESTED_CHARTS: usize = 16;
 
-/// What manifests are read for.
+/// The purpose for which manifests are read.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Purpose {
     /// To explain or check them. Folders are read as repositories, and objects that the cluster would have are assumed.
@@ -53,13 +53,13 @@ pub enum Purpose {
     Serving,
 }
 
-/// The texts of a command line.
+/// The texts of the files that a command line names.
 pub struct Texts {
-    /// Each text with the kind of the argument that stands for it.
+    /// Each text with the kind of the argument that it comes from.
     texts: Vec<(Arc<Source>, ArgumentKind)>,
     /// The folders of the command line, as they are written there.
     arguments: Vec<PathBuf>,
-    /// Their locations.
+    /// The absolute paths of those folders.
     folders: Vec<PathBuf>,
     /// The files that git-crypt has encrypted.
     encrypted: Vec<Encrypted>,
@@ -88,7 +88,7 @@ impl Encrypted {
 pub struct Reading {
     /// The texts.
     pub placed: Vec<Placed>,
-    /// Their objects.
+    /// The objects in the texts.
     pub loaded: Loaded,
     /// What else the user should know.
     pub warnings: Vec<String>,
@@ -252,11 +252,11 @@ pub fn apply_options(loaded: &mut Loaded, options: &Options) -> Vec<String> {
     classes::adopt(&mut loaded.objects, &options.adopt_class)
 }
 
-/// Loads one or several versions of manifests for analysis, all in the same way. Objects that get no other namespace are of
+/// Loads one or several versions of manifests for analysis, all in the same way. Objects that get no other namespace get
 /// `namespace`. `problems` counts what is wrong with the objects.
 ///
-/// Folders that work as they are written keep that reading, because `serve` and `kubectl apply -f` have it too, and tests may name
-/// its namespaces.
+/// Folders that work without their kustomizations are read as they are written, because `serve` and `kubectl apply -f` read them
+/// that way too, and tests may name the resulting namespaces.
 pub fn analyze(
     versions: &[Texts],
     options: &Options,

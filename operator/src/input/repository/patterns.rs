@@ -13,7 +13,7 @@ impl Pattern {
         Self::new(text, "[^/]*")
     }
 
-    /// Does the same for a pattern whose `*` also matches slashes.
+    /// Reads a pattern whose `*` also matches slashes.
     pub fn of_paths(text: &str) -> Option<Self> {
         Self::new(text, ".*")
     }
@@ -40,7 +40,7 @@ impl Pattern {
         Regex::new(&format!("^({expression})$")).ok().map(Self)
     }
 
-    /// Returns whether it matches the whole path.
+    /// Returns whether the pattern matches the whole path.
     pub fn matches(&self, path: &Path) -> bool {
         self.0.is_match(path.as_os_str().as_encoded_bytes())
     }

@@ -22,7 +22,7 @@ impl Scratch {
         &self.0
     }
 
-    /// Writes a file into it, and returns its path.
+    /// Writes a file into the folder, and returns its path.
     pub fn write(&self, name: &str, text: &str) -> io::Result<PathBuf> {
         let file = self.0.join(name);
         fs::write(&file, text).map(|()| file)
@@ -31,7 +31,7 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // What cannot be removed stays private.
+        // A failure is ignored: a folder that cannot be removed is still readable only by its owner.
         let _ = fs::remove_dir_all(&self.0);
     }
 }

@@ -33,8 +33,8 @@ impl Texts {
     }
 }
 
-/// Skips the templates of one chart that are invalid until they are rendered. Valid ones are manifests. If one of those is a route,
-/// nothing is skipped, since it could lack its guard.
+/// Skips the templates of one chart that are invalid until they are rendered. Valid templates count as manifests. If one of those
+/// is a route, nothing is skipped, since a skipped template could have the policy that protects the route.
 fn skip_templates(templates: Vec<&mut Placed>) {
     let mut unrendered = Vec::new();
     for template in templates {
@@ -49,7 +49,7 @@ fn skip_templates(templates: Vec<&mut Placed>) {
 }
 
 impl Reading {
-    /// Takes note of the first object that `serve` would get in another version, in addition, or not at all.
+    /// Records a gap for the first object that `serve` would read differently, in addition, or not at all.
     pub fn compare_with_serve(&mut self, texts: &Texts, options: &Options) {
         if !self.has_layout(options) {
             return;

@@ -83,9 +83,9 @@ impl Tree {
         !self.is_chart(folder) && self.kustomization(folder).is_none()
     }
 
-    /// Returns the folder that a file means by a path from the top of its repository, which can be any folder above the file.
+    /// Finds the folder that `file` names by a `path` from the top of its repository. Any folder above `file` can be that top.
     ///
-    /// The top itself is not returned, because it is more likely that of another repository.
+    /// The top itself is not returned, because such a path more likely means another repository.
     pub fn folder_from_top(&self, file: &Path, path: &str) -> Option<PathBuf> {
         let path = Path::new(path.trim_start_matches('/'));
         path.file_name()?;
@@ -93,7 +93,7 @@ impl Tree {
         tops.into_iter().rev().map(|top| join(top, path)).find(|folder| self.has_folder(folder))
     }
 
-    /// Does the same for the path of a file.
+    /// Works like [`Self::folder_from_top`] for the path of a file.
     pub fn file_from_top(&self, file: &Path, path: &str) -> Option<PathBuf> {
         let candidates = file.ancestors().skip(1).map(|top| join(top, path.trim_start_matches('/')));
         candidates.filter(|candidate| self.0.contains_key(candidate)).last()

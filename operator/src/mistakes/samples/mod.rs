@@ -1,5 +1,5 @@
-//! The manifests that get the mistakes. Each file of this folder is served together with `base.yaml`, whose open routes take every
-//! request that a protected rule lets go.
+//! The manifests that get the mistakes. Each file of this folder is served together with `base.yaml`, whose open routes take
+//! every request that a protected rule no longer matches.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -32,7 +32,7 @@ pub(super) struct Sample {
     pub name: String,
     /// The objects that get the mistakes, with one key or item on each line.
     pub text: String,
-    /// The objects beside them.
+    /// The objects that are served beside them, without mistakes.
     pub base: String,
 }
 

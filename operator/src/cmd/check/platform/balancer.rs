@@ -13,7 +13,7 @@ use crate::cmd::check::report::Problem;
 pub struct Balancer<'a> {
     /// The Service.
     pub service: &'a Service,
-    /// Its spec.
+    /// The spec of the Service.
     pub spec: &'a ServiceSpec,
 }
 
@@ -29,18 +29,18 @@ impl<'a> Balancer<'a> {
         self.service.annotations().get(name).map(String::as_str)
     }
 
-    /// Returns its `loadBalancerClass`.
+    /// Returns the Service's `loadBalancerClass`.
     pub fn class(self) -> Option<&'a str> {
         self.spec.load_balancer_class.as_deref()
     }
 
-    /// Returns whether it has no address yet.
+    /// Returns whether the Service has no address yet.
     pub fn is_pending(self) -> bool {
         let balancer = self.service.status.iter().flat_map(|status| &status.load_balancer);
         balancer.flat_map(|balancer| balancer.ingress.iter().flatten()).next().is_none()
     }
 
-    /// Returns its ports with their protocols.
+    /// Returns the Service's ports with their protocols.
     pub fn ports(self) -> BTreeSet<(i32, &'a str)> {
         self.spec
             .ports
@@ -50,12 +50,12 @@ impl<'a> Balancer<'a> {
             .collect()
     }
 
-    /// Returns whether it has both TCP and UDP ports.
+    /// Returns whether the Service has both TCP and UDP ports.
     pub fn mixes_protocols(self) -> bool {
         BTreeSet::from_iter(self.ports().into_iter().map(|(_, protocol)| protocol)).len() > 1
     }
 
-    /// Returns a problem of it.
+    /// Returns a problem about the Service.
     pub fn problem(self, message: impl Into<String>) -> Problem {
         Problem::new(format!("Service {}", key(&self.service.metadata)), message)
     }

@@ -107,7 +107,7 @@ impl Review<'_> {
     pub(super) fn gke(&mut self) {
         const TYPE: &str = "networking.gke.io/load-balancer-type";
         for balancer in self.balancers.iter().filter(|it| it.class().is_none()) {
-            // GKE's newer controllers can do both protocols, so only a Service without an address is known to be refused.
+            // GKE's newer controllers support TCP and UDP together, so only a Service without an address is known to be refused.
             if balancer.mixes_protocols() && balancer.is_pending() {
                 self.faults.push(balancer.problem(MIXED_PROTOCOLS));
             }

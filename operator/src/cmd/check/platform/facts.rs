@@ -1,4 +1,4 @@
-//! Reads what tells platforms and their mistakes apart. Every fact is optional: what cannot be read is left out.
+//! Reads the facts that identify a platform and its common mistakes. A fact that cannot be read is left out.
 
 use std::collections::BTreeSet;
 
@@ -21,11 +21,11 @@ pub struct Facts {
     pub version: String,
     /// Some of the Nodes, or why they cannot be read.
     pub nodes: Result<Vec<Node>, String>,
-    /// Whether these are all of them.
+    /// Whether `nodes` has all Nodes of the cluster.
     pub has_all_nodes: bool,
     /// Whether the cluster has the kinds of OpenShift.
     pub is_openshift: bool,
-    /// Whether it has the kinds of the AWS Load Balancer Controller; `None` if that is unknown.
+    /// Whether the cluster has the kinds of the AWS Load Balancer Controller; `None` if that is unknown.
     pub has_aws_controller: Option<bool>,
     /// The settings of MetalLB, if it is installed.
     pub metallb: Option<MetalLb>,
@@ -42,7 +42,7 @@ pub struct MetalLb {
 }
 
 impl Facts {
-    /// Reads them.
+    /// Reads the facts from the cluster.
     pub async fn read(client: &Client, workloads: Workloads) -> Self {
         let nodes = Api::<Node>::all(client.clone());
         let few = ListParams::default().limit(MAX_NODES);

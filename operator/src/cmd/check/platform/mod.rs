@@ -17,7 +17,7 @@ use crate::input::Input;
 
 const NAME: &str = "platform";
 
-/// A platform that has a page. A cluster can be several, such as k3s with MetalLB.
+/// A platform that has a page in `docs/platforms/`. A cluster can be several, such as k3s with MetalLB.
 #[derive(Clone, Copy, PartialEq)]
 enum Platform {
     Eks,
@@ -42,7 +42,7 @@ struct Review<'a> {
     warnings: Vec<Problem>,
 }
 
-/// Makes the check for the Gateways in the namespaces that are shown. A second one has the warnings, if there are any.
+/// Checks the platform for the Gateways in the namespaces that are shown. Warnings, if any, are returned as a second check.
 pub async fn checks(
     client: &Client,
     input: &Input,

@@ -92,7 +92,7 @@ impl Review<'_> {
                 self.faults.extend(missing.map(problem));
             }
             if annotation("ip-allocated-from-pool").is_some() && metallb.advertises == Some(false) {
-                // Static routes to the nodes work without one.
+                // This is only a warning, because static routes to the nodes work without an advertisement.
                 self.warnings.push(balancer.problem(
                     "MetalLB does not announce its address: create an L2Advertisement or a BGPAdvertisement",
                 ));
@@ -100,7 +100,7 @@ impl Review<'_> {
         }
     }
 
-    /// Looks for a cluster of control plane nodes alone, to which load balancers send nothing unless they are told to.
+    /// Looks for a cluster whose Nodes are all labelled as excluded from load balancers, as control plane nodes are by default.
     pub(super) fn excluded_nodes(&mut self) {
         let nodes = self.facts.nodes();
         let are_excluded = !nodes.is_empty() && nodes.iter().all(|node| node.labels().contains_key(EXCLUDED));
@@ -121,7 +121,7 @@ impl Review<'_> {
                 self.input.snapshot.objects.namespaces.get(&ObjectKey::new("", name.namespace.as_str()));
             let level =
                 namespace.and_then(|it| it.labels().get(POD_SECURITY)).filter(|it| *it != "privileged");
-            // Behind an existing Service, a DaemonSet may have none.
+            // A DaemonSet behind an existing Service may have no host ports.
             if let Some(level) = level.filter(|_| !host_ports(set).is_empty()) {
                 fault(format!(
                     "its namespace enforces the Pod Security Standard {level}, which forbids host ports: run \

@@ -66,7 +66,7 @@ pub(super) fn keep(to: &mut Replacement<'_>) {
     });
 }
 
-/// Returns the Services that select the controller's pods, except for one that these values have created.
+/// Returns the Services that select the controller's pods, except for the Service that the generated values create.
 fn services<'a>(of: &Replacement<'a>) -> Vec<(&'a ObjectKey, &'a Service)> {
     let (controller, own) = (of.controller, of.service_name());
     let near =
@@ -74,14 +74,14 @@ fn services<'a>(of: &Replacement<'a>) -> Vec<(&'a ObjectKey, &'a Service)> {
     near.filter(|(_, service)| selects(service, &controller.labels)).collect()
 }
 
-/// Returns those of them that lead to more than the webhook.
+/// Returns the controller's Services that have a port other than that of the admission webhook.
 pub(super) fn lasting_services<'a>(of: &Replacement<'a>) -> impl Iterator<Item = &'a ObjectKey> {
     let is_lasting = |service: &Service| ports_of(service).any(|port| purpose(of, port) != Purpose::Webhook);
     services(of).into_iter().filter(move |(_, service)| is_lasting(service)).map(|(key, _)| key)
 }
 
-/// Returns a Service for the host ports. Only `existingService` can give pods the `app.kubernetes.io` labels of ingress-nginx, which
-/// NetworkPolicies ask for.
+/// Returns a Service for the host ports. It is needed because only `existingService` can give pods the `app.kubernetes.io` labels
+/// of ingress-nginx, which NetworkPolicies select.
 fn for_host_ports(of: &Replacement<'_>) -> Service {
     let port = |(number, protocol): &(i32, PortProtocol)| ServicePort {
         name: Some(format!("{}-{number}", protocol.as_str().to_lowercase())),
@@ -97,7 +97,7 @@ fn for_host_ports(of: &Replacement<'_>) -> Service {
     Service { metadata: objects::metadata(&of.service_name()), spec: Some(spec), status: None }
 }
 
-/// Adds the names of the container's ports that no Service uses, since NetworkPolicies may.
+/// Adds the names of the container's ports that no Service uses, since NetworkPolicies may name them.
 fn name_other_ports(to: &Replacement<'_>, named: &mut Vec<NamedPort>) {
     for port in to.controller.container.ports.iter().flatten() {
         let protocol = ports::protocol(port.protocol.as_deref());

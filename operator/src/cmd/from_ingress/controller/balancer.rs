@@ -1,4 +1,4 @@
-//! The parts of a Service that decide which pods its load balancer sends to. All others are harmless, since it is never edited.
+//! Checks the fields of a Service that decide which pods its load balancer sends to. The rest is harmless: it is never edited.
 
 use k8s_openapi::api::core::v1::Service;
 use postern_config::ObjectKey;

@@ -1,4 +1,4 @@
-//! Which Ingresses each controller serves, and which of them its replacement gets.
+//! Which Ingresses each controller serves, and which of them Postern serves in its place.
 
 use k8s_openapi::api::networking::v1::Ingress;
 use postern_config::ObjectKey;
@@ -18,7 +18,7 @@ pub(super) struct Claim {
     pub(super) classes: Vec<String>,
     /// The value of `kubernetes.io/ingress.class`.
     pub(super) annotation: Option<String>,
-    /// Whether it has the Ingresses with neither.
+    /// Whether the controller serves Ingresses that have neither `ingressClassName` nor the annotation.
     pub(super) has_classless: bool,
 }
 
@@ -27,7 +27,7 @@ impl Claim {
     pub(super) fn of(found: &Found, Controller { arguments, container, .. }: &Controller) -> Self {
         let annotation = installation::annotated_class(arguments).to_owned();
         let own = found.classes.iter().filter(|(key, class)| installation::owns(arguments, &key.name, class));
-        // Before 1.0, only the name counts, and the default class has the Ingresses without one.
+        // Before ingress-nginx 1.0, only the name of a class counts, and the default class also serves Ingresses without a class.
         let is_early = version(container).is_some_and(|version| version < NginxVersion::new(1, 0));
         let by_name = is_early || !found.knows_classes;
         Self {
@@ -42,7 +42,7 @@ impl Claim {
         }
     }
 
-    /// Returns whether the class of an Ingress is among these.
+    /// Returns whether the class of an Ingress is among the claimed classes.
     pub(super) fn covers(&self, ingress: &Ingress) -> bool {
         match fields::class(ingress) {
             Some(name) if fields::has_class_name(ingress) => self.classes.iter().any(|own| own == name),
@@ -51,20 +51,20 @@ impl Claim {
         }
     }
 
-    /// Returns whether it has no class at all.
+    /// Returns whether the claim has no class at all.
     pub(super) fn is_empty(&self) -> bool {
         self.classes.is_empty() && self.annotation.is_none()
     }
 }
 
-/// Returns whether a controller serves an Ingress today. A selector of namespaces is taken to admit it.
+/// Returns whether a controller serves an Ingress today. A namespace selector is assumed to match.
 pub(super) fn serves(found: &Found, controller: &Controller, key: &ObjectKey, ingress: &Ingress) -> bool {
     controller.arguments.get("watch-namespace").is_none_or(|only| only == key.namespace)
         && Claim::of(found, controller).covers(ingress)
 }
 
-/// Returns what the replacement of each controller serves. An Ingress has one Gateway, so a class of several controllers goes to the
-/// one that it was installed with, or else to the first.
+/// Returns the classes that the replacement of each controller serves. An Ingress has one Gateway, so a class that several
+/// controllers serve goes to the controller that the class was installed with, or else to the first.
 pub(super) fn share(found: &Found, controllers: &[Controller]) -> Vec<Claim> {
     let wanted = Vec::from_iter(controllers.iter().map(|controller| Claim::of(found, controller)));
     let owner_of_class = |name: &String| {

@@ -149,7 +149,7 @@ fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, S
             to.parameters.backends.get_or_insert_default().zones =
                 is_on.then_some(ZoneBalancing::FollowHints);
         }
-        // ingress-nginx reports 443 for its HTTPS port, whichever that is.
+        // ingress-nginx reports 443 for its HTTPS port, whatever its real number is.
         "https-port" => {
             return Ok(Verdict::Unneeded("Postern's pods listen on port 443, under the same name".into()));
         }
@@ -160,7 +160,7 @@ fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, S
             let data_plane = to.parameters.data_plane.get_or_insert_default();
             data_plane.ingress_headers.get_or_insert_default().http_port = Some(port.into());
         }
-        // `check_prefix` has refused all but the usual one.
+        // `check_prefix` has refused every prefix but the default.
         "annotations-prefix" => {}
         "validating-webhook" => {
             return changed(

@@ -29,14 +29,14 @@ pub(super) type All<T> = BTreeMap<ObjectKey, T>;
 
 /// The objects of the input.
 pub(super) struct Found {
-    /// The pods of Deployments and DaemonSets, each with that kind and the workload's metadata.
+    /// The pod templates of Deployments and DaemonSets, each with the kind and the metadata of its workload.
     workloads: All<(&'static str, ObjectMeta, PodTemplateSpec)>,
     pub(super) services: All<Service>,
     pub(super) deployments: All<Deployment>,
     pub(super) accounts: All<ServiceAccount>,
     pub(super) config_maps: All<ConfigMap>,
     pub(super) classes: All<IngressClass>,
-    /// Whether a missing IngressClass does not exist. Files that have none at all may have left them out.
+    /// Whether an IngressClass that the input lacks really does not exist. Files without any IngressClass may have left them out.
     pub(super) knows_classes: bool,
     pub(super) autoscalers: All<HorizontalPodAutoscaler>,
     pub(super) budgets: All<PodDisruptionBudget>,
@@ -54,7 +54,7 @@ pub(super) struct Controller {
     /// The labels and the annotations of its pods.
     pub(super) labels: BTreeMap<String, String>,
     pub(super) annotations: BTreeMap<String, String>,
-    /// The names of its release. Argo CD can give the workload another one than the pods have.
+    /// The Helm release names in its labels. With Argo CD, the workload and its pods can name different releases.
     releases: Vec<String>,
     pub(super) pod: PodSpec,
     pub(super) container: Container,
@@ -66,7 +66,7 @@ fn release(object: &ObjectMeta) -> Option<&String> {
 }
 
 impl Controller {
-    /// Returns whether an object may have been installed with it, which it was not if its labels name another release.
+    /// Returns whether an object may have been installed with this controller: false if its labels name another release.
     pub(super) fn may_own(&self, object: &ObjectMeta) -> bool {
         release(object).is_none_or(|name| self.releases.contains(name))
     }
@@ -107,7 +107,7 @@ impl Found {
                 }),
             );
         }
-        // They are read with the default namespace, like all objects without one.
+        // IngressClasses are cluster-scoped, but reading has given them the default namespace, so it is removed.
         let classes = all::<IngressClass>(&sources, errors).into_iter();
         let classes = All::from_iter(classes.map(|(name, mut class)| {
             class.metadata.namespace = None;
@@ -136,7 +136,7 @@ impl Found {
         self.workloads.keys().filter(|name| self.find(name).is_some())
     }
 
-    /// Returns a controller. Fails with the names of those that exist if there is none of this name.
+    /// Returns the controller of this name. If there is none, the error lists the controllers that exist.
     pub(super) fn controller(&self, name: &ObjectKey) -> Result<Controller, Failure> {
         self.find(name).ok_or_else(|| {
             let hint = match Vec::from_iter(self.controllers().map(ToString::to_string)).join(" or ") {

@@ -34,7 +34,7 @@ pub(super) fn translate(
     }
 }
 
-/// Returns the verdicts about the Ingresses of the replacements.
+/// Returns the verdicts about the Ingresses that the replacements serve.
 pub(super) fn judge(origin: &Origin, input: &Input, replacements: &[Replacement<'_>]) -> Judged {
     let mut judged = Judged::new(input, origin, |key, ingress| {
         let is_watched = |it: &Replacement<'_>| classes::serves(it.found, it.controller, key, ingress);

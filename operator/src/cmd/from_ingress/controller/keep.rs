@@ -27,7 +27,7 @@ const TRACKING: [&str; 7] = [
     "meta.helm.sh/",
 ];
 
-/// Returns the manifests. An object that another release has installed stays with that one.
+/// Returns the manifests to keep. An object that another Helm release has installed is left to that release.
 pub(super) fn objects(of: &Replacement<'_>) -> serde_json::Result<Vec<Value>> {
     let Replacement { found, class, .. } = of;
     let mut services = BTreeSet::from_iter(address::lasting_services(of).cloned());
@@ -95,7 +95,7 @@ where
     own.into_iter().cloned().map(manifest).collect()
 }
 
-/// Removes what the cluster and the former owner have added. Addresses and node ports stay, so that a restore asks for the same.
+/// Returns an object without what the cluster and its former owner have added. Addresses and node ports stay, for a restore.
 fn manifest<T: Metadata<Ty = ObjectMeta> + Serialize>(mut object: T) -> serde_json::Result<Value> {
     let ObjectMeta { name, namespace, labels, annotations, .. } = std::mem::take(object.metadata_mut());
     let untracked = |all: Option<BTreeMap<String, String>>| {

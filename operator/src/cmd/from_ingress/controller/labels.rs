@@ -10,7 +10,7 @@ use super::replacement::Replacement;
 
 /// The labels that describe the program of ingress-nginx, and would be false for Postern.
 pub(super) const OF_PROGRAM: [&str; 2] = ["app.kubernetes.io/version", "helm.sh/chart"];
-/// The labels that Postern's pods have of their own. Only `existingService` can replace them.
+/// The labels that Postern sets on its pods itself. Only `existingService` can replace them.
 const OWN: [&str; 4] = [
     "app.kubernetes.io/component",
     "app.kubernetes.io/instance",

@@ -8,7 +8,7 @@ use super::replacement::Replacement;
 /// How many entries the lists in the parameters take.
 const LIST_LENGTH: usize = 32;
 
-/// Converts such an argument. Fails with what to do, as it does for any other argument.
+/// Converts an argument about metrics. Fails with advice, as the conversion of any other argument does.
 pub(super) fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, String> {
     let is_on = to.controller.arguments.is_on(flag, false);
     let changed = |what: &str| Ok(Verdict::Changed(what.into()));

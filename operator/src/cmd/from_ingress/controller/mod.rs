@@ -32,19 +32,19 @@ use crate::output::conversion::{self, Counts};
 use crate::output::failure::{Failure, Message, Verdict};
 use crate::output::{self, Format};
 
-/// The result for programs.
+/// The result as it is printed in JSON.
 #[derive(Serialize)]
 struct Report<'a> {
     values: &'a Value,
     objects: &'a [Value],
-    /// Those about the controllers.
+    /// The verdicts about the controllers.
     verdicts: Vec<Entry<'a>>,
     summary: &'a Counts,
     /// The verdicts about their Ingresses and ConfigMaps, as `--ingress-drop-in` prints them.
     ingresses: Value,
 }
 
-/// The result of `--keep` for programs.
+/// The result of `--keep` as it is printed in JSON.
 #[derive(Serialize)]
 struct Kept<'a> {
     objects: &'a [Value],
@@ -60,7 +60,7 @@ struct Entry<'a> {
 
 /// Prints the values, and the verdicts on standard error. The verdict is `Findings` if anything differs or has to be done first.
 ///
-/// Fails if a controller is not found, has its own prefix for annotations, or has no class that the others leave to it.
+/// Fails if a controller is not found, has its own prefix for annotations, or has only classes that go to other controllers.
 pub(super) fn run(
     Args { origin, controller: names, keep, output: format, .. }: &Args,
 ) -> Result<Verdict, Failure> {
@@ -137,7 +137,7 @@ fn replace<'a>(
     Ok(replacement)
 }
 
-/// Returns some objects of each replacement. Controllers can share one, such as a default backend.
+/// Returns the `objects` of all replacements without duplicates. Controllers can share an object, such as a default backend.
 fn all_objects(
     replacements: &[Replacement<'_>],
     objects: fn(&Replacement<'_>) -> serde_json::Result<Vec<Value>>,
@@ -159,7 +159,7 @@ fn print_kept(replacements: &[Replacement<'_>], format: Format) -> Result<(), Fa
     objects.iter().try_for_each(|object| output::stdout(&conversion::document([], object)?))
 }
 
-/// Returns a verdict about a generated object that the API server would refuse, because of what was copied into it.
+/// Returns a verdict if the API server would refuse a generated object because of a value copied from the controller.
 fn invalid(object: &Value) -> Option<Finding> {
     let error = manifest::validate(object).into_iter().next()?;
     let fix = format!("correct `{}` in the values: {}", error.path, error.message);

@@ -19,7 +19,7 @@ pub(super) fn examine(to: &mut Replacement<'_>) {
         to.judge(&controller.key, "namespace", Verdict::Unsupported(fix.into()));
     }
     for key in budgets(to) {
-        // It counts the pods of both, and the Gateway's default budget gives way to it.
+        // The budget counts the pods of both proxies, and takes the place of the Gateway's default PodDisruptionBudget.
         to.judge(key, "PodDisruptionBudget", Verdict::Kept);
     }
     for key in policies(to) {
@@ -72,7 +72,7 @@ fn covering<'a>(
     Vec::from_iter(covering.map(|(key, _)| key)).into_iter()
 }
 
-/// Returns the selectors of a NetworkPolicy that can mean pods in the namespace of the controller. It `is_near` if it is there, too.
+/// Returns the selectors of a NetworkPolicy that can match pods in the controller's namespace. `is_near`: the policy is in it.
 fn selectors(policy: &NetworkPolicySpec, is_near: bool) -> impl Iterator<Item = &LabelSelector> {
     let senders = policy.ingress.iter().flatten().flat_map(|rule| rule.from.iter().flatten());
     let receivers = policy.egress.iter().flatten().flat_map(|rule| rule.to.iter().flatten());

@@ -1,4 +1,4 @@
-//! Replaces a DaemonSet, or pods with host ports, with a DaemonSet that a label of the nodes holds back.
+//! Replaces a DaemonSet, or pods with host ports, with a DaemonSet whose rollout a node label controls.
 
 use std::collections::BTreeSet;
 
@@ -41,7 +41,7 @@ pub(super) fn find_host_ports(to: &mut Replacement<'_>) {
     }
 }
 
-/// Adds a host port if Postern can open it in the same way. Returns `None` for that of the webhook.
+/// Adds a host port if Postern can open it in the same way. Returns `None` for the port of the admission webhook.
 fn open(to: &mut Replacement<'_>, port: &ContainerPort, on_node: i32) -> Option<Verdict> {
     let protocol = ports::protocol(port.protocol.as_deref());
     let purpose = ports::purpose(to, port.container_port, protocol);
@@ -98,12 +98,12 @@ pub(super) fn place(to: &mut Replacement<'_>) {
     let pod = to.parameters.pod.get_or_insert_default();
     if to.host_ports.is_empty() {
         to.comments.push(format!("Its pods run on the nodes with the label {label}=postern."));
-        // The pods have this selector anyway. Without it, deleting the label's line would leave a null.
+        // The pods have the OS selector anyway. Without it, `nodeSelector` would be null once the user deletes the label's line.
         pod.node_selector.entry("kubernetes.io/os".into()).or_insert_with(|| "linux".into());
         pod.node_selector.insert(label, "postern".into());
         return to.judge(&controller.key, "DaemonSet", Verdict::Kept);
     }
-    // In the end no node has the label, so the rule can stay, and no second rollout closes the ports again.
+    // After the migration no node has the label, so the affinity can stay. Removing it would close the ports in a second rollout.
     to.comments.push(format!("Its pods avoid the nodes with the label {label}=ingress-nginx."));
     avoid(pod.affinity.get_or_insert_default().entry("nodeAffinity").or_insert(Value::Null), &label);
     let what = "two pods cannot share the ports of a node, so each node refuses connections while it moves";
@@ -114,7 +114,7 @@ pub(super) fn place(to: &mut Replacement<'_>) {
     }
 }
 
-/// Adds the rule to each alternative of a node affinity.
+/// Adds a requirement that avoids the nodes labelled for ingress-nginx to each term of a node affinity.
 fn avoid(affinity: &mut Value, label: &str) {
     let terms = &mut affinity["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"];
     if terms[0].is_null() {

@@ -43,7 +43,7 @@ pub(super) fn of(replacement: &Replacement<'_>) -> serde_json::Result<Vec<Value>
     Ok(all)
 }
 
-/// Returns the metadata of a generated object. It serves production traffic, so it outlasts the release and its values.
+/// Returns the metadata of a generated object. The object serves production traffic, so Helm is told never to delete it.
 pub(super) fn metadata(key: &ObjectKey) -> ObjectMeta {
     let annotations = Some([("helm.sh/resource-policy".into(), "keep".into())].into());
     let namespace = Some(key.namespace.clone()).filter(|namespace| !namespace.is_empty());

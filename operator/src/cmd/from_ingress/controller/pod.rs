@@ -15,7 +15,7 @@ use crate::input::ingresses::container::modsecurity_mounts;
 /// The fields of a pod that concern only the processes of ingress-nginx, or that are judged elsewhere.
 const HARMLESS_OF_POD: &str = "automountServiceAccountToken enableServiceLinks hostNetwork imagePullSecrets os preemptionPolicy \
     priority restartPolicy serviceAccount serviceAccountName shareProcessNamespace terminationGracePeriodSeconds volumes";
-/// The same for its container.
+/// The fields of the container that concern only the processes of ingress-nginx, or that are judged elsewhere.
 const HARMLESS_OF_CONTAINER: &str = "args command image imagePullPolicy livenessProbe name ports readinessProbe resizePolicy \
     securityContext startupProbe stdin terminationMessagePath terminationMessagePolicy tty workingDir";
 /// The variables that only the controller reads.
@@ -56,7 +56,7 @@ pub(super) fn copy(to: &mut Replacement<'_>) {
     judge_mounts(to);
 }
 
-/// nginx uses all cores whatever it requests, while a small request would leave Postern only two workers.
+/// Keeps the number of workers. nginx uses all cores whatever CPU it requests, but a small request leaves Postern two workers.
 fn keep_workers(to: &mut Replacement<'_>) {
     let Some(resources) = to.parameters.pod.as_ref().and_then(|pod| pod.resources.as_ref()) else { return };
     let request = resources.requests.get("cpu").and_then(Quantity::rounded_up);
@@ -65,7 +65,7 @@ fn keep_workers(to: &mut Replacement<'_>) {
     }
 }
 
-/// nginx drains until its `worker-shutdown-timeout`, or until the kubelet kills it.
+/// Keeps the time for draining. nginx drains until its `worker-shutdown-timeout`, or until the kubelet kills it.
 fn keep_drain(to: &mut Replacement<'_>) {
     let (controller, written) = (to.controller, GatewaySettings::drain_seconds(&to.settings()));
     let wanted = written.unwrap_or(GatewaySettings::DRAIN_SECONDS);
@@ -106,7 +106,7 @@ fn copy_field(to: &mut Replacement<'_>, field: &str, mut value: Value) -> Option
             changed("Postern's pods use the DNS of the cluster, by which they find the operator")
         }
         ("nodeSelector", _) => {
-            // The guide pins ingress-nginx to its nodes with such a label.
+            // The migration guide pins ingress-nginx to its nodes with a `postern.dev/` label, so that label is not copied.
             value.as_object_mut()?.retain(|label, _| !label.starts_with("postern.dev/"));
             assign(&mut parameters(to).node_selector, value)
         }
@@ -193,7 +193,7 @@ fn judge_containers(to: &mut Replacement<'_>, all: &[Container]) {
     }
 }
 
-/// No verdict has the value of a variable, which could be a secret.
+/// Gives the environment variables verdicts. No verdict repeats a value, which could be a secret.
 fn judge_variables(to: &mut Replacement<'_>) {
     let controller = to.controller;
     let words = || controller.container.command.iter().chain(&controller.container.args).flatten();

@@ -45,7 +45,7 @@ fn all(to: &Replacement<'_>) -> Vec<(i32, PortProtocol, Purpose)> {
     all
 }
 
-/// Returns those of them that take traffic.
+/// Returns the controller's ports that take traffic.
 pub(super) fn of_traffic(to: &Replacement<'_>) -> Vec<(i32, PortProtocol)> {
     let traffic = all(to).into_iter().filter(|(.., purpose)| matches!(purpose, Purpose::Traffic(_)));
     traffic.map(|(number, protocol, _)| (number, protocol)).collect()

@@ -1,4 +1,4 @@
-//! What takes the place of one controller, while it is being worked out.
+//! The Gateway and the settings that replace one ingress-nginx controller, built up step by step.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,18 +19,18 @@ use super::ports::Purpose;
 pub(super) struct Replacement<'a> {
     pub(super) found: &'a Found,
     pub(super) controller: &'a Controller,
-    /// The Ingresses that it gets.
+    /// The classes of the Ingresses that the replacement serves.
     pub(super) claim: Claim,
-    /// What all of its classes have in common.
+    /// The settings that all classes of the replacement share.
     pub(super) class: ClassSettings,
     pub(super) parameters: PosternParametersSpec,
-    /// The namespaces whose Ingresses it serves, unless those are all.
+    /// The namespaces whose Ingresses the replacement serves; `None` for all.
     pub(super) namespaces: Option<LabelSelector>,
     /// The ports on which a server of `http-snippet` only redirects to HTTPS.
     pub(super) redirects: BTreeSet<u16>,
-    /// The ports that it opens on the nodes.
+    /// The host ports that Postern's pods open.
     pub(super) host_ports: BTreeSet<(i32, PortProtocol)>,
-    /// The Service that it brings for `existingService`, if the controller has only host ports.
+    /// The Service to create for `existingService`, if the controller has only host ports.
     pub(super) service: Option<Service>,
     /// Lines for the top of the values.
     pub(super) comments: Vec<String>,
@@ -62,7 +62,7 @@ impl<'a> Replacement<'a> {
         }
     }
 
-    /// Returns the number of Postern's port for a purpose, and adds the listener of a redirect. `None` if it takes no traffic.
+    /// Returns Postern's port number for a purpose, and adds the listener of a redirect. `None` for a port without traffic.
     pub(super) fn listen(&mut self, purpose: Purpose) -> Option<i32> {
         match purpose {
             Purpose::Traffic(own) => Some(own),
@@ -92,7 +92,7 @@ impl<'a> Replacement<'a> {
         names.iter().map(entry).collect()
     }
 
-    /// Returns the labels that its pods take from the controller's.
+    /// Returns the labels that Postern's pods copy from the controller's pods.
     pub(super) fn labels(&self) -> BTreeMap<String, String> {
         let free = self.parameters.pod.iter().flat_map(|pod| pod.labels.clone());
         free.chain(self.parameters.existing_service.iter().flat_map(|existing| existing.selector.clone()))
@@ -104,7 +104,7 @@ impl<'a> Replacement<'a> {
         self.findings.push(Finding { ingress: object.clone(), subject: subject.into(), verdict });
     }
 
-    /// Returns the name of the Gateway. A Service selects only the pods of its own namespace.
+    /// Returns the name of the Gateway, in the controller's namespace: a Service selects only pods of its own namespace.
     pub(super) fn gateway(&self) -> ObjectKey {
         let is_free = |name: &&String| !self.found.classes.contains_key(&ObjectKey::new("", name.as_str()));
         let class = self.claim.classes.first().or(self.claim.annotation.as_ref().filter(is_free));
@@ -121,7 +121,7 @@ impl<'a> Replacement<'a> {
         self.beside(workload::name(&self.gateway().name, &self.gateway_class()))
     }
 
-    /// Returns the name of the Service that it brings, if it does.
+    /// Returns the name of the Service that is created if the controller has only host ports.
     pub(super) fn service_name(&self) -> ObjectKey {
         self.beside(workload::name(&self.gateway().name, "nodes"))
     }

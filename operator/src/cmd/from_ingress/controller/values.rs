@@ -122,7 +122,7 @@ pub(super) fn of(replacements: &[Replacement<'_>], objects: &[Value]) -> serde_j
     })
 }
 
-/// The chart evaluates `extraObjects` as templates, in which text of the input has to stay text.
+/// Escapes `{{` in a value. The chart evaluates `extraObjects` as templates, in which text of the input has to stay text.
 fn as_template(value: &Value) -> Value {
     let escaped = |text: &str| text.replace("{{", "{{`{{`}}");
     match value {

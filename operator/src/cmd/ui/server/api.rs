@@ -1,4 +1,4 @@
-//! The questions that the page asks. None of them changes anything, and they are not a public interface.
+//! The JSON API that the page calls. No request changes anything, and the API is not a public interface.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -19,12 +19,12 @@ use crate::cmd::ui::views::question::Question;
 use crate::cmd::ui::views::{changes, problems, topology};
 use crate::output::notice::Notice;
 
-/// The largest body of a question.
+/// The largest body of a request to the API.
 const MAX_BODY_BYTES: usize = 256 << 10;
 
 /// Held during `lint` and `diff`. They can take seconds, and a series of edits must not start one of them for each.
 static ANALYSIS: Mutex<()> = Mutex::new(());
-/// The same for `replay`, so that a long log does not delay the other two. It has the last result, with its version.
+/// The lock for `replay`, separate so that a long log delays neither `lint` nor `diff`. It holds the last result and its version.
 static REPLAY: Mutex<(u64, Bytes)> = Mutex::new((0, Bytes::new()));
 
 type Shared = State<Arc<Board>>;
@@ -140,7 +140,7 @@ async fn analyze(board: Arc<Board>, work: fn(&Model) -> Bytes) -> Response {
     .await
 }
 
-/// Responds with JSON that is computed on another thread, so that other questions do not wait for it.
+/// Responds with JSON that is computed on another thread, so that other requests do not wait for it.
 async fn compute(work: impl FnOnce() -> Bytes + Send + 'static) -> Response {
     match spawn_blocking(work).await {
         Ok(json) => ([(header::CONTENT_TYPE, "application/json")], json).into_response(),

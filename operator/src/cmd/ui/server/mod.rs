@@ -40,7 +40,7 @@ pub async fn start(port: u16, flag: &str, board: Arc<Board>) -> Result<String, F
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.map_err(failed)?;
     let address = listener.local_addr().map_err(failed)?;
     let (guard, token) = Guard::new(assets::import_map())?;
-    // It is then ready by the time that a browser has started.
+    // The topology is computed in advance, so that it is ready by the time that a browser has started.
     let first = board.current().model;
     tokio::task::spawn_blocking(move || api::topology_of(&first));
     let app =
@@ -57,13 +57,13 @@ async fn accept(listener: TcpListener, app: Router) {
             tokio::time::sleep(ACCEPT_PAUSE).await;
             continue;
         };
-        // Without this option, responses are only slower.
+        // A failure is ignored: without `TCP_NODELAY`, responses are only slower.
         let _ = stream.set_nodelay(true);
         let service = TowerToHyperService::new(app.clone());
         tokio::spawn(async move {
             let mut server = hyper::server::conn::http1::Builder::new();
             server.timer(TokioTimer::new()).header_read_timeout(HEAD_TIMEOUT);
-            // The page reports a request that failed.
+            // A connection error is ignored here, since the page reports its failed requests.
             let _ = server.serve_connection(TokioIo::new(stream), service).await;
             drop(place);
         });

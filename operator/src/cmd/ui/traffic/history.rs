@@ -9,7 +9,7 @@ use super::metrics::{self, Counts, RuleKey};
 
 /// How many intervals are kept.
 const MAX_INTERVALS: usize = 60;
-/// After a longer pause between two scrapes, the history starts again: one point would stand for all of the pause.
+/// The longest pause between two scrapes. After a longer one the history restarts, since one point would cover all of it.
 const GAP: Duration = Duration::from_secs(15);
 /// How many of the latest intervals the current rate is the mean of.
 const RECENT: usize = 3;
@@ -35,7 +35,7 @@ pub struct History {
     /// The last counters of each data plane.
     sources: BTreeMap<String, BTreeMap<RuleKey, Counts>>,
     scraped: Option<Instant>,
-    /// The unhealthy endpoints of each backend, at the data plane that finds most.
+    /// The number of unhealthy endpoints of each backend: the highest that any data plane reports.
     pub unhealthy: BTreeMap<String, u64>,
     /// The rules that were replaced since the last scrape, so that the next interval mixes two rules.
     replaced: BTreeSet<RuleKey>,
@@ -43,7 +43,7 @@ pub struct History {
 
 struct Interval {
     seconds: f64,
-    /// Only the rules that had requests.
+    /// The counts of the rules that had requests.
     rules: BTreeMap<RuleKey, Counts>,
     /// The requests of the whole Gateway, also those of rules that were replaced since.
     total: Counts,
@@ -65,14 +65,14 @@ pub struct Series {
     latencies: Vec<Option<f64>>,
     /// Requests per second in the latest intervals.
     rate: f64,
-    /// This and the following are about all intervals together.
+    /// The number of requests. This field and the following ones cover all intervals together.
     requests: u64,
     errors: u64,
     refusals: u64,
     lookups: u64,
     hits: u64,
     latency: f64,
-    /// The milliseconds that 99 % took at most.
+    /// The 99th percentile of the duration, in milliseconds.
     p99: Option<f64>,
 }
 
@@ -116,7 +116,7 @@ impl History {
         self.replaced.extend(rules);
     }
 
-    /// Returns whether it has not been continued for a while.
+    /// Returns whether the last scrape is too long ago to continue the history.
     pub fn is_stale(&self, now: Instant) -> bool {
         self.scraped.is_none_or(|last| now.duration_since(last) > GAP)
     }

@@ -30,7 +30,7 @@ pub struct Request {
     /// 0 if the client disconnected first.
     status: Option<u16>,
     grpc_status: Option<String>,
-    /// Whether the charts count it as an error.
+    /// Whether the charts count the request as an error.
     is_error: bool,
     reason: Option<String>,
     client: Option<String>,
@@ -38,7 +38,7 @@ pub struct Request {
     #[serde(skip_serializing_if = "Option::is_none")]
     cache: Option<String>,
     milliseconds: Option<f64>,
-    /// Whether the line leaves open that it belongs to another rule.
+    /// Whether the log line fits more than one rule, so that the request may belong to another one.
     is_ambiguous: bool,
 }
 

@@ -17,7 +17,7 @@ pub const GRPC_ERRORS: [&str; 6] =
     ["UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS"];
 /// The statuses with which a guard, a limit or a backend turns a client away.
 const REFUSALS: [&str; 4] = ["401", "403", "413", "429"];
-/// The same for gRPC.
+/// The gRPC statuses with which a guard, a limit or a backend turns a client away.
 const GRPC_REFUSALS: [&str; 3] = ["UNAUTHENTICATED", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"];
 
 /// A rule, a route that forwards connections, or neither for the requests that match no rule.
@@ -26,7 +26,7 @@ pub type RuleKey = (Option<RouteName>, Option<usize>);
 /// The requests or connections of a rule.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Counts {
-    /// All that have ended.
+    /// The number of requests or connections that have ended.
     pub requests: u64,
     /// Responses with a 5xx status or one of [`GRPC_ERRORS`], and connections that failed.
     pub errors: u64,
@@ -34,11 +34,11 @@ pub struct Counts {
     pub refusals: u64,
     /// Requests that a cache applies to.
     pub lookups: u64,
-    /// Those of them that got a stored response.
+    /// The cache lookups that got a stored response.
     pub hits: u64,
-    /// Their total duration.
+    /// The total duration of all requests.
     pub seconds: f64,
-    /// How many took at most so many microseconds.
+    /// The cumulative histogram: the number of requests by upper bound in microseconds.
     buckets: BTreeMap<u64, u64>,
 }
 
@@ -76,7 +76,7 @@ impl Counts {
         }
     }
 
-    /// Returns the milliseconds that 99 % took at most, or `None` if that is beyond the last bucket. A histogram knows no more.
+    /// Returns the upper bound of the bucket with the 99th percentile, in milliseconds; `None` if it is beyond the last bucket.
     pub fn p99_bound(&self) -> Option<f64> {
         let needed = self.requests - self.requests / 100;
         self.buckets.iter().find(|(_, count)| **count >= needed).map(|(bound, _)| *bound as f64 / 1000.0)
@@ -89,7 +89,7 @@ pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
     for line in text.lines() {
         add_sample(&mut rules, line);
     }
-    // A backend can send both an HTTP error and a gRPC status.
+    // A request can count twice, since a backend can send both an HTTP error and a gRPC status.
     for counts in rules.values_mut() {
         counts.errors = counts.errors.min(counts.requests);
         counts.refusals = counts.refusals.min(counts.requests);

@@ -57,7 +57,7 @@ struct Place {
 /// What the page has in view.
 #[derive(Deserialize)]
 pub struct Wanted {
-    /// The places by names that the page has chosen.
+    /// The rules and Gateways to chart, under keys that the page has chosen.
     charts: BTreeMap<String, Place>,
     /// The rule whose latest requests are shown.
     selected: Option<Place>,
@@ -67,7 +67,7 @@ pub struct Wanted {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct View {
-    /// Only those that had requests.
+    /// The charts of the wanted rules and Gateways that had requests.
     charts: BTreeMap<String, Series>,
     /// The number of unhealthy endpoints, by Gateway and backend.
     unhealthy: BTreeMap<ObjectKey, BTreeMap<String, u64>>,
@@ -79,7 +79,7 @@ pub struct View {
 }
 
 impl Wanted {
-    /// Drops the places of unknown Gateways, and those beyond the limit.
+    /// Drops the wanted charts of unknown Gateways, and those beyond the limit.
     pub fn restrict(&mut self, is_known: impl Fn(&ObjectKey) -> bool) {
         let known = std::mem::take(&mut self.charts).into_iter().filter(|(_, it)| is_known(&it.gateway));
         self.charts = known.take(MAX_CHARTS).collect();
@@ -88,7 +88,7 @@ impl Wanted {
 }
 
 impl Traffic {
-    /// Adds the scrapes of all data planes of a Gateway. `failures` are about those that are missing.
+    /// Adds the scrapes of all data planes of a Gateway. `failures` are about the data planes that could not be scraped.
     pub fn add_scrapes(&self, gateway: &ObjectKey, scrapes: Vec<Scrape>, failures: Vec<Notice>) {
         let (mut state, now) = (self.state(), Instant::now());
         let (history, notices) = state.gateways.entry(gateway.clone()).or_default();
@@ -118,14 +118,14 @@ impl Traffic {
         self.state().latest.add(gateway, lines, Instant::now());
     }
 
-    /// Reads further lines by the log formats and the routes of a translation.
+    /// Sets the log formats and the routes by which later lines of the access logs are decoded.
     pub fn configure(&self, translation: &Translation) {
         let decoders =
             translation.plans.iter().map(|(gateway, plan)| (gateway.clone(), Decoder::new(&plan.config)));
         self.state().latest.decoders = decoders.collect();
     }
 
-    /// Drops the traffic of the rules whose index stands for other requests after an edit.
+    /// Drops the traffic of the rules that an edit has replaced: their index now belongs to a rule with other matches.
     pub fn forget_replaced(&self, old: &Translation, new: &Translation) {
         for (gateway, plan) in &old.plans {
             let next = new.plans.get(gateway).map(|it| &it.config);
@@ -142,7 +142,7 @@ impl Traffic {
         }
     }
 
-    /// Returns the traffic of some places, and remembers that their Gateways are of interest.
+    /// Returns the traffic of the wanted rules and Gateways, and remembers that their Gateways are of interest.
     pub fn view(&self, Wanted { charts, selected }: &Wanted) -> View {
         let (mut state, now) = (self.state(), Instant::now());
         let gateways = BTreeSet::from_iter(charts.values().map(|place| &place.gateway));

@@ -20,7 +20,7 @@ use crate::output::notice::Notice;
 pub struct Changes {
     /// What `-o json` prints.
     gateways: Vec<GatewayView>,
-    /// The Gateways and listeners with requests that no rule takes any more, so that no rule can be marked for them.
+    /// The Gateways and listeners with requests that no rule takes any more. The page marks these, since it has no rule to mark.
     abandoned: BTreeSet<(String, String)>,
     /// Why nothing was compared.
     #[serde(skip_serializing_if = "Option::is_none")]

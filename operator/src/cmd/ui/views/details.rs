@@ -37,7 +37,7 @@ pub struct Details<'a> {
     /// Labels with their values.
     facts: Vec<(&'static str, Vec<String>)>,
     backends: Vec<Share>,
-    /// What `postern policy -o json` prints for it.
+    /// What `postern policy -o json` prints for the selection.
     #[serde(skip_serializing_if = "Option::is_none")]
     policy: Option<Applied>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -47,7 +47,7 @@ pub struct Details<'a> {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct ConditionView<'a> {
-    /// The listener or parent that it is about; empty for the whole object.
+    /// The listener or parent that the condition is about; empty for the whole object.
     part: String,
     #[serde(flatten)]
     condition: &'a Condition,

@@ -36,7 +36,7 @@ fn rule_origin(input: &Input, route: &RouteName, index: usize) -> Option<String>
     }
 }
 
-/// Names the object that a user has written: an Ingress, for all that it was converted into.
+/// Names the object that the user has written. For an object that was converted from an Ingress, that is the Ingress.
 fn written_object(kind: Kind, key: &ObjectKey) -> String {
     match key.ingress() {
         Some(ingress) => format!("Ingress {ingress}"),

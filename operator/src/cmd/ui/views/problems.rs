@@ -33,7 +33,7 @@ pub struct Problem {
     origin: Option<String>,
     /// The field, as in `spec.rules[0]`.
     path: Option<String>,
-    /// The rules that it is about. Without any, it is about the whole object.
+    /// The rules that the problem is about. Without any, it is about the whole object.
     rules: BTreeSet<RuleName>,
     listeners: Vec<String>,
     /// The addresses of the endpoints that are down.
@@ -140,7 +140,7 @@ fn rule_at(object: &str, path: &str) -> Option<RuleName> {
     Some((RouteName { key, kind: kind.as_route()? }, index.parse().ok()?))
 }
 
-/// Adds its listeners to each finding about a condition: `lint` reports a message once, however many listeners have it.
+/// Adds the affected listeners to each finding about a condition: `lint` reports a message once, however many listeners have it.
 fn add_listeners(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem>>) {
     for of in input.translation.statuses.conditions() {
         let Part::Listener(listener) = of.part else { continue };
@@ -156,7 +156,7 @@ fn add_listeners(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem>>) 
     }
 }
 
-/// Adds each rule whose requests fail to the finding that says why. No finding reports a Service without endpoints, for one.
+/// Adds each rule whose requests fail to the finding that says why, or to a new one, as for a Service without endpoints.
 fn add_failing_rules(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem>>) {
     let unused = UnusedServices::new(&input.snapshot.objects, &input.translation);
     let all = input.translation.plans.iter().flat_map(|(gateway, plan)| rules(input, gateway, &plan.config));

@@ -63,9 +63,9 @@ enum Answer {
 /// Which candidates an explanation has kept.
 #[derive(Serialize)]
 struct Shortlist {
-    /// How many there were.
+    /// How many candidates there were before the cut.
     total: usize,
-    /// For each one that is kept, from the most relevant: its index among those, and its index among all.
+    /// For each kept candidate, most relevant first: its index among the kept candidates, and its index among all.
     places: Vec<(usize, usize)>,
 }
 

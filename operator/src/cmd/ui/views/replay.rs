@@ -31,7 +31,7 @@ pub struct Logs {
 pub enum View {
     /// The output of `postern replay -o json`, what may hide differences, and the option that would decide more.
     Report { report: Box<Report>, undecided: Vec<Notice>, advice: Option<&'static str> },
-    /// Why there is none.
+    /// Why there is no report.
     Failure { failure: Notice },
 }
 
@@ -53,7 +53,7 @@ impl Logs {
             }
         }
         options.open(paths)?;
-        // The model consumes a stream.
+        // Older manifests from a stream cannot be read again here, because the model has consumed the stream.
         let is_readable = !files.filename.is_empty() && !older.iter().any(|path| is_stream(path));
         let against = is_readable.then(|| Files::of(older, false, &files.options));
         Ok((!paths.is_empty()).then(|| Self { paths: paths.to_vec(), options: options.clone(), against }))

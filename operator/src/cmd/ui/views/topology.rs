@@ -28,7 +28,7 @@ pub struct Topology<'a> {
     gateways: Vec<Gateway>,
     unattached: Vec<Unattached>,
     notices: &'a [Notice],
-    /// Those of the notices that are about files which are not shown as they are now.
+    /// The notices about files whose current content is not what the page shows.
     outdated: &'a [Notice],
     /// Whether there may be more objects, which could not be read. The notices say which.
     is_partial: bool,
@@ -51,7 +51,7 @@ struct Backends(BTreeMap<String, Backend>);
 
 #[derive(Serialize)]
 struct Backend {
-    /// Absent if they are unknown.
+    /// The addresses of the endpoints; absent if they are unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     endpoints: Option<Vec<String>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -62,7 +62,7 @@ struct Backend {
 #[serde(rename_all = "camelCase")]
 struct Listener {
     name: String,
-    /// Its Gateway or ListenerSet.
+    /// The Gateway or ListenerSet that has the listener.
     object: String,
     port: Port,
     protocol: &'static str,
@@ -83,9 +83,9 @@ struct Rule {
     rule: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     r#match: Option<usize>,
-    /// The name that `diff` has for it.
+    /// The name that `diff` has for the rule.
     label: String,
-    /// The name that `route` has for it.
+    /// The name that `route` has for the rule.
     candidate: String,
     hostname: String,
     /// `PathPrefix /api`
@@ -111,7 +111,7 @@ struct Rule {
 /// A backendRef.
 #[derive(Serialize)]
 struct Edge {
-    /// Absent if the reference is invalid.
+    /// The name of the backend; absent if the reference is invalid.
     #[serde(skip_serializing_if = "Option::is_none")]
     backend: Option<String>,
     percent: f64,
@@ -236,7 +236,7 @@ fn connection_rule(entry: ConnectionEntry, backends: &mut Backends) -> Rule {
 }
 
 impl Backends {
-    /// Records the backends of a rule and their standbys, and returns the edges to them.
+    /// Records the backends of a rule and their fallback backends, and returns the edges to them.
     fn add(&mut self, shares: Vec<Share>) -> Vec<Edge> {
         let edge = |Share { backend, percent, endpoints, tls, answer, filters, .. }| {
             if let Some(name) = &backend {

@@ -16,10 +16,10 @@ use crate::input::repository::documents::Document;
 use crate::input::repository::location;
 use crate::input::repository::render::RELEASE;
 
-/// One of these is in every text that installs a chart.
+/// Strings of which every text that installs a chart contains at least one.
 const MARKS: [&str; 4] = ["HelmChart", "HelmRelease", "argoproj.io/", "helmChart"];
 
-/// Returns a gap for each such chart in the input, each release, and each file with values.
+/// Returns a gap for each unrendered chart, release and values file that may have routing objects.
 pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
     let skipped = |reason: Skip| {
         let files =
@@ -108,7 +108,7 @@ pub(super) fn is_key_of_routes(key: &str) -> bool {
     ["httpRoute", "parentRefs", "route"].iter().any(|usual| key.eq_ignore_ascii_case(usual))
 }
 
-/// A chart from elsewhere has to be asked for a route or an Ingress, or be told the name of a Gateway, or be given a whole object.
+/// Returns whether values suggest routing objects: they turn on a route or an Ingress, name a Gateway, or have a whole object.
 fn has_sign(search: &Search<'_>, value: &Value) -> bool {
     let is_gateway =
         |name: &String| search.reading.loaded.objects.gateways.keys().any(|key| key.name == *name);

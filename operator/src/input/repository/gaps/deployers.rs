@@ -12,20 +12,20 @@ use super::{Search, charts, digest, is_blank, values, without_pods};
 use crate::input::repository::argo;
 use crate::input::repository::documents::Document;
 
-/// The examination of one such object.
+/// The examination of one object of Flux or Argo CD that deploys others.
 pub(super) struct Deployer<'a> {
     pub search: &'a Search<'a>,
     pub document: &'a Document,
     pub fields: &'static Fields,
-    /// Its name and its paths. Either one tells which object of another version it is.
+    /// The object's name and its paths. Either one identifies the same object in another version.
     pub names: Vec<String>,
-    /// What a field that is not applied can do.
+    /// How far the effect of a field that is not applied can reach.
     pub reach: Reach,
     pub folders: &'a mut Folders,
     pub gaps: &'a mut Vec<Gap>,
 }
 
-/// Returns the gaps of all of them, and of the folders that they deploy.
+/// Returns the gaps of all objects of Flux and Argo CD, and of the folders that they deploy.
 pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
     let (mut gaps, mut folders) = (Vec::new(), Folders::default());
     for document in &search.documents {
@@ -149,7 +149,7 @@ impl Deployer<'_> {
         let (search, document) = (self.search, self.document);
         for reference in items(&document.value["spec"]["valuesFrom"]) {
             let is_read = values::of_reference(search, &document.value, reference).is_some();
-            // A `targetPath` shows whether the value is about routes.
+            // An unread value with a `targetPath` can be harmless, because the path shows whether it is about routes.
             let is_harmless = self.reach != Reach::Adds && (is_read || reference.get("targetPath").is_some());
             if is_harmless || is_read && !(search.options.render && reference["kind"] == Kind::Secret) {
                 continue;
@@ -197,7 +197,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Returns the words for one of its fields.
+    /// Names a field of the object for a message.
     pub fn describe(&self, field: &str) -> String {
         let Document { source, value } = self.document;
         let (kind, name) = (text(&value["kind"]), self.document.name().escape_debug());

@@ -32,7 +32,7 @@ impl Step<'_> {
         match self.field {
             field if HARMLESS.contains(&field) => {}
             "namespace" if self.applies_namespace => {}
-            // `charts` examines these.
+            // The module `charts` examines these fields.
             "helmCharts" | "helmChartInflationGenerator" => {}
             "bases" | "components" | "resources" => self.resource(text(entry)),
             "patches" | "patchesJson6902" | "patchesStrategicMerge" => self.patches(entry),
@@ -84,7 +84,7 @@ impl Step<'_> {
             return;
         }
         if search.tree.has_folder(&file) {
-            // Its kustomization has a name that is not read, such as `Kustomization`.
+            // The folder's kustomization has a file name that is not read, such as `Kustomization`, so it may change anything.
             self.change_all([Patch::of_all(Value::Null)]);
         } else {
             self.note_missing(&path.into());
@@ -102,7 +102,7 @@ impl Step<'_> {
         }
         for replacement in replacements {
             for mut patch in Patch::of_replacement(&replacement) {
-                // The layout follows this one.
+                // The module `layout` already applies replacements of `spec.targetNamespace`.
                 patch.paths.retain(|path| *path != ["spec", "targetNamespace"]);
                 let reached = self.reached(&patch);
                 self.change_unread(&patch);
@@ -121,7 +121,7 @@ impl Step<'_> {
         if !services.is_empty() {
             self.note(Reach::Details, pairs);
         }
-        // The pods get a further label too, but another value can make two applications one.
+        // A new label reaches both selectors and pods, but a new value for an existing label can merge two applications.
         services.retain(|service| {
             let service = self.object(service);
             let mut labels = pairs.as_object().into_iter().flatten();
@@ -131,7 +131,7 @@ impl Step<'_> {
         self.change(&patch, &services);
     }
 
-    /// A generated object is assumed to exist under its plain name.
+    /// Examines a ConfigMap or Secret generator. The generated object is assumed to exist under its name without a hash suffix.
     fn generator(&mut self, kind: Kind, entry: &Value) {
         if !self.search.used().has(kind, text(&entry["name"])) {
             return self
@@ -190,7 +190,7 @@ impl Step<'_> {
         }
     }
 
-    /// These files extend other fields, such as `namespace` and `images`, to further kinds and paths.
+    /// Examines files that extend other fields of a kustomization, such as `namespace` and `images`, to further kinds and paths.
     fn schema(&mut self, entry: &Value) {
         let documents = self.load(entry);
         if documents.is_empty() && entry.get("version").is_none() {

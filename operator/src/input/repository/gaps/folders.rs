@@ -28,9 +28,9 @@ const SKIPS: [&str; 4] = [
     "kustomize.toolkit.fluxcd.io/reconcile",
     "kustomize.toolkit.fluxcd.io/ssa",
 ];
-/// Their values with which it is deployed as usual.
+/// The values of those annotations and labels with which an object is deployed as usual.
 const USUAL: [&str; 3] = ["enabled", "merge", "override"];
-/// The comment with which a file does the same.
+/// The comment with which a file tells Argo CD to skip it.
 const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
 const LEFT_OUT: &str = "--exclude the files that it leaves out";
 
@@ -39,11 +39,11 @@ const LEFT_OUT: &str = "--exclude the files that it leaves out";
 pub(super) struct Folders {
     /// Whether a deployer may deploy files that the layout has not followed.
     pub may_be_any: bool,
-    /// The tops of the repositories of Flux.
+    /// The top folders of the repositories that Flux deploys from.
     tops: BTreeSet<PathBuf>,
-    /// The charts that Flux takes from them.
+    /// The charts that Flux takes from those repositories.
     charts: BTreeSet<PathBuf>,
-    /// The words for each `ignore` of a source, by its top and its text.
+    /// How messages name each ignore list of a source, by the folder that the list applies to and its text.
     ignores: BTreeMap<(PathBuf, String), String>,
 }
 
@@ -65,7 +65,7 @@ impl Deployer<'_> {
         } else if self.search.tree.is_plain(folder) {
             for file in self.search.disk.below(folder) {
                 self.unread_manifest("spec.path", folder, &file);
-                // The artifacts of Flux have no links.
+                // The artifacts of Flux have no symbolic links.
                 if self.search.disk.path(&file).is_symlink()
                     && (self.search.matters(&file) || self.search.tree.has_folder(&file))
                 {
@@ -99,7 +99,7 @@ impl Deployer<'_> {
         }
         let patterns = ["exclude", "include"].map(|field| text(&directory[field]));
         if !search.tree.is_plain(folder) && (directory["recurse"] == true || patterns != ["", ""]) {
-            // Argo CD then runs neither Helm nor Kustomize.
+            // With `directory` set, Argo CD runs neither Helm nor Kustomize.
             return self.unapplied("spec.source.directory", directory);
         }
         if search.tree.is_chart(folder) && search.tree.kustomization(folder).is_none() {
@@ -130,8 +130,8 @@ impl Deployer<'_> {
         self.note(Reach::Adds, field, &format!("may leave out `{path}`"), LEFT_OUT, &path.as_str().into());
     }
 
-    /// Records the guards that a deployer of a whole repository does not take, unless another one does. The layout follows only the
-    /// paths of folders below the top.
+    /// Records the files with guards that a deployer of a whole repository skips, unless another deployer takes them. The module
+    /// `layout` follows only paths below the top folder, so it does not notice these.
     fn left_out_of_top(&mut self, field: &str, top: &Path, is_taken: impl Fn(&Path) -> bool) {
         let search = self.search;
         let deployed = deployed_files(search);
@@ -167,7 +167,7 @@ impl Deployer<'_> {
     }
 }
 
-/// Returns whether the overrides of a source only choose images, as those that the Argo CD Image Updater writes.
+/// Returns whether the overrides of a source only choose images, like those that the Argo CD Image Updater writes.
 fn sets_only_pods(overrides: &str) -> bool {
     let is_of_pods =
         |parameter: &Value| text(&parameter["name"]).split('.').any(|key| OF_PODS.contains(&key));
@@ -272,7 +272,7 @@ fn deployed_files(search: &Search<'_>) -> BTreeSet<PathBuf> {
     search.rendering.deployed.iter().map(|(source, _)| location(Path::new(&source.name))).collect()
 }
 
-/// Returns a gap for each routing object that no deployer reaches, in a folder of the command line where they reach others.
+/// Returns a gap for each routing object that neither Flux nor Argo CD deploys, in a folder of which they deploy other files.
 fn unreached(search: &Search<'_>) -> Vec<Gap> {
     const HINT: &str = "name the folders that are applied by other means with --root";
     let deployed = deployed_files(search);
@@ -286,7 +286,7 @@ fn unreached(search: &Search<'_>) -> Vec<Gap> {
         let file = location(Path::new(&origin.source));
         let is_reached = deployed.contains(&file) || origin.source.contains(RELEASE);
         if is_routing(kind.as_str()) && !is_reached && folders.iter().any(|folder| file.starts_with(folder)) {
-            // A proof must not rest on such a guard.
+            // A proof must not rest on a guard that may not be deployed.
             let reach = if GUARD_KINDS.contains(kind) { Reach::Unknown } else { Reach::Details };
             let fact = format!("neither Flux nor Argo CD deploys {kind} {} at {origin}", object_name(key));
             gaps.push(Gap { digest: Some(digest(name)), ..Gap::new(reach, fact, HINT) });

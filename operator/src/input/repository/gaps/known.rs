@@ -7,17 +7,17 @@ use serde_json::Value;
 pub(super) struct Fields {
     kind: &'static str,
     group: &'static str,
-    /// What decides a verdict that one of its objects leaves open.
+    /// The advice on how to get a verdict that an object of this kind leaves undecided.
     pub hint: &'static str,
-    /// The fields that the layout or `--render` follow, or that have gaps of their own.
+    /// The fields that the module `layout` or `--render` apply, or that have gaps of their own.
     applied: &'static str,
-    /// The fields that say whether and where the objects arrive. A verdict is about the files, so only a change of these matters.
+    /// The fields that say whether and where objects are deployed. A verdict is about the files, so only changes of these matter.
     compared: &'static str,
     /// The fields that change no object, in groups with one reason each.
     harmless: &'static [&'static str],
 }
 
-/// How a field counts.
+/// How the analysis treats a field.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Effect {
     Applied,
@@ -66,7 +66,7 @@ pub(super) const HELM_RELEASE: Fields = Fields {
          upgrade.cleanupOnFail upgrade.crds upgrade.disableOpenAPIValidation upgrade.disableSchemaValidation \
          upgrade.disableTakeOwnership upgrade.disableWait upgrade.disableWaitForJobs upgrade.force upgrade.remediation \
          upgrade.serverSideApply upgrade.strategy upgrade.timeout",
-        // Pods.
+        // The images of pods.
         "postRenderers.kustomize.images",
     ],
 };
@@ -78,7 +78,7 @@ pub(super) const SOURCE: Fields = Fields {
     hint: "pass the output of `flux build kustomization` with -f, and --exclude the files that use this source",
     applied: "ignore ref url",
     compared: "suspend",
-    // When and with which credentials it is fetched.
+    // When and with which credentials the source is fetched.
     harmless: &[
         "certSecretRef insecure interval provider proxySecretRef secretRef serviceAccountName timeout verify",
     ],
@@ -109,7 +109,7 @@ pub(super) const APPLICATION: Fields = Fields {
     ],
 };
 
-/// `generators` also stands for those of a `matrix`. The Applications that `template` gives are examined themselves.
+/// `generators` also stands for the generators of a `matrix`. The Applications that `template` gives are examined themselves.
 pub(super) const APPLICATION_SET: Fields = Fields {
     kind: "ApplicationSet",
     group: "argoproj.io",
@@ -128,7 +128,7 @@ pub(super) const APPLICATION_SET: Fields = Fields {
 };
 
 impl Fields {
-    /// Returns those of a document, if it deploys others.
+    /// Returns the known fields of a document's kind, if that kind deploys other objects.
     pub fn of(document: &Value) -> Option<&'static Self> {
         let (group, _) = text(&document["apiVersion"]).split_once('/')?;
         Self::of_deployers().find(|fields| fields.group == group && document["kind"] == fields.kind)
@@ -138,7 +138,7 @@ impl Fields {
         [&KUSTOMIZATION, &HELM_RELEASE, &APPLICATION, &APPLICATION_SET].into_iter()
     }
 
-    /// Returns those of all kinds, each with the name of the kind.
+    /// Returns the known fields of all kinds, each with the name of the kind.
     pub fn all() -> impl Iterator<Item = (&'static str, &'static Self)> {
         Self::of_deployers().chain([&SOURCE]).map(|fields| (fields.kind, fields))
     }

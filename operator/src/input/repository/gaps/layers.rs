@@ -18,26 +18,26 @@ use super::used::{self, is_routing};
 use super::{RENDER, Search, digest, without_pods};
 use crate::input::repository::tree::is_kustomization;
 
-/// The most times that files and objects are looked at for all kustomizations. The rest counts as one gap.
+/// The budget of work for all kustomizations, in looks at files and objects. Whatever exceeds it counts as one gap.
 const MAX_LOOKS: usize = 5_000_000;
-/// Serializing an object counts as so many looks.
+/// The cost of serializing an object, in the units of `MAX_LOOKS`.
 const LOOKS_OF_OBJECT: usize = 20;
-/// Parsing a file counts as so many.
+/// The cost of parsing a file, in the units of `MAX_LOOKS`.
 const LOOKS_OF_FILE: usize = 100;
 
 /// The kinds that deploy other files.
 const DEPLOYERS: [&str; 3] = ["Application", "ApplicationSet", "Kustomization"];
-/// The fields of their `spec` that choose those files, or their names.
+/// The fields in the `spec` of a deploying kind that choose the deployed files, or the names of their objects.
 const DEPLOYING: [&str; 8] =
     ["components", "destination", "namePrefix", "nameSuffix", "path", "source", "sources", "targetNamespace"];
 
 /// A kustomization that was not built, or the settings that Flux or Argo CD add to one.
 pub struct Layer {
-    /// The file that has it.
+    /// The file that has the kustomization or the settings.
     pub file: PathBuf,
-    /// Its fields.
+    /// The fields of the kustomization.
     pub settings: Value,
-    /// The files that it lists, including kustomizations. `None` if they may be any.
+    /// The files that the layer lists, including kustomizations. `None` if it may list any file.
     pub members: Option<Vec<PathBuf>>,
     /// The kustomizations of its components.
     pub components: Vec<PathBuf>,
@@ -56,7 +56,7 @@ pub(super) struct Step<'a> {
     pub search: &'a Search<'a>,
     pub layer: &'a Layer,
     pub field: &'a str,
-    /// Whether the layout has given its `namespace` to all that it applies to.
+    /// Whether the module `layout` has already applied the layer's `namespace` to all objects in scope.
     pub applies_namespace: bool,
     scope: &'a Scope<'a>,
     gaps: &'a mut Vec<Gap>,
@@ -65,7 +65,7 @@ pub(super) struct Step<'a> {
 /// What a kustomization and its components apply to.
 struct Scope<'a> {
     files: BTreeSet<&'a Path>,
-    /// Those with releases or Ingresses that are gaps themselves.
+    /// The files in scope with Helm releases or Ingresses that are gaps themselves.
     unread: Vec<&'a Path>,
     placement: &'a Placement,
     looks: &'a Cell<usize>,
@@ -221,7 +221,7 @@ impl<'a> Step<'a> {
         self.gaps.push(gap);
     }
 
-    /// Does the same for a patch that copies from the object that `source` selects.
+    /// Records the changes of a patch that copies from the object that `source` selects.
     pub fn change_from(&mut self, source: &Value, patch: Patch, reached: &[&ObjectRef]) {
         if reached.is_empty() {
             return;
@@ -277,7 +277,7 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Records content that may go into a release or an Ingress that is a gap itself, if the file of one has this text.
+    /// Records a gap for content that may go into an unread release or Ingress, if the file of such an object contains `mark`.
     pub fn note_if_unread(&mut self, content: &Value, mark: &str) {
         if self
             .scope
@@ -306,7 +306,7 @@ impl<'a> Step<'a> {
         self.gaps.push(gap);
     }
 
-    /// A `content` of null could not be read, so it may differ between two versions.
+    /// Creates a gap for the current field. A `content` of null could not be read, so it may differ between two versions.
     fn gap(&self, reach: Reach, content: &Value) -> Gap {
         let file = &self.layer.file;
         let name = self.search.tree.name(file).map_or_else(|| file.display().to_string(), String::from);
@@ -321,7 +321,7 @@ impl<'a> Step<'a> {
     }
 }
 
-/// Returns null in place of content with a generator that reads files, which are mostly not part of the input.
+/// Returns `content`, or null if it has a generator that reads files, since those files are mostly not part of the input.
 pub(super) fn if_known(content: Value) -> Value {
     let is_known = ["envs", "files"].iter().all(|field| words::fields(&content, field).is_empty());
     if is_known { content } else { Value::Null }

@@ -1,4 +1,4 @@
-//! Finds the parts of a repository that were not read or not applied. [`postern_explain::gaps`] decides which of them matter.
+//! Finds the gaps of a repository: the parts that were not read or not applied. [`postern_explain::gaps`] decides which matter.
 
 mod charts;
 mod deployers;
@@ -38,7 +38,7 @@ const RENDER: &str = "add --render";
 /// The fields that say only which pods run. They change all the time, and no route depends on them.
 const OF_PODS: [&str; 6] = ["env", "image", "images", "replicaCount", "replicas", "resources"];
 
-/// One version of the files.
+/// The search for gaps in one version of the files.
 struct Search<'a> {
     texts: &'a Texts,
     reading: &'a Reading,
@@ -160,7 +160,7 @@ fn without_pods(value: &Value) -> Value {
     match value {
         Value::Array(items) => items.iter().map(without_pods).collect(),
         Value::Object(fields) => {
-            // Charts for arbitrary manifests list them under `resources`.
+            // A field with objects in it is kept: charts for arbitrary manifests list them under `resources`.
             let kept = fields.iter().filter(|(name, field)| {
                 !OF_PODS.contains(&name.as_str()) || !words::fields(field, "kind").is_empty()
             });

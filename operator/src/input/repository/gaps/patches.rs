@@ -10,16 +10,16 @@ pub(super) type FieldPath = Vec<String>;
 /// A change of objects that Kustomize would make.
 #[derive(Hash)]
 pub(super) struct Patch {
-    /// Its selector, of which `group`, `kind` and `name` are evaluated.
+    /// The selector of the patch, of which `group`, `kind` and `name` are evaluated.
     pub target: Value,
-    /// The fields that it writes.
+    /// The fields that the patch writes.
     pub paths: Vec<FieldPath>,
-    /// What it writes.
+    /// The values that the patch writes.
     pub content: Value,
 }
 
 impl Patch {
-    /// Returns one that can change anything.
+    /// Returns a patch that can change anything.
     pub fn of_all(content: Value) -> Self {
         Self { target: Value::Null, paths: vec![Vec::new()], content }
     }
@@ -50,7 +50,7 @@ impl Patch {
         documents.into_iter().map(read).collect()
     }
 
-    /// Returns one for each target of a replacement.
+    /// Returns a patch for each target of a replacement.
     pub fn of_replacement(replacement: &Value) -> Vec<Self> {
         let of_target = |target: &Value| {
             let split = |path: &Value| {
@@ -65,7 +65,7 @@ impl Patch {
         items(&replacement["targets"]).iter().map(of_target).collect()
     }
 
-    /// Returns one that sets `labels` or `annotations` of all objects.
+    /// Returns patches that set `labels` or `annotations` of all objects.
     pub fn of_metadata(field: &str, pairs: &Value) -> Vec<Self> {
         let of_pair = |(key, value): (&String, &Value)| Self {
             paths: vec![vec!["metadata".into(), field.into(), key.clone()]],
@@ -83,7 +83,7 @@ impl Patch {
         self.may_select_kind(kind) && may_match(&self.target["name"], name)
     }
 
-    /// Returns whether it can write one of these fields of `spec`.
+    /// Returns whether the patch can write one of these fields of `spec`.
     pub fn writes(&self, fields: &[&str]) -> bool {
         self.paths.iter().any(|path| {
             path.first().is_none_or(|top| top == "spec" || top == "$patch")

@@ -61,7 +61,7 @@ pub(super) fn ingresses(search: &Search<'_>) -> Vec<Located> {
     found
 }
 
-/// Returns whether another controller serves an Ingress, and it is no second way to a Service of a route.
+/// Returns whether another controller serves an Ingress, and the Ingress leads to no Service that a route uses.
 fn is_of_others(search: &Search<'_>, ingress: &Value) -> bool {
     let annotation = &ingress["metadata"]["annotations"]["kubernetes.io/ingress.class"];
     OTHER_CLASSES.contains(&text(ingress["spec"].get("ingressClassName").unwrap_or(annotation)))

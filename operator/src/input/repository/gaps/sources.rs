@@ -1,4 +1,4 @@
-//! Finds the sources of Flux and Argo CD whose files may be others than those of the input.
+//! Finds the sources of Flux and Argo CD whose files may differ from those of the input.
 
 use std::path::{Path, PathBuf};
 
@@ -118,7 +118,7 @@ impl Deployer<'_> {
         folder
     }
 
-    /// Records what shows that a source is not the input. `fields` have its URL, which may include a token, and its revision.
+    /// Records a gap if a source is not the input's repository. `fields` name its URL, which may have a token, and its revision.
     fn repository(&mut self, fields: [&str; 2], is_of_top: bool, url: &str, revision: &str) {
         let (search, content) = (self.search, json!([address(url), revision]));
         let Some(git) = search.disk.git(&self.document.file()) else { return };

@@ -1,4 +1,4 @@
-//! Tells the objects, labels and annotations on which a Gateway can depend from the rest of a repository.
+//! Finds the objects, labels and annotations of a repository on which a Gateway can depend.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -80,7 +80,7 @@ impl Used {
         }
     }
 
-    /// Returns whether a Gateway can depend on a field of such an object.
+    /// Returns whether a Gateway can depend on a field of an object that it uses.
     pub fn reads(&self, kind: Kind, path: &[String]) -> bool {
         match Vec::from_iter(path.iter().map(String::as_str))[..] {
             ["metadata", _, key, ..] if key.contains(OWN_GROUP) || key.starts_with('$') || key == LOCAL => {
@@ -107,7 +107,7 @@ pub(super) fn add_to(gap: &mut Gap, (kind, key): &ObjectRef, objects: &ObjectSet
     let relations = objects.relations(*kind, key);
     gap.objects.insert(key.name.clone());
     gap.objects.extend(words::of_references(&relations.targets));
-    // Its parents are left out, since it shares them with unrelated routes.
+    // The object's parents are left out, since it shares them with unrelated routes.
     gap.words.extend(words::of_references(relations.used().chain(&relations.targets)));
     gap.words.extend(words::hosts(&relations));
     gap.is_wide |= words::is_wide(*kind, &relations);

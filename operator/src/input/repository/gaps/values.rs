@@ -13,7 +13,7 @@ use super::{Search, without_pods};
 use crate::input::repository::documents::parse;
 use crate::input::repository::tree::join;
 
-/// A parameter with a longer path keeps only so many of its last keys.
+/// The most keys that are kept of a parameter's path, counted from its end.
 const DEPTH: usize = 32;
 
 /// Returns a release of a file together with its values, each in the form of a values.yaml.

@@ -24,7 +24,7 @@ pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
             manifest::documents(&**source).into_iter().map(|value| Document { source: source.clone(), value })
         {
             let kind = text(&document.value["kind"]);
-            // A chart or a patch can hide a variable without a value, for example by taking its text for `true`.
+            // A chart or a patch can hide that a variable has no value, for example by treating the text `${NAME}` as `true`.
             let can_hide = match kind {
                 "HelmRelease" => charts::may_have_routes(search, &document),
                 _ => Fields::of(&document.value).is_some(),

@@ -20,7 +20,8 @@ pub fn too_much() -> Gap {
     Gap::new(Reach::Changes, "the kustomizations deploy too much to be examined", ROOT)
 }
 
-/// Returns the gaps of `written`. Moving all objects of a namespace to another one changes only names, unless it `breaks` some.
+/// Returns a gap for each object that is `written` differently than it is `deployed`. Moving all objects of a namespace to
+/// another one changes only names, so it is no gap unless it `breaks` some objects.
 pub fn gaps(written: &Reading, deployed: &Reading, breaks: bool, options: &Options) -> Vec<Gap> {
     let used = Used::new(&written.loaded, options);
     let mut copies: BTreeMap<(Kind, &Origin, &str), Vec<&ObjectKey>> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! Puts the output of Kustomize and Helm in the place of the files that it is made from, and follows what it deploys.
+//! Replaces files with the output that Kustomize and Helm make from them, and follows what that output deploys.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use crate::input::repository::render::{Overlay, Rendering};
 use crate::input::repository::tree::{is_kustomization, location};
 use crate::output::failure::Failure;
 
-/// A run of Kustomize counts as so many visits of files.
+/// The cost of one run of Kustomize, in visits of files.
 const VISITS_OF_BUILD: usize = 40;
 
 impl Layout<'_> {
@@ -30,7 +30,7 @@ impl Layout<'_> {
         if self.walk.visits > MAX_VISITS { Err(too_much()) } else { Ok(()) }
     }
 
-    /// Returns the output of the programs.
+    /// Returns the output of Kustomize and Helm.
     pub fn outputs(&self, options: &Options) -> Vec<Placed> {
         let place = |Placed { source, placement }: Placed| {
             let placement = Placement {
@@ -125,7 +125,7 @@ impl Walk<'_> {
 
     fn output(&mut self, source: Arc<Source>, context: &Context) {
         let placed = Placed { source, placement: context.placement.clone() };
-        // Flux and Argo CD usually deploy the files that configure them.
+        // Flux and Argo CD usually deploy the files that configure them, so the same output can come up again.
         if self
             .outputs
             .iter()

@@ -27,7 +27,7 @@ const MAX_CHAIN: usize = 64;
 
 /// The fields of a kustomization that list manifests and other kustomizations.
 const RESOURCES: [&str; 3] = ["bases", "components", "resources"];
-/// Those that list files which are not deployed, by their paths or in the field `path`.
+/// The fields of a kustomization that list files which are not deployed, by their paths or in the field `path`.
 const INPUTS: [&str; 7] = [
     "configurations",
     "generators",
@@ -52,7 +52,7 @@ struct Context {
     for_children: Option<Arc<Substitution>>,
     /// Whether a replacement sets the `targetNamespace` of the Flux Kustomizations here to their own namespace.
     targets_own_namespace: bool,
-    /// The tool that deploys it, if any.
+    /// The tool that deploys the file, if any.
     deployer: Option<Deployer>,
     /// Whether the output of Kustomize takes the place of the file.
     is_built: bool,
@@ -71,11 +71,11 @@ struct Walk<'a> {
     tree: &'a Tree,
     disk: &'a Disk,
     variable_sources: Arc<VariableSources>,
-    /// Those of the command line, which take precedence.
+    /// The variables of the command line, which take precedence.
     variables: Option<Arc<Variables>>,
     /// The file or folder at which the walk has begun.
     entry: PathBuf,
-    /// The files from there to the current one.
+    /// The chain of files from `entry` to the current file.
     chain: Vec<PathBuf>,
     visits: usize,
     /// The contexts in which each file is deployed.
@@ -86,7 +86,7 @@ struct Walk<'a> {
     inputs: BTreeSet<PathBuf>,
     /// The folders of the files that kustomizations list. The other files in them are not deployed.
     listed_folders: BTreeSet<PathBuf>,
-    /// The folders that Flux or Argo CD deploy, and those of the kustomizations that Flux does. Nothing else below them is deployed.
+    /// The folders that Flux or Argo CD deploy, including those of Flux's kustomizations. Unreached files there are not deployed.
     closed_folders: BTreeSet<PathBuf>,
     /// Whether kustomizations are built.
     builds: bool,
@@ -215,7 +215,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Returns whether a file that nothing deploys lies where Flux or Argo CD would do so, as an application that is commented out.
+    /// Returns whether an undeployed file is in a folder that Flux or Argo CD manage, like an application that is commented out.
     fn is_disabled(&self, file: &Path) -> bool {
         file.ancestors().any(|folder| self.closed_folders.contains(folder))
     }
@@ -244,7 +244,7 @@ impl<'a> Walk<'a> {
         self.files_of(path).iter().for_each(|file| self.file(file, context));
     }
 
-    /// Of a folder without a kustomization, Flux deploys all files, and the kustomizations below it.
+    /// Returns the files that a path deploys. Without a kustomization, Flux takes a folder's files and the kustomizations below.
     fn files_of(&mut self, path: &Path) -> Vec<PathBuf> {
         let tree = self.tree;
         if let Some(file) = tree.text(path).map(|_| path.to_owned()).or_else(|| tree.kustomization(path)) {
@@ -264,7 +264,7 @@ impl<'a> Walk<'a> {
 
     fn file(&mut self, file: &Path, context: &Context) {
         self.visits += 1;
-        // Flux and Argo CD usually deploy the files that configure them.
+        // Cycles are normal: Flux and Argo CD usually deploy the files that configure them.
         if self.chain.iter().any(|it| it == file) || self.visits > MAX_VISITS {
             return;
         }
@@ -317,7 +317,7 @@ impl<'a> Walk<'a> {
         } else {
             self.files_of(&folder)
         };
-        // Argo CD takes no `.YAML`.
+        // Argo CD ignores extensions in upper case, such as `.YAML`.
         files.retain(|file| {
             file.extension().is_some_and(|end| end == "yaml" || end == "yml" || end == "json")
         });
@@ -337,7 +337,7 @@ impl<'a> Walk<'a> {
             )
         };
         let mut context = context.clone();
-        // The outermost kustomization has the last word.
+        // The namespace of the outermost kustomization wins.
         if context.placement.namespace.is_none() {
             context.placement.namespace =
                 settings["namespace"].as_str().filter(|it| !it.is_empty()).map(Into::into);
@@ -385,7 +385,7 @@ impl<'a> Walk<'a> {
         }
         let Some(folder) = spec["path"].as_str().and_then(|path| self.tree.folder_from_top(file, path))
         else {
-            // It may deploy the top of this repository, or another one that is part of the input.
+            // The Kustomization may deploy the top of this repository, or another one that is part of the input.
             return self.leave_unbuilt(
                 file,
                 Overlay::new(spec, file).settings.into(),

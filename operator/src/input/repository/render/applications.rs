@@ -11,7 +11,7 @@ use super::{Document, Surroundings, Unrendered};
 use crate::input::repository::argo;
 use crate::input::repository::tree::join;
 
-/// Returns a release for each source of a document that is a chart. The gaps have those with unfilled expressions.
+/// Returns a release for each source of a document that is a chart. Sources with unfilled expressions become gaps instead.
 pub(super) fn releases(
     surroundings: &Surroundings<'_>,
     document: &Document,

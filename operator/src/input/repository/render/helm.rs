@@ -11,26 +11,26 @@ use crate::input::program;
 use crate::input::repository::disk::Disk;
 use crate::input::repository::scratch::Scratch;
 
-/// Charts that ask the cluster for these APIs get the answer that it has them, as it has the Gateway API and our own.
+/// The APIs that Helm reports to charts as installed, in addition to the Gateway API and Postern's own.
 const APIS: [&str; 3] = ["cert-manager.io/v1", "gateway.envoyproxy.io/v1alpha1", "monitoring.coreos.com/v1"];
 
 /// Where a chart is.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Chart {
-    /// At this absolute path.
+    /// A local chart at this absolute path.
     Folder(PathBuf),
-    /// In a registry, if `name` is a URL, or else in the repository. An empty version is the latest.
+    /// A chart in an OCI registry, if `name` is a URL, or else in the Helm `repository`. An empty version is the latest.
     Remote { name: String, repository: Option<String>, version: String },
 }
 
 /// One call of `helm template`.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Release {
-    /// Its name.
+    /// The name of the release.
     pub name: String,
     /// The namespace of its objects.
     pub namespace: String,
-    /// Its chart.
+    /// The chart to render.
     pub chart: Chart,
     /// The files of the input with values. Later values replace earlier ones, here and in the next two fields.
     pub files: Vec<PathBuf>,
@@ -76,7 +76,7 @@ impl Release {
         }
     }
 
-    /// Returns its manifests. Fails with the message of Helm, or if that is not installed.
+    /// Returns the manifests of the release. Fails with Helm's message, or if Helm is not installed.
     pub fn render(&self, disk: &Disk) -> Result<String, Unrendered> {
         let scratch = Scratch::new()?;
         let mut command = Command::new("helm");

@@ -37,7 +37,7 @@ fn read(surroundings: &Surroundings<'_>, document: &Document) -> Result<Release,
         let (name, key) =
             (text(&reference["name"]), reference["valuesKey"].as_str().unwrap_or("values.yaml"));
         let values = match find(surroundings, document, reference) {
-            // Its values would appear in the output. The gaps have it.
+            // A Secret is skipped, because its values would appear in the output. It is reported as a gap.
             _ if reference["kind"] == Kind::Secret => continue,
             Err(_) if reference["optional"] == true => continue,
             found => found?.value["data"][key].as_str(),

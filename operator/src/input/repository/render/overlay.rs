@@ -42,7 +42,7 @@ impl Overlay {
         Self { settings, components: components.map(|path| join(folder, path)).collect() }
     }
 
-    /// Returns whether it changes nothing.
+    /// Returns whether the overlay changes nothing.
     pub fn is_empty(&self) -> bool {
         self.settings.is_empty() && self.components.is_empty()
     }
