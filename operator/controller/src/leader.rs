@@ -27,7 +27,7 @@ pub struct Election {
     identity: String,
     /// The last spec of the Lease, and when it was first seen: a Lease expires by our own clock.
     observed: Option<(LeaseSpec, Instant)>,
-    /// When we last acquired or renewed it.
+    /// When we last acquired or renewed the Lease.
     renewed: Option<Instant>,
     /// The Lease as our last request has written it. With it, a renewal needs no GET.
     written: Option<Lease>,
@@ -50,15 +50,15 @@ impl Election {
         }
     }
 
-    /// Returns whether this replica is the last leader that it knows of. Unlike the lead, that outlasts an outage of the API server.
+    /// Returns whether this replica is the last leader that it knows of. Unlike leadership, this survives an API server outage.
     pub fn is_last_holder(&self) -> watch::Receiver<bool> {
         self.is_last_holder.subscribe()
     }
 
     /// Acquires the Lease whenever it is free and renews it, until `stop`; then releases it.
     ///
-    /// Begins when this replica is `ready`. One that may not read a kind would hold the Lease, write nothing, and keep the others
-    /// from writing.
+    /// Begins when this replica is `ready`. A replica that may not read a kind would hold the Lease, write nothing, and keep the
+    /// others from writing.
     pub async fn run(
         mut self,
         ready: impl Future<Output = ()>,
@@ -110,7 +110,7 @@ impl Election {
         publish(leads, self.is_within_deadline(Instant::now()), &identity);
     }
 
-    /// Returns whether we may go on without a renewal.
+    /// Returns whether we may keep leading without another renewal.
     fn is_within_deadline(&self, now: Instant) -> bool {
         self.renewed.is_some_and(|renewed| now < renewed + RENEW_DEADLINE)
     }
@@ -119,9 +119,9 @@ impl Election {
     async fn attempt(&mut self) -> kube::Result<()> {
         if let Some(lease) = self.written.take() {
             match self.write(lease.clone()).await {
-                // Somebody else has written it.
+                // Somebody else has written or deleted the Lease.
                 Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => {}
-                // Nothing was written. A GET before the next renewal could be told to wait beyond the deadline.
+                // Nothing was written, so keep the Lease: a GET before the next renewal could be throttled beyond the deadline.
                 Err(kube::Error::Api(status)) if matches!(status.code, 429 | 503) => {
                     self.written = self.is_within_deadline(Instant::now()).then_some(lease);
                     return Err(kube::Error::Api(status));
@@ -133,7 +133,7 @@ impl Election {
             let metadata = ObjectMeta { name: Some(self.name.clone()), ..ObjectMeta::default() };
             return self.write(Lease { metadata, spec: None }).await;
         };
-        // The holder may have renewed it while our request was under way, so its time counts from the response.
+        // The holder may have renewed the Lease while our request was under way, so its duration counts from the response.
         let (spec, now) = (lease.spec.clone().unwrap_or_default(), Instant::now());
         if self.observed.as_ref().is_none_or(|(known, _)| *known != spec) {
             self.observed = Some((spec.clone(), now));
@@ -271,7 +271,7 @@ mod tests {
         second.acquire_or_renew(&two_to).await;
         assert!(*one.borrow() && !*two.borrow());
 
-        // While the API server is down the first gives up in time, and the second cannot know.
+        // While the API server is down, the leader steps down in time, and the other replica cannot take over.
         cluster.down(true);
         advance(Duration::from_secs(11)).await;
         first.acquire_or_renew(&one_to).await;

@@ -21,7 +21,7 @@ pub struct PendingConnections {
 
 #[derive(Debug, Default)]
 struct State {
-    /// By address, the oldest first. A sender is dropped to evict its connection.
+    /// The connections by client address, the oldest first. A sender is dropped to evict its connection.
     of_addresses: BTreeMap<IpAddr, VecDeque<(u64, oneshot::Sender<()>)>>,
     count: usize,
     next: u64,

@@ -1,4 +1,4 @@
-//! Work that waits, by object: the latest of each object counts, and no namespace waits for another.
+//! A work queue keyed by object: newer work replaces older work for the same object, and namespaces take turns.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound::{self, Excluded, Included, Unbounded};
@@ -10,14 +10,14 @@ use postern_translate::kinds::{Kind, ObjectRef};
 /// The delay before work that has failed is queued again.
 pub const RETRY_BACKOFF: Backoff = Backoff::new(Duration::from_millis(250), Duration::from_secs(30));
 
-/// Maximum amount of work that is under way, and of one namespace: one with a slow admission webhook leaves room for others.
+/// Maximum number of work items under way, in total and per namespace, so that one slow admission webhook cannot block all.
 pub const MAX_BUSY: usize = 16;
 pub const MAX_BUSY_IN_NAMESPACE: usize = 4;
 
 /// A queue of work.
 #[derive(Debug)]
 pub struct FairQueue<T> {
-    /// What waits, each with its turn in its namespace.
+    /// The waiting work of each object, with its position in the queue of its namespace.
     waiting: BTreeMap<ObjectRef, (Turn, T)>,
     /// The objects whose work is under way.
     busy: BTreeSet<ObjectRef>,
@@ -55,7 +55,7 @@ impl<T> Default for FairQueue<T> {
 }
 
 impl<T> FairQueue<T> {
-    /// Adds work for an object, in place of what waits for it. It begins when no other work for the object is under way.
+    /// Adds work for an object, replacing any that waits. The work begins when none is under way for the object.
     pub fn push(&mut self, name: ObjectRef, work: T) {
         let next =
             if matches!(name.0, Kind::Gateway | Kind::ListenerSet) { Turn::OfParent } else { Turn::Other };
@@ -94,7 +94,7 @@ impl<T> FairQueue<T> {
         Some((name, work))
     }
 
-    /// Says that the work for an object is over.
+    /// Marks the work for an object as finished.
     pub fn finish(&mut self, name: &ObjectRef) {
         if self.busy.remove(name) {
             self.namespace(name).busy -= 1;
@@ -102,7 +102,7 @@ impl<T> FairQueue<T> {
         }
     }
 
-    /// Says that nothing was to do for the object that was taken last. Its namespace keeps the turn.
+    /// Finishes the object that was popped last, which needed no work. Its namespace keeps the turn.
     pub fn skip(&mut self, name: &ObjectRef) {
         self.finish(name);
         self.next_namespace = Included(name.1.namespace.clone());
@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(begun(&mut queue), [("a".into(), MAX_BUSY_IN_NAMESPACE)].into());
         queue.push(name("b", 0), 0);
         assert_eq!(begun(&mut queue), [("b".into(), 1)].into());
-        // From now on, they take turns.
+        // From now on, the namespaces take turns.
         (1..100).for_each(|number| queue.push(name("b", number), number));
         let mut order = String::new();
         (0..4).for_each(|number| queue.finish(&name("a", number)));

@@ -24,7 +24,7 @@ pub struct Certificates(pub BTreeMap<CertificateKey, Result<Leaf, String>>);
 /// A certificate.
 pub struct Leaf {
     der: CertificateDer<'static>,
-    /// When it expires.
+    /// When the certificate expires.
     pub until: Timestamp,
 }
 
@@ -43,20 +43,20 @@ impl Certificates {
         Self(certificates.map(|(key, it)| (key.clone(), read(key, it.chain.as_bytes()))).collect())
     }
 
-    /// Returns those of a listener; nothing if it has none, or if one cannot be seen.
+    /// Returns the certificates of a listener; `None` if it has none, or if one cannot be seen.
     pub fn of_listener(&self, keys: &[CertificateKey]) -> Option<Vec<&CertificateDer<'static>>> {
         let leaves = keys.iter().map(|key| Some(&self.0.get(key)?.as_ref().ok()?.der));
         leaves.collect::<Option<Vec<_>>>().filter(|leaves| !leaves.is_empty())
     }
 
-    /// Returns why the first of those that cannot be seen cannot.
+    /// Returns the reason for the first certificate that cannot be read.
     pub fn unread(&self) -> Option<&str> {
         self.0.values().find_map(|it| it.as_ref().err()).map(String::as_str)
     }
 }
 
 impl Leaf {
-    /// Returns the DNS names that it is valid for.
+    /// Returns the DNS names that the certificate is valid for.
     pub(crate) fn names(&self) -> Vec<String> {
         let Ok((_, certificate)) = X509Certificate::from_der(&self.der) else { return Vec::new() };
         let all = certificate
@@ -82,8 +82,8 @@ pub fn leaf(chain: &[u8]) -> Result<Leaf, String> {
     Ok(Leaf { der, until: until.unwrap_or(Timestamp::MAX) })
 }
 
-/// Returns whether a listener was made for a host of Ingresses of which none asks for TLS. ingress-nginx serves such a host over
-/// HTTPS too, with a certificate that is not meant for it.
+/// Returns whether a listener was made for a host whose Ingresses all have no `tls`. ingress-nginx serves such a host over HTTPS
+/// too, with a certificate that is not meant for it.
 pub fn is_unasked(input: &Input, listener: &str) -> bool {
     let Some(host) = ListenerParts::of(listener).host else { return false };
     let specs = input.snapshot.objects.ingresses.values().filter_map(|ingress| ingress.spec.as_ref());
@@ -93,7 +93,7 @@ pub fn is_unasked(input: &Input, listener: &str) -> bool {
     of_host.peek().is_some() && of_host.all(|spec| spec.tls.as_ref().is_none_or(Vec::is_empty))
 }
 
-/// Returns whether clients accept a certificate for the hosts of a hostname that are one label below a wildcard.
+/// Returns whether clients accept a certificate for a hostname. A wildcard is tested with a host one label below it.
 pub fn covers(leaf: &CertificateDer<'_>, hostname: &Hostname) -> bool {
     let name = ServerName::try_from(sample::host(hostname));
     let leaf = ParsedCertificate::try_from(leaf);

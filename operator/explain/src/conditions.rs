@@ -18,12 +18,12 @@ pub struct Finding {
     pub namespace: String,
     /// The object, with its listener or parent: `HTTPRoute shop/app on shop/web`.
     pub subject: String,
-    /// `ResolvedRefs is False (BackendNotFound): ...`
+    /// The problem, such as `ResolvedRefs is False (BackendNotFound): ...`
     pub fact: String,
 }
 
 impl Finding {
-    /// States a fact about what has these conditions.
+    /// Creates a finding about the object, listener or parent that has these conditions.
     pub fn new(of: &Conditions<'_>, fact: String) -> Self {
         Self {
             kind: of.kind,
@@ -34,7 +34,7 @@ impl Finding {
         }
     }
 
-    /// Words a difference between the status in a cluster and the expected one as a problem.
+    /// Returns the finding reworded to say that the status in the cluster is out of date.
     pub fn out_of_date(&self) -> Self {
         Self { fact: format!("its status in the cluster is out of date ({})", self.fact), ..self.clone() }
     }
@@ -73,7 +73,7 @@ pub fn warnings(statuses: &Statuses) -> Vec<Finding> {
     warnings.chain(of_ingresses(statuses, false)).collect()
 }
 
-/// Names what conditions are about.
+/// Names the object that conditions belong to, with its listener or parent.
 pub fn subject(&Conditions { kind, namespace, name, part, .. }: &Conditions<'_>) -> String {
     let object = if namespace.is_empty() { name.into() } else { format!("{namespace}/{name}") };
     match part {
@@ -109,7 +109,7 @@ pub fn causes(
     all
 }
 
-/// Returns whether a condition says what is wrong, and does not lead to another one that does.
+/// Returns whether a condition says what is wrong, instead of pointing to another condition.
 fn is_cause(of: &Conditions<'_>, condition: &Condition) -> bool {
     // A listener waits for its Gateway, whose own condition says so.
     let is_waiting = matches!(of.part, Part::Listener(_)) && condition.reason == "Pending";

@@ -21,7 +21,7 @@ pub struct Table {
     pub gateway: String,
     /// The name of the listener.
     pub listener: String,
-    /// Its settings.
+    /// The settings of the listener.
     #[serde(flatten)]
     pub facts: ListenerFacts,
     /// The matches for requests.
@@ -35,7 +35,7 @@ pub struct Table {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Entry {
-    /// `*` for all hosts.
+    /// The hostname; `*` for all hosts.
     pub hostname: String,
     /// The conditions.
     pub matches: RouteMatch,
@@ -48,25 +48,25 @@ pub struct Entry {
     /// The rule's filters.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<String>,
-    /// Its backendRefs.
+    /// The rule's backendRefs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub backends: Vec<Share>,
-    /// The timeouts that it sets or disables.
+    /// The timeouts that the rule sets or disables.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub timeouts: Vec<String>,
     /// The policies that protect the rule, or decide a setting of it or of its backends, as `KIND/NAMESPACE/NAME`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub policies: BTreeSet<String>,
-    /// The protection of what is not exempt; absent if no AccessPolicy covers it.
+    /// The protection of requests that are not exempt; absent if no AccessPolicy covers the rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protection: Option<Protection>,
     /// The response, if the Gateway responds itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
-    /// The rule for people.
+    /// The name of the rule, for display.
     #[serde(skip)]
     pub label: String,
-    /// The name that explanations have for it.
+    /// The name of this match in the explanations of requests.
     #[serde(skip)]
     pub candidate: String,
 }
@@ -75,16 +75,16 @@ pub struct Entry {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ConnectionEntry {
-    /// `*` for all server names.
+    /// The hostname; `*` for all server names.
     pub hostname: String,
     /// The route.
     pub route: RouteName,
-    /// Its backendRefs.
+    /// The route's backendRefs.
     pub backends: Vec<Share>,
-    /// As in [`Entry`].
+    /// The policies, as in [`Entry`].
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub policies: BTreeSet<String>,
-    /// The protection of what is not exempt; absent if no AccessPolicy covers it.
+    /// The protection of connections that are not exempt; absent if no AccessPolicy covers the route.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protection: Option<Protection>,
 }

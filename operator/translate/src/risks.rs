@@ -1,4 +1,4 @@
-//! Input that is well-formed, and does something else than it seems to.
+//! Risks: input that is well-formed, but does not do what it seems to.
 //!
 //! Statuses carry each risk as a warning, and `postern lint` lists it with its field.
 
@@ -24,8 +24,8 @@ macro_rules! listed_kinds {
 }
 
 listed_kinds! {
-    /// The kinds of risks. One that could admit a request is either repaired or closes its target, unless the user has asked for
-    /// it, or the Gateway API or the drop-in requires it. `operator/tests/cli/access/verdicts` has the verdict on each.
+    /// The kinds of risks. A risk that could admit a request is either repaired or closes its target, unless the user has asked
+    /// for it, or the Gateway API or the drop-in requires it. `operator/tests/cli/access/verdicts` has the verdict on each.
     RiskKind {
         /// A rule takes the requests of a protected rule, or reaches its backend.
         Bypass,
@@ -39,7 +39,7 @@ listed_kinds! {
         RedirectLoop,
         /// A condition that selects or admits requests matches less than it seems to.
         NarrowPattern,
-        /// A condition that denies or limits would match less than it seems to, and so covers its likely meaning too.
+        /// A condition that denies or limits would match less than it seems to, so it is widened to cover its likely meaning.
         WidenedPattern,
         /// An allowed suffix of email addresses lacks its separator, and so stands for that domain.
         EmailSuffix,
@@ -49,15 +49,15 @@ listed_kinds! {
         AddressHeader,
         /// A service that may set any header lets requests pass while it is down.
         OptionalGrpcService,
-        /// Something decides by the address of a node or a proxy, as the parameters ask.
+        /// A policy or a setting sees the address of a node or a proxy instead of the client's, as the parameters ask.
         ForeignAddress,
-        /// A policy refuses by an address that is hidden by default, and so is invalid there.
+        /// A policy refuses clients by address where their addresses are hidden by default, and so is invalid there.
         HiddenAddress,
-        /// Something would spare clients a check because of such an address, and so spares nobody.
+        /// An exemption or a trusted network depends on a hidden client address, and so applies to nobody.
         HiddenExemption,
         /// A policy for a whole Gateway has checks that its TCP, TLS or UDP listeners skip.
         SkippedChecks,
-        /// A policy with such checks names one of those listeners, and so is invalid there.
+        /// A policy with checks that need HTTP names a TCP, TLS or UDP listener, and so is invalid there.
         NoRequests,
         /// A policy without a check replaces a policy on other listeners only.
         NothingReplaced,
@@ -69,7 +69,7 @@ listed_kinds! {
         BlockedChallenges,
         /// A condition has a variable without a value.
         VariableInCondition,
-        /// Another field or a Secret has one.
+        /// A field other than a condition, or a Secret, has a variable without a value.
         VariableInValue,
     }
 }
@@ -102,7 +102,7 @@ pub struct Risk {
     pub fact: String,
     /// What to do.
     pub hint: &'static str,
-    /// Its kind.
+    /// The kind of the risk.
     pub kind: RiskKind,
 }
 

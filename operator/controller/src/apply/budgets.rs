@@ -1,4 +1,4 @@
-//! The PodDisruptionBudgets of Gateways whose parameters ask for none. Nobody has asked for them, so they must do no harm:
+//! Default PodDisruptionBudgets, for Gateways whose parameters configure none. Nobody asked for them, so they must do no harm:
 //!
 //! - The API server refuses to evict a pod that two budgets select, so ours gives way to any other.
 //! - A budget blocks a drain for as long as an evicted pod cannot be replaced, so ours is deleted when that takes too long. It is
@@ -20,7 +20,7 @@ use super::stopwatches::Stopwatches;
 use crate::translate::DesiredState;
 use crate::watch::{ClusterState, ManagedObject};
 
-/// As in `kind:`
+/// The kind of a PodDisruptionBudget, as written in `kind:`.
 pub const KIND: &str = "PodDisruptionBudget";
 /// How long a Gateway may lack a pod before its default budget is deleted. That is enough to start a new node.
 const MAX_SHORTAGE: Duration = Duration::from_secs(600);
@@ -35,7 +35,7 @@ pub struct Budgets {
 }
 
 impl Budgets {
-    /// Looks at a new state. Returns the default budgets that have to be deleted.
+    /// Updates the decisions for a new desired state. Returns the default budgets that have to be deleted.
     pub fn follow(&mut self, desired: &DesiredState) -> BTreeSet<ObjectKey> {
         let cluster = &desired.cluster;
         let deployments =
@@ -59,7 +59,7 @@ impl Budgets {
         defaults.map(|(key, _)| key).filter(|key| !self.allowed.contains(key)).cloned().collect()
     }
 
-    /// Returns whether the default budget of a workload is to be applied in the state that was followed last.
+    /// Returns whether the default budget of a workload is to be applied, according to the last [`Self::follow`].
     pub fn allows(&self, cluster: &ClusterState, workload: &Workload) -> bool {
         let Some(key) = workload.default_budget.as_ref().map(|budget| key(&budget.metadata)) else {
             return false;
@@ -83,7 +83,7 @@ fn lacks_pods(deployment: &ManagedObject) -> bool {
     ready < deployment.data["spec"]["replicas"].as_i64().unwrap_or(1)
 }
 
-/// Returns the selector of a budget. Without one it selects no pod, and with an empty one all pods of its namespace.
+/// Returns the selector of a budget. A missing selector matches no pod, and an empty one all pods of the namespace.
 fn selector(budget: &ManagedObject) -> Option<Selector> {
     LabelSelector::deserialize(&budget.data["spec"]["selector"]).ok()?.try_into().ok()
 }

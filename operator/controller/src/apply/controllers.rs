@@ -1,4 +1,4 @@
-//! One kube-runtime `Controller` for each kind of owner. They watch nothing themselves, and their stores have only names.
+//! One kube-runtime `Controller` for each kind of owner. The controllers watch nothing, and their stores hold only names.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use postern_translate::kinds::{Kind, ObjectRef};
 
 use super::Applier;
 
-/// Feeds the controllers, by kind.
+/// The inputs of the controllers, by kind of owner.
 pub struct Controllers(BTreeMap<Kind, Feed>);
 
 struct Feed {
@@ -42,7 +42,7 @@ impl Controllers {
                     ),
                 )
             };
-            // A limit on concurrency here would let one namespace take all places, so `Slots` has the limits.
+            // A limit on concurrency here would let one namespace block all others, so `Slots` enforces the limits.
             let controller =
                 Controller::for_stream_with(triggered.map(Ok), store.as_reader(), resource.clone()).run(
                     move |object, applier| applier.reconcile(owner(&object)),
@@ -55,7 +55,7 @@ impl Controllers {
         (Self(feeds), join_all(running).map(drop))
     }
 
-    /// Has an owner reconciled as soon as no reconciliation of it is under way.
+    /// Schedules a reconciliation of an owner. It starts as soon as no other is running for that owner.
     pub fn trigger(&mut self, (kind, key): &ObjectRef) {
         let Some(feed) = self.0.get_mut(kind) else { return };
         let object = feed.name(key);

@@ -1,6 +1,6 @@
-//! Drift: the fields that we set and an object of the cluster has with another value. The API server adds defaults and normalizes
-//! values, and others add fields of their own; neither is drift. An entry that somebody adds to one of our atomic lists or mappings is
-//! drift, since such a value has one owner.
+//! Detects drift: fields that we set, and that have another value in the cluster. The API server adds defaults and normalizes
+//! values, and others add fields of their own; neither is drift. An entry that somebody adds to one of our atomic lists or
+//! mappings is drift, since such a value has one owner.
 
 use postern_translate::api::billionths;
 use serde_json::Value;
@@ -37,9 +37,9 @@ const ATOMIC: [&str; 22] = [
 /// A field that is not as desired.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Drift {
-    /// Its path: `spec.template.spec.containers[0].image`.
+    /// The path of the field: `spec.template.spec.containers[0].image`.
     pub field: String,
-    /// Its present value; null if it is missing. For an entry of a list, the whole list.
+    /// The value in the cluster; null if it is missing. For an entry of a list, the whole list.
     pub present: Value,
 }
 

@@ -46,14 +46,14 @@ impl Applier {
         let (name, base) = (("GatewayClass", key.clone()), class.metadata.resource_version.clone());
         let last = self.last_apply(&name);
         let last = last.as_ref();
-        // Gateways that come and go are no other writer that undoes what we write.
+        // The state is part of the record, so that Gateways which come and go do not look like another writer undoing our patch.
         let state = if is_used { "used" } else { "unused" };
         if last.is_some_and(|last| last.must_wait(base.as_ref(), state)) {
             return false;
         }
         let others = class.metadata.finalizers.iter().flatten().filter(|it| *it != FINALIZER);
         let finalizers: Vec<&str> = others.map(String::as_str).chain(is_used.then_some(FINALIZER)).collect();
-        // The version keeps the finalizers that others add in the meantime.
+        // The `resourceVersion` keeps the patch from dropping finalizers that others add in the meantime.
         let patch = json!({ "metadata": { "resourceVersion": base, "finalizers": finalizers } });
         let api = Api::<DynamicObject>::all_with(self.client.clone(), resource);
         let params = PatchParams { field_manager: Some(MANAGER.into()), ..PatchParams::default() };
@@ -65,7 +65,7 @@ impl Applier {
                 self.remember(name, record);
                 false
             }
-            // It has changed or is gone: the watch will say so.
+            // The GatewayClass has changed or is gone, which the watch will report.
             Ok(Err(kube::Error::Api(status))) if matches!(status.code, 404 | 409) => true,
             Ok(Err(error)) => {
                 tracing::warn!(class = %key.name, %error, "cannot update the finalizer of the GatewayClass, will retry");

@@ -1,6 +1,6 @@
-//! Gives the pods of a Gateway that is not accepted the image of a new release, so that a mistake withholds no security fix.
+//! Updates the image in the pods of a Gateway that is not accepted, so that a mistake in its spec does not block security fixes.
 //!
-//! Such a Gateway has no workload to apply, so the rest of its pods stays as it is.
+//! Such a Gateway has no workload to apply, so everything else in its pod template is left unchanged.
 
 use kube::api::{Patch, PatchParams};
 use postern_config::ObjectKey;
@@ -78,7 +78,7 @@ impl Applier {
                 secrets.push(secret);
             }
         }
-        // A merge patch replaces whole lists, so the version keeps what others have changed in the meantime.
+        // A merge patch replaces whole lists, so the `resourceVersion` guards against overwriting others' changes.
         let patch = json!({
             "metadata": { "resourceVersion": base, "annotations": rollout::marks(present, image) },
             "spec": { "template": { "spec": {

@@ -1,7 +1,7 @@
-//! Gives the Services of load balancers turns for the changes that many Gateways get at once, from their class or a new release.
+//! Staggers changes to LoadBalancer Services that many Gateways get at once, from their class or a new release.
 //!
-//! A load balancer may drop traffic for minutes after a change, and does not report when it has recovered. A turn therefore lasts
-//! for a fixed time, which no tenant can extend. A Service that waits is not written at all.
+//! A load balancer may drop traffic for minutes after a change, and does not report when it has recovered. A Service therefore
+//! changes in its turn, which lasts for a fixed time, which no tenant can extend. A Service that waits is not written at all.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ use crate::watch::ClusterState;
 /// How long a changed Service keeps its turn.
 const TURN: Duration = Duration::from_secs(2 * 60);
 
-/// What the leader remembers of load balancers, by Gateway. A new leader begins with all turns free.
+/// The leader's state of the load balancers, by Gateway. A new leader begins with all turns free.
 #[derive(Default)]
 pub struct LoadBalancers {
     known: BTreeMap<ObjectKey, Known>,
@@ -48,7 +48,7 @@ struct OwnInputs {
     generation: Option<i64>,
     parameters_uid: Option<String>,
     parameters_generation: Option<i64>,
-    /// ListenerSets add to these.
+    /// The ports of the Service, including those of ListenerSets.
     ports: BTreeSet<Port>,
 }
 
@@ -58,9 +58,9 @@ struct Due<'a> {
     service: ObjectKey,
     workload: &'a Arc<Workload>,
     since: Instant,
-    /// Whether its pods get their new revision now. They may depend on the Service, as for the PROXY protocol, so it cannot wait.
+    /// Whether the pods get their new revision now. The Service cannot wait then: pods may need it, as for the PROXY protocol.
     goes_with_pods: bool,
-    /// Whether its pods wait for their new revision. It may depend on them likewise, so it gets no turn.
+    /// Whether the pods wait for their new revision. The Service then gets no turn, since it may depend on that revision.
     waits_for_pods: bool,
 }
 
@@ -99,7 +99,7 @@ impl LoadBalancers {
         self.turns.values().copied().min()
     }
 
-    /// Returns the Service of a Gateway if it needs a turn, and permits it otherwise.
+    /// Returns the Service of a Gateway if it needs a turn, and otherwise marks it as permitted to be written.
     fn due<'a>(
         &mut self,
         cluster: &ClusterState,
@@ -167,7 +167,7 @@ fn has_unreported_edit(gateway: &Gateway) -> bool {
     conditions.any(|it| it.kind == "Accepted" && it.observed_generation < gateway.metadata.generation)
 }
 
-/// Returns whether an apply would change an existing load balancer. Its source ranges decide who is admitted, and never wait.
+/// Returns whether an apply would change an existing load balancer. Changes of source ranges control access, and never wait.
 fn needs_turn(cluster: &ClusterState, gateway: &Gateway, service: &Service) -> bool {
     const RANGES: [&str; 2] = [
         "/spec/loadBalancerSourceRanges",

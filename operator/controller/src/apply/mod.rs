@@ -55,7 +55,7 @@ pub struct Applier {
     client: Client,
     controller: String,
     infrastructure: Infrastructure,
-    /// How many Deployments may get a new revision at the same time, and how many load balancers a change of their class.
+    /// How many Deployments may get a new revision at the same time, and how many load balancers may get a class-wide change.
     concurrent_rollouts: usize,
     telemetry: Telemetry,
     errors: watch::Sender<WorkloadErrors>,
@@ -65,19 +65,19 @@ pub struct Applier {
     has_progressed: Notify,
 }
 
-/// What the planner and the reconciliations share while this replica leads.
+/// The state that the planner and the reconciliations share while this replica leads.
 #[derive(Default)]
 struct State {
     orders: Option<Arc<Orders>>,
     records: BTreeMap<ManagedRef, ApplyRecord>,
     /// The Deployments and DaemonSets that are getting a new revision right now. They keep their turns.
     writing: BTreeSet<ManagedRef>,
-    /// By owner, for those with unfinished work.
+    /// The retry state of each owner that has unfinished work.
     attempts: BTreeMap<ObjectRef, Attempts>,
 }
 
 impl Applier {
-    /// Applies with this client, and reports to `errors`. A new revision is rolled out to so many Gateways at the same time.
+    /// Creates an applier that reports to `errors`, and rolls out a new revision to `concurrent_rollouts` Gateways at a time.
     pub fn new(
         client: Client,
         settings: &Settings,
@@ -119,7 +119,7 @@ impl Applier {
         }
     }
 
-    /// Renews the orders whenever they may be outdated, until translation ends.
+    /// Recomputes the [`Orders`] whenever they may be outdated, until translation ends.
     async fn plan(
         &self,
         desired: &mut watch::Receiver<Option<Arc<DesiredState>>>,

@@ -1,4 +1,4 @@
-//! One object of a workload, or the Service of an XBackend: what it should be, and the apply that makes it so.
+//! One object of a workload, or the Service of an XBackend: its desired state, and the server-side apply that writes it.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -20,20 +20,20 @@ use crate::watch::ClusterState;
 
 /// The annotation with the hash of what was applied. It reveals fields that we have stopped setting.
 const APPLIED_HASH: &str = "postern.dev/applied";
-/// What the API server says of a change to `loadBalancerClass` or to the first of `ipFamilies`.
+/// The API server's error message for a change to `loadBalancerClass` or to the first of `ipFamilies`.
 const IMMUTABLE: &str = "may not change once set";
 
 /// An object as it should be.
 pub struct DesiredObject {
-    /// As in `kind:`
+    /// The kind of the object, as written in `kind:`.
     pub kind: &'static str,
-    /// Its namespace and name.
+    /// The namespace and name of the object.
     pub key: ObjectKey,
-    /// Whether the API server is only asked if it would take it.
+    /// Whether the apply is a dry run, which the API server only validates.
     pub is_dry_run: bool,
-    /// The hash of all its fields.
+    /// The hash of all fields of the object.
     hash: String,
-    /// The Gateway or XBackend that it is for.
+    /// The Gateway or XBackend that owns the object.
     owner: OwnerReference,
     value: Value,
 }
@@ -73,7 +73,7 @@ impl DesiredObject {
         }
     }
 
-    /// Returns whether an apply would repair nothing of a drift.
+    /// Returns whether an apply would be useless: nothing has drifted, or the API server rewrote these fields last time too.
     fn tolerates(&self, drifted: &[Drift], last: Option<&ApplyRecord>) -> bool {
         drifted.is_empty() || last.is_some_and(|record| record.explains(&self.hash, drifted))
     }
@@ -81,11 +81,11 @@ impl DesiredObject {
 
 /// The result for an object.
 pub enum Outcome {
-    /// Nothing: it is as desired, the cluster does not serve the kind now, or its owner is being deleted.
+    /// Nothing to do: the object is as desired, the cluster does not serve the kind now, or its owner is being deleted.
     InSync,
-    /// Nothing for now: the watch has not returned the last write yet, another writer keeps undoing it, or a dry run has passed.
+    /// Nothing to do yet: the watch has not shown the last write, another writer keeps undoing it, or a dry run has passed.
     Waiting,
-    /// It was applied.
+    /// The object was applied.
     Applied(ApplyRecord),
 }
 
@@ -117,7 +117,7 @@ impl ApplyError {
 }
 
 impl Applier {
-    /// Adopts an object that has the desired name and not the desired owner, if it may be. It is applied when the watch returns it.
+    /// Adopts an object that has the desired name but not the desired owner, if allowed. The apply follows its next watch event.
     async fn take_over(
         &self,
         cluster: &ClusterState,
@@ -183,7 +183,7 @@ impl Applier {
             tracing::info!(object = %desired.key, "recreating {}: {field} is immutable", desired.kind);
         }
         let mut value = desired.value.clone();
-        // With its uid, an object that replaced ours in the meantime is not adopted: the API server answers 409.
+        // The uid keeps the apply from adopting an object that has replaced ours in the meantime: the API server answers 409.
         if let Some(uid) = uid {
             value["metadata"]["uid"] = uid.into();
         }
@@ -206,7 +206,7 @@ impl Applier {
                 tracing::info!(kind = desired.kind, object = %desired.key, fields = record.repaired(), "applied");
                 Ok(Outcome::Applied(record))
             }
-            // Only the API server knows whether the change is one: a webhook may have set `loadBalancerClass`.
+            // Only the API server knows whether an immutable field changes: a webhook may have set `loadBalancerClass`.
             Err(kube::Error::Api(status))
                 if status.code == 422
                     && status.message.contains(IMMUTABLE)
@@ -238,7 +238,7 @@ pub fn objects(workload: &Workload, ca: Option<&str>) -> Vec<DesiredObject> {
     objects.extend(services.map(|service| desired_object("Service", "v1", json!(service))));
     let policy = workload.network_policy.as_ref();
     objects.extend(policy.map(|it| desired_object("NetworkPolicy", "networking.k8s.io/v1", json!(it))));
-    // A pod whose ConfigMap is missing when it starts waits long for it.
+    // A pod that starts before its ConfigMap exists waits a long time for the volume.
     if ca.is_some() {
         objects.push(match &workload.daemon_set {
             Some(daemon_set) => desired_object("DaemonSet", "apps/v1", json!(daemon_set)),
@@ -287,7 +287,7 @@ fn changes_cluster_ip(present: &Value, desired: &Value) -> bool {
     desired["kind"] == "Service" && (is_headless(present) != is_headless(desired) || is_another)
 }
 
-/// Returns the field because of which an object has to be recreated. Pods have another selector behind an existing Service.
+/// Returns the immutable field whose change requires recreating an object. Pods behind an existing Service have another selector.
 fn immutable_change(present: &Value, desired: &Value) -> Option<&'static str> {
     let is_shared = |object: &Value| object["spec"]["selector"]["matchLabels"][GATEWAY_LABEL].is_string();
     if desired["kind"] == "Deployment" && is_shared(present) != is_shared(desired) {

@@ -1,4 +1,4 @@
-//! Decides what no single reconciliation can, and finds the owners that have to be reconciled.
+//! Makes the decisions that span several Gateways, such as the order of rollouts, and finds the owners to reconcile.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,9 +21,9 @@ use crate::translate::DesiredState;
 pub struct Orders {
     /// The state to apply.
     pub desired: Arc<DesiredState>,
-    /// The bundle that data planes trust.
+    /// The CA bundle that data planes trust.
     pub ca: Option<String>,
-    /// Has every owner that is to be reconciled.
+    /// The order for each owner that has to be reconciled.
     pub by_owner: Arc<BTreeMap<ObjectRef, Order>>,
 }
 
@@ -42,7 +42,7 @@ pub struct Order {
     pub finalizer: Option<bool>,
 }
 
-/// What the leader remembers between its decisions.
+/// The state that the leader keeps from one round of decisions to the next.
 #[derive(Default)]
 pub struct Planner {
     budgets: Budgets,
@@ -53,8 +53,8 @@ pub struct Planner {
 }
 
 impl Planner {
-    /// Publishes the orders for a state, and triggers the owners that they concern. Unless `is_forced`, only another workload or
-    /// object leads to new decisions.
+    /// Publishes the orders for a state, and triggers the owners that they concern. Unless `is_forced`, the decisions are only
+    /// made again if a workload or a managed object has changed.
     pub fn follow(
         &mut self,
         applier: &Applier,
@@ -69,7 +69,7 @@ impl Planner {
             .as_ref()
             .filter(|it| !is_forced && it.ca == ca && has_same_workloads(&it.desired, &desired));
         if let Some(same) = same {
-            // The older state would keep objects in memory that are gone.
+            // Replace the desired state anyway: the older one would keep deleted objects in memory.
             state.orders = Some(Arc::new(Orders { desired, ca, by_owner: Arc::clone(&same.by_owner) }));
             return;
         }
@@ -101,7 +101,7 @@ impl Planner {
         state.orders = Some(orders);
     }
 
-    /// Returns when time alone changes a decision.
+    /// Returns the next time at which a decision can change without any event.
     pub fn next_deadline(&self) -> Option<Instant> {
         let all = [
             self.budgets.shortages.next_deadline(),
@@ -163,7 +163,7 @@ impl Planner {
         orders
     }
 
-    /// Says how many Gateways wait for a turn, and once which Deployment has stopped them.
+    /// Exports how many Gateways wait for a turn, and logs once which Deployment blocks them.
     fn report(&mut self, applier: &Applier, rollouts: &Queue, waiting_services: &BTreeSet<ObjectKey>) {
         // The pods and the Service of a Gateway have the same name.
         let waiting = i64::try_from(rollouts.waiting.union(waiting_services).count()).unwrap_or(i64::MAX);
@@ -205,7 +205,7 @@ fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>
     Some(changed)
 }
 
-/// Returns whether workloads and all that they are compared with are the same. Most changes are of routes.
+/// Returns whether workloads and the cluster objects that they are compared with are unchanged, as after a route change.
 ///
 /// Each edit of a Gateway or of parameters counts, or [`LoadBalancers`] would attribute a later change of the class to it.
 fn has_same_workloads(before: &DesiredState, after: &DesiredState) -> bool {

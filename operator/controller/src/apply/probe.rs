@@ -1,4 +1,4 @@
-//! Leaves a liveness probe alone that somebody else has set, if ours cannot replace it.
+//! Keeps a liveness probe that somebody else has set, if ours cannot replace it.
 
 use serde_json::Value;
 

@@ -2,8 +2,8 @@
 //! collect those of missing owners by their references as well, but may take half a minute for it while the Gateway API is new to
 //! the cluster.
 //!
-//! Both need proof. An object that the watch does not show may be missing for a moment, unreadable, or deleted by mistake, and a
-//! workload takes its address along.
+//! Every deletion needs proof. An object that the watch does not show may be missing for a moment, unreadable, or deleted by
+//! mistake, and deleting a workload loses the Gateway's address.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,9 +32,9 @@ pub struct Orphan {
 
 #[derive(PartialEq)]
 enum Cause {
-    /// Its owner does not need it.
+    /// The owner of the object no longer needs it.
     Unneeded,
-    /// It has no owner, and was made for this one, which does not need it.
+    /// The object has no owner reference. It was made for this owner, which does not need it.
     Leftover(OwnerReference),
     /// The watch does not show the Gateway or XBackend that owns the object. That is no proof: the kind may be missing for a
     /// moment, or the watch may lag.
@@ -65,7 +65,7 @@ impl Applier {
 
     /// Deletes the orphans of one owner. Returns whether nothing is left to do.
     pub(super) async fn prune(&self, cluster: &ClusterState, orphans: &[Orphan]) -> bool {
-        // By uid: anybody may write owner references, and what is proven of one owner says nothing about another.
+        // Proofs are kept by uid: anybody may write owner references, and what is proven of one owner says nothing about another.
         let (mut is_done, mut proofs) = (true, BTreeMap::new());
         for orphan in orphans {
             if let Cause::OwnerMissing(owner) = &orphan.cause {
@@ -80,7 +80,7 @@ impl Applier {
                 }
             }
             if timeout(TIMEOUT, self.delete(cluster, orphan)).await.unwrap_or(false) {
-                // When it is needed again, nobody has undone our last apply of it.
+                // Forget the last apply, so that recreating the object later does not look like a fight with another writer.
                 lock(&self.state).records.remove(&orphan.name);
             } else {
                 is_done = false;
@@ -139,7 +139,7 @@ impl Applier {
         let is_leftover = if Some(instance) == account.name.as_deref() {
             !workload.has(kind, &key.name) || is_withdrawn && workload.disruption_budget.is_none()
         } else {
-            // A Service may hold the published address, which could not be had back.
+            // A Service may hold the published address, which would be lost for good.
             kind != "Service"
                 && is_name_for(&owner.name, instance)
                 && !workload.has(kind, &key.name)
@@ -160,7 +160,7 @@ impl Applier {
         let Some(resource) = cluster.resources.get(kind) else { return Some(false) };
         match self.api(resource, namespace).get_metadata(name).await {
             Ok(present) => Some(present.metadata.uid.as_deref() != Some(uid)),
-            // A 404 without the name of the object is about the kind.
+            // A 404 without the name of the object means that the kind is not served.
             Err(kube::Error::Api(status))
                 if status.code == 404
                     && status.details.as_ref().is_some_and(|details| details.name == name) =>
@@ -226,7 +226,7 @@ fn awaits_successor(desired: &DesiredState, workload: &Workload, kind: &str, key
         && !successor().is_some_and(|it| has_ready_pod(it))
 }
 
-/// Judges the Service that finds the pods of an XBackend.
+/// Returns why the Service that selects the pods of an XBackend may have to be deleted, if at all.
 fn judge_pod_selector(
     desired: &DesiredState,
     key: &ObjectKey,

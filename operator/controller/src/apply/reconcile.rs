@@ -21,7 +21,7 @@ use crate::translate::daemon_sets::POD_KINDS;
 use crate::translate::names::outdated_bundle;
 use crate::watch::ClusterState;
 
-/// A write has failed, or the watch has not returned it. An object that is deleted right after its creation causes no event.
+/// Asks for a retry: a write has failed, or the watch has not shown it. An object deleted right after creation causes no event.
 #[derive(Debug, thiserror::Error)]
 #[error("some objects are not known to be as desired")]
 pub struct Unfinished;
@@ -31,17 +31,17 @@ pub struct Unfinished;
 pub struct Attempts {
     retries: u32,
     retry_at: Option<Instant>,
-    /// When the watch should have returned the objects that the last one has created.
+    /// When the watch should have returned the objects that the last reconciliation created.
     appear_by: Option<Instant>,
     /// Why the default PodDisruptionBudget is missing. It is logged once, and stays out of the status.
     budget_error: Option<String>,
 }
 
-/// The objects of one owner with what came of each.
+/// The objects of one owner, each with the result of its apply.
 pub type Results = Vec<(ManagedRef, Result<Outcome, ApplyError>)>;
 
 impl Applier {
-    /// Follows the newest order for an owner.
+    /// Reconciles an owner according to its newest [`Order`].
     pub(super) async fn reconcile(self: Arc<Self>, owner: ObjectRef) -> Result<Action, Unfinished> {
         let _slot = self.slots.take(&owner.1.namespace).await;
         let orders = {
@@ -85,7 +85,7 @@ impl Applier {
         Action::requeue(at - now)
     }
 
-    /// Returns whether nothing is left to do.
+    /// Carries out the order for an owner. Returns whether nothing is left to do.
     async fn follow(&self, owner: &ObjectRef, orders: &Orders, order: &Order) -> bool {
         let cluster = &*orders.desired.cluster;
         if let Some(is_used) = order.finalizer {
@@ -141,7 +141,7 @@ impl Applier {
         objects
     }
 
-    /// The pods of a Gateway that is not accepted keep running, and have to trust the next CA.
+    /// Returns the updated CA ConfigMap of a Gateway that is not accepted: its pods keep running, and must trust the next CA.
     fn renewed_bundle(
         &self,
         cluster: &ClusterState,
@@ -157,7 +157,7 @@ impl Applier {
     async fn apply(&self, cluster: &ClusterState, objects: Vec<DesiredObject>) -> Results {
         let (mut results, mut has_account) = (Vec::new(), false);
         for object in objects {
-            // Pods would have the rights of whichever ServiceAccount has the name.
+            // Without our own ServiceAccount, pods would run with the rights of somebody else's that has the same name.
             if POD_KINDS.contains(&object.kind) && !has_account {
                 results.push(((object.kind, object.key), Err(ApplyError::NoAccount)));
                 continue;
@@ -172,7 +172,7 @@ impl Applier {
         results
     }
 
-    /// Records what came of the objects of an owner, and renews its errors. Returns whether all are as desired.
+    /// Records the results for the objects of an owner, and updates its errors. Returns whether all are as desired.
     fn record(&self, owner: &ObjectRef, results: Results) -> bool {
         let before = self.errors.borrow().get(owner).cloned();
         let (is_done, found) = self.messages(owner, results, before.as_ref());
@@ -187,7 +187,7 @@ impl Applier {
         is_done
     }
 
-    /// Does the same for the default PodDisruptionBudget.
+    /// Records the result for the default PodDisruptionBudget, whose error is only logged. Returns whether it is as desired.
     fn record_budget(&self, owner: &ObjectRef, results: Results) -> bool {
         let (is_done, mut found) = self.messages(owner, results, None);
         if let Some((_, error)) = found.pop_first() {
@@ -204,7 +204,7 @@ impl Applier {
         is_done
     }
 
-    /// Remembers the applies among results. Returns whether all objects are as desired, and the errors by object.
+    /// Stores a record of each apply in `results`. Returns whether all objects are as desired, and the errors by object.
     fn messages(
         &self,
         owner: &ObjectRef,
@@ -226,14 +226,14 @@ impl Applier {
                     "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
                     owner.0
                 )),
-                // With an error of its own, it takes no turn from the rollouts of others.
+                // Copy the ServiceAccount's error: a Deployment with an error takes no rollout turn from others.
                 Err(ApplyError::NoAccount) => found.get(&("ServiceAccount", object.clone())).cloned(),
                 Err(ApplyError::Rejected(why)) => {
                     Some(format!("the API server rejects {kind} `{object}`: {why}"))
                 }
                 Err(ApplyError::Transient) => {
                     tracing::warn!(kind, %object, "cannot apply, will retry");
-                    // No answer does not take back the last one.
+                    // A transient failure keeps the previous error of the object.
                     before.and_then(|before| before.get(&name)).cloned()
                 }
             };

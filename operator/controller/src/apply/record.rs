@@ -21,14 +21,14 @@ const MEMORY: Duration = Duration::from_secs(600);
 /// The last apply of an object.
 #[derive(Clone, Debug)]
 pub struct ApplyRecord {
-    /// The resourceVersion that it changed; `None` when it created the object.
+    /// The `resourceVersion` that the apply changed; `None` if it created the object.
     base: Option<String>,
     /// The desired state, as a hash.
     hash: String,
     at: Instant,
-    /// The fields that it repaired.
+    /// The fields that the apply repaired.
     repaired: Vec<String>,
-    /// How many applies before it had the same desired state.
+    /// How many earlier applies had the same desired state.
     repetitions: u32,
     /// The fields that the API server stored with other values than ours.
     rewritten: Vec<Drift>,
@@ -55,7 +55,7 @@ impl ApplyRecord {
         self.is_in_flight(base, hash) || self.is_backing_off(hash)
     }
 
-    /// Returns whether the watch may still return the result: it shows the version that was changed.
+    /// Returns whether the watch event for this apply may still arrive: the watch shows the version from before the apply.
     fn is_in_flight(&self, base: Option<&String>, hash: &str) -> bool {
         self.base.as_ref() == base && self.hash == hash && self.at.elapsed() < WATCH_LAG
     }
@@ -70,12 +70,12 @@ impl ApplyRecord {
         self.base == present.resource_version && self.at.elapsed() < WATCH_LAG
     }
 
-    /// Returns whether an object differs from the desired state only as the API server made it differ when we applied it.
+    /// Returns whether `drift` is exactly what the API server rewrote when we applied the state `hash`.
     pub fn explains(&self, hash: &str, drift: &[Drift]) -> bool {
         self.hash == hash && self.rewritten == drift
     }
 
-    /// Returns whether it applied this state to an object that existed.
+    /// Returns whether the apply updated an existing object to the state `hash`.
     pub fn has_updated_to(&self, hash: &str) -> bool {
         self.base.is_some() && self.hash == hash
     }
@@ -95,7 +95,7 @@ impl ApplyRecord {
         self.repaired.join(", ")
     }
 
-    /// Returns whether the record tells nothing any more about an object that exists, or does not.
+    /// Returns whether the record can be dropped: it is old, and has no rewritten fields of an object that still `exists`.
     pub fn is_obsolete(&self, exists: bool) -> bool {
         self.is_outdated() && (self.rewritten.is_empty() || !exists)
     }

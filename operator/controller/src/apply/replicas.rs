@@ -8,9 +8,9 @@ use serde_json::{Value, json};
 
 use crate::watch::ManagedObject;
 
-/// The field manager that holds the number which we no longer set. Whoever scales the Deployment takes it over.
+/// The field manager that holds `spec.replicas` once we stop setting it. Whoever scales the Deployment takes it over.
 const HOLDER: &str = "postern-replicas";
-/// The pods of a new Deployment. With two, one keeps serving while the node of the other is drained.
+/// The number of pods of a new Deployment. With two, one keeps serving while the node of the other is drained.
 const INITIAL: i64 = 2;
 
 /// Prepares the apply of a Deployment. `watched` is the Deployment as the watch shows it, and `desired` has a uid if it exists.
@@ -25,7 +25,7 @@ pub(super) async fn prepare(
         return Ok(());
     }
     if desired["metadata"]["uid"].is_null() {
-        // A Deployment that is recreated keeps its number.
+        // A Deployment that is recreated keeps its number of replicas.
         let kept = watched.and_then(|replaced| replaced.data["spec"]["replicas"].as_i64());
         let chosen = desired["metadata"]["annotations"][INITIAL_REPLICAS_ANNOTATION].as_str();
         let count = kept.or_else(|| chosen?.parse().ok()).unwrap_or(INITIAL);
@@ -46,12 +46,12 @@ pub(super) async fn prepare(
 /// one pod would be left.
 async fn hand_over(api: &Api<DynamicObject>, present: &ManagedObject) -> kube::Result<()> {
     let replicas = &present.data["spec"]["replicas"];
-    // Without the field, there is one.
+    // Without the field, Kubernetes defaults to one replica.
     if matches!(replicas.as_i64(), None | Some(1)) {
         return Ok(());
     }
     let name = present.metadata.name.as_deref().unwrap_or_default();
-    // With the version, a number that somebody sets in the meantime is not overwritten: the API server answers 409.
+    // The `resourceVersion` protects a number that somebody sets in the meantime: the API server answers 409.
     let held = json!({
         "apiVersion": "apps/v1",
         "kind": "Deployment",

@@ -1,8 +1,8 @@
-//! Rollouts of what is decided for many Gateways at once, such as a new release: a few Deployments at a time. What concerns a
-//! single Gateway waits for nobody.
+//! Rolls out changes that affect many Gateways at once, such as a new release, a few Deployments at a time. A change to a single
+//! Gateway never waits.
 //!
-//! A team can make its own rollouts fail or hang, so that stops further ones in its namespace only. A revision is stopped for
-//! everybody when it has failed in several namespaces and works in none.
+//! A team can make its own rollouts fail or hang, so a failure stops further rollouts only in that namespace. A revision is
+//! stopped for everybody when it has failed in several namespaces and works in none.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -22,7 +22,7 @@ use crate::translate::observe::WorkloadErrors;
 use crate::watch::ManagedObject;
 
 /// The annotation of a Deployment that was complete when it got its revision: if its rollout fails, the revision is to blame. An
-/// apply that changes the pods for another reason takes it back.
+/// apply that changes the pods for another reason resets the annotation.
 const WATCHED: &str = "postern.dev/watched";
 /// How long a rollout may keep its turn. Whoever edits a Deployment can postpone the deadline of Kubernetes without limit, and a
 /// DaemonSet has none.
@@ -33,11 +33,11 @@ const MIN_FAILURES: usize = 2;
 /// Which Deployments may get a new revision.
 #[derive(Debug, Default, PartialEq)]
 pub struct Queue {
-    /// Those whose turn has not come. Nothing of them is applied.
+    /// The Deployments whose turn has not come. They are not applied at all.
     pub waiting: BTreeSet<ObjectKey>,
-    /// Those whose new revision was rejected. They hold no turn, so they are retried as dry runs, and queue again when one passes.
+    /// The Deployments whose new revision was rejected. They hold no turn, are retried as dry runs, and requeue when one passes.
     pub dry_runs: BTreeSet<ObjectKey>,
-    /// One whose rollout has failed or is overdue, and keeps others waiting.
+    /// A Deployment whose rollout has failed or is overdue, and keeps others waiting.
     pub failed: Option<ObjectKey>,
 }
 
@@ -56,14 +56,14 @@ pub enum Turn {
 pub struct Pods<'a> {
     pub name: ManagedRef,
     present: &'a ManagedObject,
-    /// The revision that it should have. For a Gateway that is not accepted, the image stands for that.
+    /// The desired revision. For a Gateway that is not accepted, the image serves as the revision.
     revision: Option<&'a str>,
     is_accepted: bool,
     pub has_revision: bool,
 }
 
 impl<'a> Pods<'a> {
-    /// Returns `None` if there is none yet, since one that is created replaces no pods.
+    /// Returns `None` if the Gateway has no Deployment or DaemonSet yet, since creating one replaces no pods.
     pub fn of(
         applier: &'a Applier,
         desired: &'a DesiredState,
@@ -94,18 +94,18 @@ impl<'a> Pods<'a> {
     }
 }
 
-/// What the leader remembers of rollouts.
+/// The leader's record of running and finished rollouts.
 #[derive(Default)]
 pub struct Turns {
     /// The Deployments that are being rolled out.
     pub under_way: Stopwatches,
-    /// The Deployments that have been complete with the revision that they should have.
+    /// The Deployments that have completed the rollout of their desired revision.
     finished: BTreeSet<ObjectKey>,
 }
 
 impl Turns {
-    /// Returns how many of the Deployments under way take no turn from other namespaces. Of those that lack pods again after their
-    /// rollout, only one for each namespace does, or a team could hold all turns by scaling.
+    /// Returns how many unfinished Deployments do not count against the limit. Of the Deployments that lack pods again after
+    /// their rollout, only one for each namespace counts, or a team could hold all turns by scaling.
     fn excess<'a>(&self, under_way: impl Iterator<Item = &'a ObjectKey>) -> usize {
         let mut namespaces = BTreeSet::new();
         let relapsed =
@@ -119,7 +119,7 @@ impl Turns {
 enum Progress {
     Complete,
     UnderWay,
-    /// It has made no progress for `progressDeadlineSeconds`.
+    /// The rollout has made no progress for `progressDeadlineSeconds`.
     Failed,
 }
 
@@ -134,9 +134,9 @@ struct Due<'a> {
 /// What the rollouts so far have shown about a revision.
 #[derive(Default)]
 struct Evidence {
-    /// Whether the pods of any Deployment are available with it.
+    /// Whether the pods of any Deployment are available with the revision.
     works: bool,
-    /// A Deployment of each namespace in which it has failed.
+    /// A Deployment of each namespace in which the revision has failed.
     failures: BTreeMap<String, ObjectKey>,
     under_way: usize,
 }
@@ -152,10 +152,10 @@ struct Begun<'a> {
 }
 
 impl Queue {
-    /// Lets as many Deployments have their new revision as fill up `limit`. The namespace with the fewest rollouts under way is
-    /// next. Deployments that are not complete come last: their pods would prove nothing about the revision.
+    /// Starts rollouts until `limit` of them are under way. The namespace with the fewest rollouts under way is next. Deployments
+    /// that are not complete come last: their pods would prove nothing about the revision.
     ///
-    /// While one namespace holds all of several turns, the others share an additional one.
+    /// While one namespace holds all turns and `limit` is above one, the other namespaces share one extra turn.
     pub(super) fn new<'a>(
         all: impl Iterator<Item = &'a Pods<'a>>,
         State { records, writing, .. }: &State,
@@ -176,7 +176,7 @@ impl Queue {
             if !has_revision && rejected.contains(&name) {
                 dry_runs.insert(name.1);
             } else if present.data["spec"]["paused"] == true {
-                // It replaces no pods and has no deadline, so it needs no turn.
+                // A paused Deployment replaces no pods and has no deadline, so it needs no turn.
                 paused.extend((!has_revision).then_some(Due {
                     key: name.1,
                     revision,
@@ -269,7 +269,7 @@ impl<'a> Begun<'a> {
     fn obstacle(&self, due: &Due<'a>, limit: usize) -> Option<&ObjectKey> {
         let is_used_up =
             |it: &&Evidence| !it.works && it.failures.len() + it.under_way >= limit.max(MIN_FAILURES);
-        // Every revision has the image that a Gateway which is not accepted is about to get.
+        // A Gateway that is not accepted gets only the new image, which all revisions share, so the failures of any count.
         let related =
             self.revisions.iter().filter(|(revision, _)| **revision == due.revision || !due.is_accepted);
         let of_revision = || {
@@ -310,12 +310,12 @@ impl Progress {
     }
 }
 
-/// Returns whether a Deployment or a DaemonSet should have any pod. One without is complete whatever its revision.
+/// Returns whether a Deployment or a DaemonSet should have any pod. Without pods, it is complete with any revision.
 fn wants_pods(object: &ManagedObject) -> bool {
     object.data["spec"]["replicas"] != 0 && object.data["status"]["desiredNumberScheduled"] != 0
 }
 
-/// Marks a Deployment that is about to be applied, if a failure of its rollout is to stop those of others.
+/// Sets [`WATCHED`] on a Deployment that is about to be applied, if a failure of its rollout should stop other rollouts.
 pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
     let annotations = &mut desired["metadata"]["annotations"];
     let is_new =
@@ -326,7 +326,7 @@ pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
         let changes_pods = drift.iter().any(|drift| drift.field.starts_with("spec.template"));
         is_watched(present) && !changes_pods
     };
-    // An apply that left the annotation out would not remove one that the patch of an image has set.
+    // Write `false` explicitly: omitting the annotation would not remove one that an image patch has set.
     if stays_watched || is_watched(present) {
         annotations[WATCHED] = stays_watched.to_string().into();
     }

@@ -8,7 +8,7 @@ use tokio::sync::Semaphore;
 use crate::queue::{MAX_BUSY, MAX_BUSY_IN_NAMESPACE};
 use crate::sync::lock;
 
-/// Semaphores admit in order, so a namespace has only a few places in the queue of all.
+/// The slots for reconciliations. Semaphores are fair, and one namespace has only a few waiters at the global semaphore.
 pub struct Slots {
     all: Semaphore,
     namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,

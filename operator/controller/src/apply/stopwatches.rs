@@ -1,4 +1,4 @@
-//! How long each Deployment has been in some state, by the clock of this replica. A new leader starts again from zero.
+//! Measures how long each Deployment has been in a state, such as a rollout, by the local clock. A new leader starts at zero.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,7 +15,7 @@ pub struct Stopwatches {
 }
 
 impl Stopwatches {
-    /// Takes the Deployments that are in the state now. Those that have just entered it may stay for `limit`.
+    /// Sets the Deployments that are in the state now. Those that have just entered it may stay for `limit`.
     pub fn follow(&mut self, keys: impl IntoIterator<Item = ObjectKey>, limit: Duration) {
         let (now, before) = (Instant::now(), std::mem::take(&mut self.deadlines));
         for key in keys {

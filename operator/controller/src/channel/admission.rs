@@ -1,7 +1,7 @@
 //! Limits the connections that have authenticated, so that no tenant can keep the data planes of others out.
 //!
-//! A pod has one connection, and a namespace has a fixed maximum. When all places are taken, a namespace with few connections takes
-//! one from the namespace that has the most.
+//! A pod has one connection, and a namespace has a fixed maximum. When the total limit is reached, a namespace with few
+//! connections evicts a connection of the namespace that has the most.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -20,7 +20,7 @@ pub struct Admission {
 
 #[derive(Debug, Default)]
 struct State {
-    /// By namespace and number, the oldest first.
+    /// The connections by namespace and number, the oldest first.
     of_namespaces: BTreeMap<String, BTreeMap<u64, Connection>>,
     count: usize,
     next: u64,
@@ -28,12 +28,12 @@ struct State {
 
 #[derive(Debug)]
 struct Connection {
-    /// Empty if the token is not bound to a pod.
+    /// The name of the pod; empty if the token is not bound to a pod.
     pod: String,
     close: Arc<Notify>,
 }
 
-/// The place of one connection. Drop it when the connection has ended.
+/// Counts one connection against the limits. Drop it when the connection has ended.
 #[derive(Debug)]
 pub struct Admitted {
     admission: Arc<Admission>,
@@ -62,7 +62,7 @@ impl Admission {
         Arc::new(Self { limits, state: Mutex::default() })
     }
 
-    /// Admits a connection of a pod, in place of any earlier one of that pod. `close` is notified when it loses its place.
+    /// Admits a connection of a pod, in place of any earlier one of that pod. `close` is notified when the connection is evicted.
     ///
     /// Fails if there is no room for the namespace.
     pub fn admit(self: &Arc<Self>, namespace: &str, pod: &str, close: Arc<Notify>) -> Result<Admitted, Full> {
@@ -78,7 +78,7 @@ impl Admission {
         }
         if state.count >= authenticated {
             let most = state.of_namespaces.iter().max_by_key(|(_, all)| all.len());
-            // With a difference of one, two namespaces would take the same place from each other without end.
+            // With a difference of one, two namespaces would evict each other's connections without end.
             let newest = most
                 .filter(|(_, all)| all.len() > own + 1)
                 .and_then(|(namespace, all)| Some((namespace.clone(), *all.last_key_value()?.0)));

@@ -1,6 +1,7 @@
 //! Elects one data plane for each refresh of a login session, and keeps its sealed result for the others (design/access.md).
 //!
-//! Every replica does so, leader or not. The Gateways of a namespace have one ledger, since they can share a policy's sessions.
+//! Every replica arbitrates, leader or not. The Gateways of a namespace have one ledger, since they can share a policy's
+//! sessions.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -16,11 +17,11 @@ use tonic::{Status, Streaming};
 
 use crate::sync::lock;
 
-/// Maximum size of all ledgers in bytes. The largest one makes room.
+/// Maximum size of all ledgers in bytes. At the limit, the largest ledger loses entries.
 const MAX_TOTAL_SIZE: usize = 32 * 1024 * 1024;
 /// Maximum number of bytes of results that one stream carries in a second. Further bids wait.
 const MAX_BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
-/// What a bid counts as at least, in bytes.
+/// The minimum size in bytes that a bid counts as.
 const LEAST_SIZE: usize = 1024;
 /// How often the ledgers that get no bids are rid of expired entries.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
@@ -35,7 +36,7 @@ pub struct Arbiter {
 #[derive(Default)]
 struct Ledgers {
     by_namespace: HashMap<String, Ledger>,
-    /// The sum of their sizes.
+    /// The sum of the sizes of all ledgers.
     size: usize,
     next_sweep: Duration,
 }

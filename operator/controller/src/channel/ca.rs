@@ -1,8 +1,8 @@
 //! The CA by which data planes trust the operator, and its rotation without interruption.
 //!
-//! It is stored in a Secret in the operator's namespace. The leader creates and rotates it, and every replica reads it. A new CA
-//! signs once the ConfigMaps of all Gateways have had it for an hour, which is longer than they take to reach every pod. An old
-//! one is trusted until it expires.
+//! The CA is stored in a Secret in the operator's namespace. The leader creates and rotates it, and every replica reads it. A new
+//! CA signs once the ConfigMaps of all Gateways have had it for an hour, which is longer than they take to reach every pod. An
+//! old one is trusted until it expires.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -33,11 +33,11 @@ const CA_LIFETIME: Duration = Duration::from_secs(365 * 86_400);
 const LEAF_LIFETIME: Duration = Duration::from_secs(30 * 86_400);
 /// How long a CA is trusted before it signs.
 const TRUST_DELAY: Duration = Duration::from_secs(3600);
-/// This long before a CA expires, its successor signs even if a Gateway lacks it. One tenant must not hold up the rotation.
+/// This long before a CA expires, its successor signs even if a Gateway lacks it: no tenant may hold up the rotation.
 const LAST_HANDOVER: Duration = Duration::from_secs(30 * 86_400);
 /// Certificates are valid from this long before they are issued, since clocks differ.
 const CLOCK_SKEW: Duration = Duration::from_secs(300);
-/// How often the Secret is read, once there is one and before.
+/// How often the Secret is read once it exists, and how often until then.
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
 const FIRST_POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The key in the Secret's data.
@@ -107,7 +107,7 @@ impl Authority {
         let is_signed_by_it = next.leaf.until <= signer.until && next.leaf.is_signed_by(signer);
         let is_from_the_future = next.leaf.since > now + CLOCK_SKEW.as_secs();
         if next.leaf.is_due(now) || is_from_the_future || next.names != names || !is_signed_by_it {
-            // The wrong clock may be this one, so the new certificate ends no earlier than the one that it replaces.
+            // This replica's clock may be wrong, so the new certificate ends no earlier than the one that it replaces.
             next.leaf = new_leaf(signer, names, now, next.leaf.until)?;
             next.names = names.to_vec();
         }
@@ -119,7 +119,7 @@ impl Authority {
         self.cas.iter().map(|ca| ca.certificate.as_str()).collect()
     }
 
-    /// Returns the secrets of session persistence, one for each CA. That of the CA that signs is current.
+    /// Returns the secrets of session persistence, one for each CA. The current secret belongs to the signing CA.
     pub fn session_secrets(&self) -> SessionSecrets {
         let signs = self.cas.iter().rposition(|ca| self.leaf.is_signed_by(ca));
         let cas = self.cas.iter().enumerate();
@@ -152,12 +152,12 @@ impl fmt::Debug for Authority {
 }
 
 impl IssuedCertificate {
-    /// Returns whether two thirds of its lifetime have passed.
+    /// Returns whether two thirds of the certificate's lifetime have passed.
     fn is_due(&self, now: u64) -> bool {
         now >= self.since + (self.until - self.since) / 3 * 2
     }
 
-    /// Returns whether it was signed by this CA, whose common name contains its start.
+    /// Returns whether the certificate was signed by `ca`, which is recognized by the start time in its common name.
     fn is_signed_by(&self, ca: &Self) -> bool {
         let der = CertificateDer::from_pem_slice(self.certificate.as_bytes());
         der.is_ok_and(|der| contains(&der, common_name(ca.since).as_bytes()))
@@ -173,7 +173,7 @@ pub(super) fn seconds(time: SystemTime) -> u64 {
     time.duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_secs())
 }
 
-/// Returns the common name of a CA, which is unique to its start.
+/// Returns the common name of a CA, which its start time makes unique.
 fn common_name(since: u64) -> String {
     format!("Postern channel {since}")
 }
@@ -195,7 +195,7 @@ fn ca_parameters(since: u64) -> (CertificateParams, u64) {
     (parameters, until)
 }
 
-/// Issues the operator's certificate. It lasts at least until `least_until`, as far as the CA does.
+/// Issues the operator's certificate. It lasts at least until `least_until`, but no longer than the CA.
 fn new_leaf(
     ca: &IssuedCertificate,
     names: &[String],
@@ -314,7 +314,7 @@ impl CaRotator {
         let parameters = PostParams::default();
         let written = match secret {
             Some(mut secret) => {
-                // The seeds of ticket keys are beside it.
+                // Keep the other entries: the same Secret holds the seeds of ticket keys.
                 secret.data.get_or_insert_default().extend(data(&next));
                 // The resource version is sent along: if another replica wrote meanwhile, this write fails.
                 self.secrets.replace(&self.name, &parameters, &secret).await

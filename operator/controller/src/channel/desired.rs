@@ -21,11 +21,11 @@ use crate::translate::observe::{Generations, listener_sets, parents};
 /// The name of the resource with the keys of session tickets.
 const TICKET_KEYS: &str = "listeners";
 
-/// What the keys of each Gateway are derived from, as it changes.
+/// Watches of the secrets that the keys of each Gateway are derived from.
 pub struct KeySources {
-    /// For session persistence, logins and shared limits; `None` until they are known.
+    /// The secrets for session persistence, logins and shared limits; `None` until they are known.
     pub sessions: watch::Receiver<Option<SessionSecrets>>,
-    /// For TLS session tickets.
+    /// The seeds for TLS session tickets.
     pub tickets: watch::Receiver<TicketSeeds>,
 }
 
@@ -34,29 +34,29 @@ pub struct KeySources {
 pub struct DesiredConfig {
     /// The configuration.
     pub config: VersionedConfig,
-    /// As it was translated.
+    /// The configuration as it was translated, without keys.
     pub translated: Keyless,
-    /// Its listeners.
+    /// The listeners, as translated and as sent.
     pub listeners: SentListeners,
-    /// The digests of the configuration before.
+    /// The digests of the previous configuration.
     pub before: Inventory,
-    /// What leads from there to this one, once a data plane needs it.
+    /// The update from the previous configuration to this one, computed when a data plane first needs it.
     pub update: OnceLock<Vec<Update>>,
-    /// The generation of the Gateway that it was translated from.
+    /// The generation of the Gateway that the configuration was translated from.
     pub generation: Option<i64>,
-    /// The generations of its ListenerSets that it was translated from.
+    /// The generations of the ListenerSets that the configuration was translated from.
     pub listener_sets: Generations,
-    /// The same of its policies.
+    /// The generations of the policies that the configuration was translated from.
     pub policies: PolicyGenerations,
     /// Whether clients can still reach the data planes after the Gateway is deleted.
     pub has_lasting_address: bool,
-    /// When the change that led to it was observed.
+    /// When the change that led to this configuration was observed.
     pub since: Option<Instant>,
 }
 
 impl DesiredConfig {
-    /// Returns the parts of the update for a data plane that holds these resources. Most have those of the configuration before, and
-    /// get the same.
+    /// Returns the parts of the update for a data plane that holds these resources. Most data planes hold the previous
+    /// configuration, and share one cached update.
     pub fn update_from(&self, held: &Inventory) -> Vec<Update> {
         let update = || wire::update(held, &self.config);
         if held.is_identical(&self.before) { self.update.get_or_init(update).clone() } else { update() }
@@ -72,8 +72,8 @@ pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
 
 /// Publishes the desired configuration of every Gateway until the operator ends.
 ///
-/// Waits for `sessions`: data planes that held the keys already would drop them, and with them all sessions. It does not wait for
-/// `tickets`, which data planes keep until one stream has both brought and removed them.
+/// Waits for `sessions` before it publishes: data planes that already hold the keys would drop them, and lose all sessions. It
+/// does not wait for `tickets`, since a data plane drops ticket keys only if the stream that sent them also removes them.
 pub async fn publish(
     mut current: watch::Receiver<Option<Arc<DesiredState>>>,
     KeySources { mut sessions, mut tickets }: KeySources,
@@ -124,7 +124,7 @@ pub async fn publish(
 /// The Gateways that may need another configuration.
 struct Changed {
     gateways: BTreeSet<ObjectKey>,
-    /// Those among them whose ListenerSets have other generations.
+    /// The subset of `gateways` whose ListenerSets have new generations.
     by_listener_sets: BTreeSet<ObjectKey>,
 }
 
@@ -153,7 +153,7 @@ impl Changed {
         Self { gateways, by_listener_sets }
     }
 
-    /// Returns their configurations. `since` is when the first change that is new in `state` was observed.
+    /// Returns the configurations of the changed Gateways. `since` is when the first new change in `state` was observed.
     fn refresh(
         &self,
         before: &DesiredConfigs,
@@ -165,7 +165,7 @@ impl Changed {
         let objects = &state.cluster.objects;
         let sets = LazyCell::new(|| listener_sets(objects, |set| set.metadata.generation));
         let config = |key: &ObjectKey| {
-            // Kubernetes may delete the pods of a namespace before its Gateways. They have to know that no delay is needed.
+            // Kubernetes may delete a namespace's pods before its Gateways. The pods must learn that they need no shutdown delay.
             let namespace = objects.namespaces.get(&ObjectKey::new("", key.namespace.as_str()));
             let is_deleted = namespace.is_some_and(|it| it.metadata.deletion_timestamp.is_some());
             let plan = state.translation.plans.get(key).filter(|_| !is_deleted)?;
@@ -179,7 +179,7 @@ impl Changed {
             let metadata = objects.gateways.get(key).map(|gateway| &gateway.metadata);
             let listeners = old.listeners.updated(&plan.config.listeners);
             let mut config = listeners.put_into(secrets.add_to(key, &translated));
-            // No listener terminates TLS without a certificate, and there may be thousands of listeners to look at.
+            // Check for certificates instead of TLS listeners: each of those has a certificate, and there may be thousands.
             if !config.certificates.is_empty() && !seeds.is_empty() {
                 let keys = seeds.keys(key, metadata.and_then(|it| it.uid.as_deref()).unwrap_or_default());
                 config.to_mut().ticket_keys.insert(TICKET_KEYS.into(), Arc::new(keys));
@@ -202,7 +202,7 @@ impl Changed {
     }
 }
 
-/// Sends each configuration to the streams of its Gateway. Returns whether there are other Gateways than before.
+/// Sends each configuration to the streams of its Gateway. Returns whether a Gateway was added or removed.
 fn replace(all: &mut DesiredConfigs, some: SomeConfigs) -> bool {
     let mut has_others = all.is_none();
     let all = all.get_or_insert_default();

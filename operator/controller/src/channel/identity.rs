@@ -1,4 +1,4 @@
-//! Authenticates data planes by their ServiceAccount tokens, which decide the Gateway as well.
+//! Authenticates data planes by their ServiceAccount tokens, which also determine the Gateway that they serve.
 
 use std::fmt;
 use std::sync::Arc;
@@ -19,9 +19,9 @@ use crate::translate::names::workload_name;
 /// An authenticated data plane.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Identity {
-    /// The Gateway that it serves.
+    /// The Gateway that the data plane serves.
     pub gateway: ObjectKey,
-    /// Whether clients can still reach it after that Gateway is deleted.
+    /// Whether clients can still reach the data plane after that Gateway is deleted.
     pub has_lasting_address: bool,
     /// The name of its pod, for logs.
     pub pod: String,
@@ -49,7 +49,7 @@ pub struct TokenReviewer {
     current: watch::Receiver<Option<Arc<DesiredState>>>,
     /// Limits concurrent reviews, so that a flood of tokens does not reach the API server.
     permits: Semaphore,
-    /// The same for the streams that are due to end. With shared permits, such a flood would keep them open.
+    /// Limits the reviews for streams that are due to end. With shared permits, a flood of tokens would keep those streams open.
     ending_permits: Semaphore,
 }
 
@@ -57,7 +57,7 @@ pub struct TokenReviewer {
 const MAX_REVIEWS: usize = 16;
 /// Time limit for a review, including the wait for a permit.
 const REVIEW_TIMEOUT: Duration = Duration::from_secs(10);
-/// How long a token that the API server has accepted counts at least, unless its whole lifetime is shorter.
+/// The minimum time for which a token stays valid here after the API server accepted it, unless its whole lifetime is shorter.
 const LEAST_TIME_LEFT: Duration = Duration::from_secs(60);
 /// Maximum size of a token in bytes; those of ServiceAccounts have about 1,000.
 const MAX_TOKEN_SIZE: usize = 8 * 1024;
@@ -121,8 +121,8 @@ fn service_account(user: &UserInfo) -> Option<ObjectKey> {
     Some(ObjectKey::new(namespace, name))
 }
 
-/// Returns the Gateway that this very ServiceAccount was made for. One of the same name that was made by somebody else, or for an
-/// earlier Gateway, does not count.
+/// Returns the Gateway that this very ServiceAccount was made for. A ServiceAccount of the same name that was made by somebody
+/// else, or for an earlier Gateway, does not count.
 fn gateway(current: &DesiredState, account: &ObjectKey, uid: Option<&str>) -> Option<ObjectKey> {
     let made = current.cluster.managed.get(&("ServiceAccount", account.clone()))?;
     if uid.is_none() || made.metadata.uid.as_deref() != uid {

@@ -17,19 +17,19 @@ const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_sec
 /// The lifetime of the streams of one subscription. Clones share it.
 #[derive(Clone)]
 pub struct Lifetime {
-    /// Closed at the end.
+    /// The sender of this channel is dropped when the lifetime ends.
     open: watch::Receiver<()>,
 }
 
 impl Lifetime {
-    /// Begins with a token that the API server has just accepted.
+    /// Starts the lifetime of a token that the API server has just accepted.
     pub fn begin(reviewer: Arc<TokenReviewer>, token: String, expires: Option<SystemTime>) -> Self {
         let (sender, open) = watch::channel(());
         let lasts = async move {
             sleep(regular(expires)).await;
-            // Meanwhile the data plane could not subscribe again, and would lose the shared counts of its rate limits.
+            // Keep streams open while reviews fail: the data plane could not resubscribe, and would lose its shared limit counts.
             let mut failures = 0;
-            // The future of a review takes kibibytes, which every stream would hold for its whole life.
+            // Boxed, because the future of a review takes kibibytes, which every stream would hold for its whole life.
             while !Box::pin(reviewer.gets_verdict(&token)).await {
                 sleep(BACKOFF.delay(failures)).await;
                 failures = failures.saturating_add(1);
@@ -44,18 +44,18 @@ impl Lifetime {
         Self { open }
     }
 
-    /// Returns whether it is over.
+    /// Returns whether the lifetime has ended.
     pub fn has_ended(&self) -> bool {
         self.open.has_changed().is_err()
     }
 
-    /// Resolves when it is over.
+    /// Resolves when the lifetime ends.
     pub async fn ended(mut self) {
         while self.open.changed().await.is_ok() {}
     }
 }
 
-/// Returns a time that ends before the token expires. It is random, so that data planes do not reconnect all at once.
+/// Returns a stream lifetime that ends before the token expires. Jitter spreads the reconnections of data planes.
 fn regular(expires: Option<SystemTime>) -> Duration {
     let left = expires.map(|end| end.duration_since(SystemTime::now()).unwrap_or_default());
     left.unwrap_or(MAX_STREAM_LIFETIME).min(MAX_STREAM_LIFETIME).mul_f64(0.85 + 0.1 * fastrand::f64())

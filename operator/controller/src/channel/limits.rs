@@ -3,8 +3,8 @@
 /// Descriptors that the channel leaves to the rest of the operator: up to 64 connections to the admin port, one watch of each
 /// kind, and the requests to the API server that are under way.
 const RESERVE: usize = 256;
-/// Upper bounds, for the sake of memory. A namespace has room for a Gateway of 1,000 replicas that are all replaced at once, while
-/// those of the rollout before are still terminating.
+/// Upper bounds, for the sake of memory. A namespace has room for a Gateway of 1,000 replicas that are all replaced at once,
+/// while the pods of the previous rollout are still terminating.
 const MAX_PENDING: usize = 1024;
 const MAX_AUTHENTICATED: usize = 8192;
 const MAX_PER_NAMESPACE: usize = 4096;

@@ -1,7 +1,8 @@
-//! Sends X25519MLKEM768 apart from the other groups of a listener.
+//! Sends the key exchange group X25519MLKEM768 in a separate resource from the other TLS groups of a listener.
 //!
-//! A data plane that does not know the name would refuse the whole listener. This way it refuses only the addition, and serves the
-//! listener with the other groups. A listener without others has to keep it: an empty list would allow all groups.
+//! A data plane that does not know the name would refuse the whole listener. This way it refuses only the separate resource, and
+//! serves the listener with the other groups. A listener without other groups keeps X25519MLKEM768 inline: an empty list would
+//! allow all groups.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -21,9 +22,9 @@ pub struct SentListeners {
 }
 
 impl SentListeners {
-    /// Returns those that follow these. Looks only at listeners that differ.
+    /// Returns the listeners for a new translation. Only listeners that have changed are processed.
     pub fn updated(&self, translated: &Listeners) -> Self {
-        // Most Gateways have nothing to send apart, and then the two maps share everything.
+        // Most Gateways have no group to send separately, and then the two maps share everything.
         let was_plain = self.added.is_empty();
         let (mut sent, mut added) =
             (if was_plain { translated } else { &self.sent }.clone(), self.added.clone());
@@ -37,7 +38,7 @@ impl SentListeners {
         Self { translated: translated.clone(), sent, added }
     }
 
-    /// Puts them into the configuration that they are from.
+    /// Replaces the listeners of `config` with the ones to send, and adds their separate groups.
     pub fn put_into<'a>(&self, config: Cow<'a, Config>) -> Cow<'a, Config> {
         if self.added.is_empty() {
             return config;
@@ -50,7 +51,7 @@ impl SentListeners {
     }
 }
 
-/// Returns the listener without the hybrid group, if it has both that and another.
+/// Returns the listener without the hybrid group, if it has that group and at least one other.
 fn without_hybrid(listener: &Listener) -> Option<Arc<Listener>> {
     let groups = &listener.tls.groups;
     (groups.contains(&HYBRID) && groups.iter().any(|group| *group != HYBRID)).then(|| {

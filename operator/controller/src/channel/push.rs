@@ -59,18 +59,18 @@ pub struct Listener {
     pub socket: TcpListener,
     /// How many connections are accepted from it.
     pub limits: Limits,
-    /// What data planes need to know of this replica.
+    /// The state of this replica that data planes are told about.
     pub standing: Standing,
 }
 
-/// The state of a replica among the others.
+/// The role of an operator replica, and how current its view of the cluster is.
 #[derive(Clone)]
 pub struct Standing {
-    /// Whether it is the leader.
+    /// Whether this replica is the leader.
     pub leads: watch::Receiver<bool>,
-    /// Whether it is the last leader that it knows of. Data planes meet there to share the counts of rate limits.
+    /// Whether this replica is the last leader that it knows of. Data planes share the counts of rate limits through it.
     pub relays: watch::Receiver<bool>,
-    /// The time since its view of the cluster was last known to be current.
+    /// The time since this replica's view of the cluster was last known to be current.
     pub age: watch::Receiver<Duration>,
 }
 
@@ -117,7 +117,7 @@ async fn accept(
     shared: Arc<Shared>,
 ) {
     let unauthenticated = PendingConnections::new(limits.pending);
-    // Dropped, and thereby closed, with this loop.
+    // The connections are closed when this loop is dropped.
     let mut connections = JoinSet::new();
     loop {
         let (stream, peer) =
@@ -138,7 +138,7 @@ async fn accept(
     }
 }
 
-/// Returns once the connection has to make room for others without a token. It never returns after authentication.
+/// Returns once the connection is evicted for other unauthenticated ones. It never returns after authentication.
 async fn is_evicted(mut pending: Pending, mut streams: watch::Receiver<usize>) {
     let is_authenticated = async { streams.wait_for(|count| *count > 0).await.is_ok() };
     tokio::select! {
@@ -178,7 +178,7 @@ async fn connection(
     }
 }
 
-/// Returns once the connection had no stream for too long, so that unauthenticated peers do not take up its place.
+/// Returns once the connection had no stream for too long, so that unauthenticated peers cannot use up the connection limit.
 async fn is_unused(mut streams: watch::Receiver<usize>) {
     while streams.wait_for(|count| *count == 0).await.is_ok() {
         if timeout(IDLE_TIMEOUT, streams.wait_for(|count| *count > 0)).await.is_err() {
@@ -203,23 +203,23 @@ struct Service {
     shared: Arc<Shared>,
     /// The number of open streams on the connection.
     streams: watch::Sender<usize>,
-    /// The place of the connection, from its first authenticated stream until it is closed. A place for each stream would let a
-    /// tenant keep any number of connections whose streams have ended.
+    /// Counts the connection against the limits, from its first authenticated stream until it is closed. Counting streams instead
+    /// would let a tenant keep any number of connections whose streams have ended.
     admitted: Mutex<Option<Admitted>>,
-    /// The Gateway and the lifetime of its latest subscription, which authenticates its other streams without the API server.
+    /// The Gateway and the lifetime of the latest subscription, which authenticates the connection's other streams locally.
     subscription: Mutex<Option<(ObjectKey, Lifetime)>>,
     /// Closes the connection.
     close: Arc<Notify>,
 }
 
 impl Service {
-    /// Returns the Gateway of the connection, and until when that is proven. Fails without a subscription.
+    /// Returns the Gateway of the connection, and the lifetime of its authentication. Fails without a subscription.
     fn subscription(&self) -> Result<(ObjectKey, Lifetime), Status> {
         let subscription = lock(&self.subscription).clone().filter(|(_, lifetime)| !lifetime.has_ended());
         subscription.ok_or_else(|| Status::unauthenticated("the connection has no subscription"))
     }
 
-    /// Gives the connection a place, unless it has one. Fails if there is no room.
+    /// Counts the connection against the limits, unless it is counted already. Fails if a limit is reached.
     fn admit(&self, namespace: &str, pod: &str) -> Result<(), Full> {
         let mut admitted = lock(&self.admitted);
         if admitted.is_none() {
@@ -286,7 +286,7 @@ impl ConfigService for Service {
                 () = lifetime.ended() => {}
             }
         });
-        // It keeps the connection open, since a data plane that drains has no subscription.
+        // This stream also keeps the connection open, since a data plane that drains has no subscription.
         Ok(Response::new(AbortOnDrop::new(task, self.streams.clone()).into_stream(sent)))
     }
 }
@@ -455,13 +455,13 @@ impl Session {
     }
 }
 
-/// Reads the first report: what the data plane holds, and its last part. `None` if the stream ends before.
+/// Reads the first report: the resources that the data plane holds, and the report's last part. `None` if the stream ends first.
 async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Report)>, Status> {
     let mut parts = HeldResources::default();
     while let Some(report) = reports.message().await? {
         let malformed = |error: Malformed| Status::invalid_argument(error.to_string());
         if let Some(held) = parts.add(&report).map_err(malformed)? {
-            // Its digests are slices of the buffer that it was read into, and would keep all of that in memory.
+            // Drop the digests: they are slices of the read buffer, and would keep all of it in memory.
             return Ok(Some((held, Report { held: Vec::new(), ..report })));
         }
     }

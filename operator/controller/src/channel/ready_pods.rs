@@ -13,9 +13,9 @@ use tokio::time::Instant;
 use crate::translate::names::workload_name;
 use crate::watch::ClusterState;
 
-/// How long a pod may be disconnected, or stay at an old version, before it is named.
+/// How long a pod may be disconnected, or stay at an old version, before the Gateway's status names it.
 const GRACE: Duration = Duration::from_secs(30);
-/// How long a new replica names no pod. Its readiness probe and the caches of DNS hide it from the pods at first.
+/// How long a new operator replica reports no pod as lagging. Its readiness probe and DNS caches hide it from pods at first.
 const FIRST_GRACE: Duration = Duration::from_secs(60);
 /// How many pods a message names.
 const NAMED_PODS: usize = 5;
@@ -23,7 +23,7 @@ const NAMED_PODS: usize = 5;
 /// The names of the ready pods of each Gateway, from the EndpointSlices of its Service.
 #[derive(Default)]
 pub struct ReadyPods {
-    /// By Gateway.
+    /// The pod names, by Gateway.
     pub names: BTreeMap<ObjectKey, BTreeSet<String>>,
     first_update: Option<Instant>,
     cluster: Arc<ClusterState>,
@@ -74,7 +74,7 @@ fn of_slice(key: &ObjectKey, slice: &EndpointSlice) -> Option<(ObjectKey, Vec<St
     Some((service, pods.collect()))
 }
 
-/// How the ready pods of one Gateway follow its configuration.
+/// How far the ready pods of one Gateway have applied its configuration.
 #[derive(Debug, Default)]
 pub struct Progress {
     /// The last version of each pod, and when it last had the desired one or advanced.
@@ -84,7 +84,7 @@ pub struct Progress {
 }
 
 impl Progress {
-    /// Takes a sample. `served` has the version of each connected pod. Returns whether other pods are ready or lag than before.
+    /// Takes a sample. `served` has the version of each connected pod. Returns whether the ready or lagging pods have changed.
     pub fn sample(
         &mut self,
         ready: &BTreeSet<String>,

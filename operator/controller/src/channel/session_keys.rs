@@ -1,6 +1,6 @@
 //! Keys of session tokens: the same in all data planes of a Gateway, and after a restart of anything (GEP-1619).
 //!
-//! They are derived from the CAs of the channel, which are stored and rotated as these keys have to be: a new one is known to
+//! The keys are derived from the CAs of the channel, which are stored and rotated as these keys have to be: a new CA is known to
 //! all replicas for an hour before it is used, and an old one is accepted until it expires.
 
 use std::borrow::Cow;
@@ -29,14 +29,14 @@ pub struct Keyless {
 }
 
 impl Keyless {
-    /// Returns the configuration that follows this one.
+    /// Wraps the next configuration, and updates the number of users from the difference.
     pub fn updated(&self, config: Arc<Config>) -> Self {
         Self { users: self.users + config.more_with_sessions_than(&self.config), config }
     }
 }
 
 impl SessionSecrets {
-    /// Derives secrets from keys with their names, of which one is current. Nothing that is derived tells of those keys.
+    /// Derives secrets from named keys, of which one is current. The derived secrets reveal nothing about those keys.
     pub fn new<'a>(keys: impl IntoIterator<Item = (String, &'a [u8], bool)>) -> Self {
         let salt = Salt::new(HKDF_SHA256, b"postern session persistence");
         let secret = |(name, key, is_current)| SessionSecret { name, secret: salt.extract(key), is_current };
@@ -66,7 +66,7 @@ impl SessionSecrets {
         let mut secrets = Vec::from_iter(&self.0);
         secrets.sort_by_key(|secret| !secret.is_current);
         let policy = lingering::original(policy);
-        // No Gateway has a space in its name.
+        // The space keeps these keys distinct from those of Gateways, whose names cannot contain one.
         secrets.iter().map(|secret| derive(&secret.secret, &format!("AccessPolicy {policy}"))).collect()
     }
 }

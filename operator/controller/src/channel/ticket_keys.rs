@@ -1,6 +1,6 @@
 //! Keys of TLS session tickets: the same in all data planes of a Gateway, and short-lived (design/tls.md).
 //!
-//! Each is derived from a random seed, which all Gateways have in common and no data plane gets.
+//! Each key is derived from a random seed, which all Gateways have in common and no data plane gets.
 
 use std::fmt;
 use std::time::{Duration, SystemTime};
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::ca::seconds;
 
-/// How long a key encrypts tickets. It is known for as long before, and decrypts them for as long afterwards.
+/// How long a key encrypts tickets. It is distributed one period earlier, and decrypts for one period afterwards.
 const PERIOD: Duration = Duration::from_secs(6 * 3600);
 /// Maximum number of seeds: the previous one, the current one and the next.
 const MAX_SEEDS: usize = 3;
@@ -27,7 +27,7 @@ pub struct TicketSeeds {
 #[derive(Clone, Deserialize, Eq, PartialEq, Serialize)]
 struct Seed {
     secret: [u8; 32],
-    /// From when its keys encrypt, in seconds since 1970.
+    /// When the seed's keys start to encrypt, in seconds since 1970.
     since: u64,
 }
 
@@ -37,7 +37,7 @@ impl TicketSeeds {
     /// Fails if the system provides no random numbers.
     pub fn rotated(&self, now: SystemTime) -> Result<Self, Unspecified> {
         let (Self { mut seeds }, now) = (self.live(now), seconds(now));
-        // After a long pause, nobody could learn of the current seed ahead of its time.
+        // After a long pause there is no current seed, so one is created that could not be distributed in advance.
         if !seeds.iter().any(|seed| (seed.since..seed.after(1)).contains(&now)) && !is_ahead(&seeds, now) {
             seeds.push(Seed::new(now)?);
         }
@@ -47,7 +47,7 @@ impl TicketSeeds {
         Ok(Self { seeds }.live_at(now))
     }
 
-    /// Returns those that have not expired. One from a clock that was far ahead is left out too, or no other would follow it.
+    /// Returns the unexpired seeds. A seed from a clock that was far ahead is dropped too, or it would block rotation.
     pub(super) fn live(&self, now: SystemTime) -> Self {
         self.live_at(seconds(now))
     }
@@ -84,7 +84,7 @@ impl Seed {
         Ok(Self { secret: ring::rand::generate(&SystemRandom::new())?.expose(), since })
     }
 
-    /// Returns the time so many periods after its start.
+    /// Returns the time that lies `periods` periods after the seed's start.
     fn after(&self, periods: u64) -> u64 {
         self.since.saturating_add(periods * PERIOD.as_secs())
     }
@@ -100,7 +100,7 @@ impl Seed {
     }
 }
 
-/// Returns whether the time of one of the seeds has yet to come.
+/// Returns whether any seed starts in the future.
 fn is_ahead(seeds: &[Seed], now: u64) -> bool {
     seeds.iter().any(|seed| now < seed.since)
 }

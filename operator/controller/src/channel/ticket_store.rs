@@ -1,7 +1,7 @@
 //! Stores the seeds of ticket keys where every replica of the operator finds them, also after a restart.
 //!
-//! They are an entry in the Secret of the channel's CA, which the operator may read and update already. They have a task of their own,
-//! so that a failure to write them never keeps the CA from being loaded.
+//! The seeds are an entry in the Secret of the channel's CA, which the operator may read and update already. They have a task of
+//! their own, so that a failure to write them never keeps the CA from being loaded.
 
 use std::time::{Duration, SystemTime};
 
@@ -13,7 +13,7 @@ use tokio::sync::watch;
 
 use crate::channel::ticket_keys::TicketSeeds;
 
-/// How often the Secret is read, once it has seeds and before.
+/// How often the Secret is read once it has seeds, and how often until then.
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
 const FIRST_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The key in the Secret's data.
@@ -64,9 +64,9 @@ impl TicketStore {
         }
     }
 
-    /// Sets `seeds` to those that are stored, which the leader rotates if that is due. An entry that cannot be parsed has none.
+    /// Sets `seeds` to the stored seeds, which the leader rotates if that is due. An entry that cannot be parsed counts as empty.
     ///
-    /// After a failure, they are those that were read last: seeds that other replicas cannot find are never used.
+    /// After a failure, `seeds` has the seeds that were read last: seeds that other replicas cannot find are never used.
     async fn refresh(&self, seeds: &mut TicketSeeds) -> Result<(), StoreError> {
         let secret = self.secrets.get_opt(&self.name).await?;
         let entry = secret.as_ref().and_then(|secret| secret.data.as_ref()?.get(DATA_KEY));

@@ -25,7 +25,7 @@ use crate::translate::observe::{Acknowledged, Acknowledgements, Generations, is_
 pub struct Tracker {
     gateways: Mutex<Gateways>,
     acknowledged: watch::Sender<Acknowledgements>,
-    /// Where it tells what data planes do.
+    /// The metrics and traces that record what data planes do.
     pub telemetry: Telemetry,
 }
 
@@ -39,7 +39,7 @@ struct GatewayTracker {
     versions: VecDeque<KnownVersion>,
     /// The desired configuration.
     desired: VersionedConfig,
-    /// How its ready pods follow.
+    /// How far the Gateway's ready pods have applied the configuration.
     progress: Progress,
     /// Whether the Gateway is still ours.
     exists: bool,
@@ -51,10 +51,10 @@ struct GatewayTracker {
 struct TrackedPeer {
     pod: String,
     state: ClientState,
-    /// The last version that it had and that is known here. With an unknown one, the data plane most likely follows another
+    /// The data plane's last version that this replica knows. With an unknown version, the data plane most likely follows another
     /// replica, which has translated a change before us.
     last_known: Option<Version>,
-    /// Ends its stream.
+    /// Ends the data plane's stream when a newer one of the same pod joins.
     replaced: Arc<Notify>,
 }
 
@@ -62,13 +62,13 @@ struct TrackedPeer {
 #[derive(Debug)]
 struct KnownVersion {
     version: Version,
-    /// The newest generation with this version.
+    /// The newest generation of the Gateway with this version.
     generation: Option<i64>,
     /// The newest generations of the ListenerSets with this version.
     listener_sets: Generations,
-    /// The same of the policies.
+    /// The newest generations of the policies with this version.
     policies: PolicyGenerations,
-    /// When the change that led to it was observed; taken once all data planes have it.
+    /// When the change that led to this version was observed; taken once all data planes have it.
     since: Option<Instant>,
 }
 
@@ -127,7 +127,7 @@ impl Tracker {
             if tracked.add_version(desired) {
                 self.telemetry.traces.pushed(key, &desired.config.version, tracked.serving_pods());
             }
-            // Data planes that follow a faster replica have it already.
+            // Data planes that follow a faster replica may have this version already.
             self.observe_acknowledgements(key, tracked);
             self.publish(&gateways, key);
         }
@@ -191,7 +191,7 @@ impl Tracker {
 }
 
 impl GatewayTracker {
-    /// Makes a configuration the desired one. Returns whether its version is another than before.
+    /// Makes a configuration the desired one. Returns whether its version has changed.
     fn add_version(&mut self, desired: &DesiredConfig) -> bool {
         let version = &desired.config.version;
         let is_new = self.versions.back().is_none_or(|newest| newest.version != *version);
@@ -229,7 +229,7 @@ impl GatewayTracker {
         let place = |wanted: &Version| self.versions.iter().position(|known| known.version == *wanted);
         let peer = self.peers.values().find(|peer| peer.pod == pod);
         let latest = peer.and_then(|peer| place(peer.last_known.as_ref()?));
-        // What is forgotten is older than the rest.
+        // A version that has been forgotten is older than all remembered ones.
         latest.is_some_and(|latest| place(version).is_none_or(|wanted| wanted <= latest))
     }
 
@@ -239,18 +239,18 @@ impl GatewayTracker {
         let Some(oldest) = self.versions.pop_front() else { return };
         let Some(next) = self.versions.front_mut() else { return };
         if (next.generation, &next.listener_sets) == (oldest.generation, &oldest.listener_sets) {
-            // Nobody knows any more when all data planes get this one.
+            // The propagation time of the next version can no longer be measured.
             next.since = None;
             let had_it = |peer: &&mut TrackedPeer| peer.last_known.as_ref() == Some(&oldest.version);
             for peer in self.peers.values_mut().filter(had_it) {
                 peer.last_known = Some(next.version.clone());
-                // It has not got the policies of that version.
+                // The data plane has not received the policies of the next version.
                 next.policies = oldest.policies.clone();
             }
         }
     }
 
-    /// Records which versions of data planes are known.
+    /// Updates `last_known` of each data plane whose current version this replica knows.
     fn update_known(&mut self) {
         for peer in self.peers.values_mut() {
             // This runs for all pods on each report, and most of them have one of the newest versions.
@@ -322,17 +322,17 @@ impl GatewayTracker {
         too_large.chain(refused).collect()
     }
 
-    /// Returns the place of the oldest version that a data plane serves, which all others have had, too.
+    /// Returns the index in `versions` of the oldest version that a data plane serves, which all others have had, too.
     fn oldest_served(&self) -> Option<usize> {
         let serving = self.peers.values().filter(|peer| peer.state.version.is_some());
         let place = |peer: &TrackedPeer| {
             self.versions.iter().rposition(|known| Some(&known.version) == peer.last_known.as_ref())
         };
-        // One that never had a known version is behind by an unknown number of others: `None` is less than any place.
+        // A data plane that never had a known version may be arbitrarily far behind: `None` is less than any index.
         serving.map(place).min().flatten()
     }
 
-    /// Returns how long the changes took that all data planes have now; each is returned once.
+    /// Returns the propagation times of the changes that all data planes now have. Each time is returned only once.
     fn take_propagation_times(&mut self) -> Vec<Duration> {
         let Some(oldest) = self.oldest_served() else { return Vec::new() };
         let all_have = self.versions.iter_mut().take(oldest + 1);

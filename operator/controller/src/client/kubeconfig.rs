@@ -37,7 +37,7 @@ fn choose<'a>(kubeconfig: &'a Kubeconfig, context: Option<&str>) -> Option<(&'a 
     Some((context, cluster))
 }
 
-/// Does what kube does with a context, but for reading the variables of proxies.
+/// Builds the settings for a context as kube does, but does not read the proxy environment variables.
 fn without_proxy(kubeconfig: &Kubeconfig, context: &Context, cluster: &Cluster) -> Result<Config, BoxError> {
     let mut config = Config::new(cluster.server.as_deref().ok_or("the cluster has no server")?.parse()?);
     let authorities = match (&cluster.certificate_authority_data, &cluster.certificate_authority) {
@@ -51,7 +51,7 @@ fn without_proxy(kubeconfig: &Kubeconfig, context: &Context, cluster: &Cluster) 
     }
     let user = kubeconfig.auth_infos.iter().find(|it| Some(&it.name) == context.user.as_ref());
     config.auth_info = user.and_then(|it| it.auth_info.clone()).unwrap_or_default();
-    // kube does not run a plugin that asks for the cluster without it. That of GKE is one.
+    // kube does not run an exec plugin with `provideClusterInfo`, such as GKE's, unless the cluster is set here.
     if let Some(exec) = config.auth_info.exec.as_mut().filter(|exec| exec.provide_cluster_info) {
         exec.cluster = Some(ExecAuthCluster::try_from(cluster)?);
     }

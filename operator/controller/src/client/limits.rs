@@ -19,10 +19,10 @@ use crate::sync::lock;
 
 /// Time limit for a response with its body, and for the head of a watch. The API server may queue a request for 15 seconds.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(20);
-/// The same for a page of a list, which may take long in a large cluster. The API server gives up after 60 seconds.
+/// Time limit for a page of a list, which may take long in a large cluster. The API server gives up after 60 seconds.
 const LIST_TIMEOUT: Duration = Duration::from_secs(65);
-/// How often a request is repeated that the API server refuses with 429, 503 or 504. Without it, one such response would restart a
-/// list of many pages. After that, the caller retries by itself.
+/// How often a request is retried after a 429, 503 or 504. Without retries, one such response would restart a list of many pages.
+/// After that, the caller retries by itself.
 const MAX_RETRIES: u32 = 4;
 /// The pauses before these retries.
 const BACKOFF: Backoff =
@@ -34,7 +34,7 @@ const MAX_WRITE_DELAY: Duration = Duration::from_secs(4);
 
 /// Returns a client that sends its requests through `client`, and applies the rules to them.
 ///
-/// A 404 for an object is an error of its own unless it names what is missing, so that no caller takes the object for deleted.
+/// A 404 that does not name the missing object becomes a different error, so that no caller takes the object for deleted.
 pub fn limited(client: Client) -> Client {
     let namespace = client.default_namespace().to_owned();
     let limits = Arc::new(Limits { client, paused: Mutex::default() });
@@ -75,7 +75,7 @@ impl Limits {
                 return Ok(response);
             }
             if let Some(pause) = retry_after(&response) {
-                // The election has its own pace, and a pause could outlast the lead.
+                // Leader election has its own retry period, and a pause could outlast the leadership.
                 if is_write && target.resource == "coordination.k8s.io/v1/leases" {
                     return Ok(response);
                 }
@@ -124,7 +124,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns a client of a server that answers 503, and the seconds at which that got its requests.
+    /// Returns a client of a server that answers 503, and the seconds at which the server got requests.
     fn overloaded(retry_after: &'static str) -> (Client, Arc<Mutex<Vec<u64>>>) {
         let (began, times) = (Instant::now(), Arc::new(Mutex::new(Vec::new())));
         let noted = times.clone();

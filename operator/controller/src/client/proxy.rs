@@ -27,7 +27,7 @@ pub fn choose(
 
 fn parse(source: &str, url: &str) -> Result<Uri, String> {
     let (scheme, rest) = url.split_once("://").unwrap_or(("http", url));
-    // kube leaves names to a SOCKS proxy in any case.
+    // kube lets a SOCKS proxy resolve host names with either scheme.
     let scheme = if scheme == "socks5h" { "socks5" } else { scheme };
     let url = format!("{scheme}://{rest}").parse().ok();
     url.filter(|_| ["http", "https", "socks5"].contains(&scheme))

@@ -1,11 +1,11 @@
-//! What a request asks the API server for, as far as its deadline, its retries and its decoding depend on that.
+//! Classifies requests to the API server, to choose their deadline, retries and decoding.
 
 use http::{Method, Uri};
 
-/// The sort of a request, and the resource that it is about.
+/// The verb of a request, and the resource that it is about.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Target {
-    /// What is done.
+    /// The verb of the request.
     pub verb: Verb,
     /// The group, version and plural, such as `apps/v1/deployments`. Discovery has no plural.
     pub resource: String,
@@ -15,7 +15,7 @@ pub struct Target {
     pub is_text: bool,
 }
 
-/// The sorts of requests.
+/// The verbs that requests are classified by.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Verb {
     /// One object, or discovery.

@@ -20,7 +20,7 @@ use crate::translate::{self, DesiredState, Inputs};
 
 /// What an operator is started with.
 pub struct Options {
-    /// The controller name, the kinds to watch, and what workloads are made of.
+    /// The controller name, the kinds to watch, and the settings for workloads.
     pub translation: Settings,
     /// The unique name of this replica, for the Lease and for Events.
     pub replica: String,
@@ -36,20 +36,20 @@ pub struct Options {
 
 /// Decides when a replica writes to the cluster.
 pub enum Leadership {
-    /// It writes while it holds a Lease.
+    /// The replica writes while it holds a Lease.
     Lease {
         /// The namespace of the Lease.
         namespace: String,
         /// The name of the Lease.
         name: String,
     },
-    /// It writes while the caller sends `true`. It stops writing for good when the sender is dropped.
+    /// The replica writes while the caller sends `true`. It stops writing for good when the sender is dropped.
     External(watch::Receiver<bool>),
 }
 
 /// How an operator deals with data planes.
 pub enum DataPlanes {
-    /// It serves them their configuration, and keeps a CA by which they trust it.
+    /// The operator serves data planes their configuration, and keeps a CA by which they trust it.
     Served {
         /// Where data planes connect.
         listener: TcpListener,
@@ -60,8 +60,8 @@ pub enum DataPlanes {
         /// The name of that Secret.
         secret: String,
     },
-    /// The caller plays their part, so that a test needs no sockets and can pause the clock. Translation ends when the sender of
-    /// `acknowledged` is dropped.
+    /// The caller simulates the data planes, so that a test needs no sockets and can pause the clock. Translation ends when the
+    /// sender of `acknowledged` is dropped.
     External {
         /// The CA certificates for workloads, in PEM. No workload is applied while there are none.
         ca: watch::Receiver<Option<String>>,

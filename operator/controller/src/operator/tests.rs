@@ -55,7 +55,7 @@ async fn poisoned_route_is_reported_and_all_others_converge() {
         .until("the others converge", |it| (0..100).filter(|it| *it != 42).all(|number| is_fine(it, number)))
         .await;
     cluster.at_rest().await;
-    // A Gateway that is poisoned keeps its workload.
+    // A Gateway that makes translation panic keeps its workload.
     cluster.change("gateways", "shop", "web", |it| {
         it["metadata"]["generateName"] = PANICS.into();
         it["spec"]["listeners"][0]["port"] = 81.into();

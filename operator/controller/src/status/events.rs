@@ -1,4 +1,4 @@
-//! Publishes Events on the objects that users edit when a condition of them changes.
+//! Publishes Events on the objects that users edit, when one of their conditions changes.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -18,11 +18,11 @@ use tokio::time::{Instant, timeout};
 use crate::status::conditions::is_healthy;
 use crate::sync::lock;
 
-/// Publishes Events in the background. Most of them say what conditions say, and need not be published in a flood.
+/// Publishes Events in the background. Most Events repeat a condition, so they may be dropped in a flood.
 #[derive(Clone)]
 pub struct Events {
     queue: mpsc::Sender<(ObjectReference, Notice)>,
-    /// Applies before the queue, which one namespace would otherwise fill.
+    /// The rate limit for each namespace. It applies before the queue, which one namespace would otherwise fill.
     limit: Arc<Mutex<RateLimit>>,
 }
 
@@ -38,7 +38,7 @@ pub struct Notice {
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of queued Events; more are dropped while the API server is slow.
 const MAX_QUEUED: usize = 1_000;
-/// After so many Events, a repetition starts a new series. This bounds the memory for earlier ones.
+/// After so many Events, the earlier ones are forgotten, which bounds memory. A repetition then starts a new series.
 const REMEMBERED: usize = 500;
 /// Maximum size of a note in bytes (events.k8s.io/v1).
 const MAX_NOTE: usize = 1_000;
@@ -68,24 +68,24 @@ impl Notice {
         Self { is_warning: true, reason: reason.into(), message }
     }
 
-    /// Returns whether it is of type Warning.
+    /// Returns whether the notice is of type Warning.
     pub fn is_warning(&self) -> bool {
         self.is_warning
     }
 
-    /// Puts the name of the listener that it is about before the message.
+    /// Prefixes the message with the name of the listener that the notice is about.
     pub fn of_listener(self, listener: &str) -> Self {
         Self { message: format!("listener `{listener}`: {}", self.message), ..self }
     }
 }
 
 impl Events {
-    /// Publishes with this client, as this instance of the controller, until the last clone is dropped.
+    /// Starts a task that publishes Events as this instance of the controller, until the last clone is dropped.
     pub fn new(client: Client, controller: &str, instance: &str) -> Self {
         let reporter = Reporter { controller: controller.into(), instance: Some(instance.into()) };
         let (sender, mut queue) = mpsc::channel::<(ObjectReference, Notice)>(MAX_QUEUED);
         tokio::spawn(async move {
-            // A recorder takes an Event with a known object and reason for a repetition, and keeps the first message.
+            // kube's `Recorder` treats an Event with a known object and reason as a repetition, and keeps the first message.
             let mut recorders = BTreeMap::<String, Recorder>::new();
             let mut count = 0;
             while let Some((regarding, notice)) = queue.recv().await {
@@ -101,7 +101,7 @@ impl Events {
         Self { queue: sender, limit: Arc::default() }
     }
 
-    /// Queues notices about an object. Returns those beyond the limit of its namespace or the room in the queue.
+    /// Queues notices about an object. Returns the notices that exceed the namespace's rate limit or do not fit into the queue.
     pub fn publish(&self, regarding: &ObjectReference, mut notices: Vec<Notice>) -> Vec<Notice> {
         let mut limit = lock(&self.limit);
         notices.retain(|notice| {
@@ -129,12 +129,12 @@ async fn publish(recorder: &Recorder, regarding: &ObjectReference, notice: Notic
     }
 }
 
-/// Returns a notice for each condition whose status or reason has changed, where its author should know.
+/// Returns a notice for each condition whose status or reason has changed, if the object's author should know.
 pub fn transitions(desired: &[Condition], present: &[Condition]) -> Vec<Notice> {
     let changed = desired.iter().filter(|condition| {
         let before = present.iter().find(|before| before.kind == condition.kind);
         before.is_none_or(|before| {
-            // Another match or another winner is another conflict.
+            // A new message means another shadowed match or another winning route, so it is a new conflict.
             let is_new_conflict = condition.kind == SHADOWED && before.message != condition.message;
             before.status != condition.status || before.reason != condition.reason || is_new_conflict
         })
@@ -146,7 +146,7 @@ pub fn transitions(desired: &[Condition], present: &[Condition]) -> Vec<Notice> 
     notices.chain(new_warnings(desired, present)).collect()
 }
 
-/// Returns a notice for each new warning in a condition that is worth one. The status and the reason of the condition stay the same.
+/// Returns a notice for each new warning in a condition's message, which changes neither its status nor its reason.
 fn new_warnings<'c>(desired: &'c [Condition], present: &'c [Condition]) -> impl Iterator<Item = Notice> + 'c {
     desired.iter().filter_map(move |condition| {
         let before = present.iter().find(|before| before.kind == condition.kind).and_then(warning_of);
@@ -168,7 +168,7 @@ fn is_warning(condition: &Condition) -> Option<bool> {
     if condition.kind == SHADOWED {
         return Some(true);
     }
-    // Set when the GatewayClass of a running Gateway is gone.
+    // `Accepted` becomes `Unknown` when the GatewayClass of a running Gateway is gone.
     if condition.kind == "Accepted" && condition.status == ConditionStatus::Unknown {
         return Some(true);
     }

@@ -32,17 +32,17 @@ pub trait Merge: Clone + Default + PartialEq {
     }
 
     /// Returns whether the difference from `present` is that data planes have not followed an edit yet. Most follow within
-    /// milliseconds, and nobody should see what comes in between.
+    /// milliseconds, and users should not see the intermediate status.
     fn is_premature(&self, _present: &Self) -> bool {
         false
     }
 
-    /// Returns whether it can be merged into what somebody has written meanwhile. If not, the watch has to return that first.
+    /// Returns whether this status can be merged into one that somebody wrote meanwhile. If not, the write waits for the watch.
     fn can_be_rebased(&self) -> bool {
         true
     }
 
-    /// Returns whether it has the condition [`WAITING`].
+    /// Returns whether the status has the condition [`WAITING`].
     fn is_waiting(&self) -> bool {
         false
     }
@@ -65,7 +65,7 @@ impl Merge for GatewayClassStatus {
     }
 }
 
-/// Implements [`Merge`] for statuses with `conditions` and `listeners`, and numbers besides.
+/// Implements [`Merge`] for statuses with `conditions` and `listeners`, and optionally a count of attached objects.
 macro_rules! merge_with_listeners {
     ($($status:ty { $($number:ident)? })+) => {
         $(impl Merge for $status {
@@ -133,7 +133,7 @@ impl Merge for RouteStatus {
 
 impl Merge for IngressStatus {
     /// The API server has an empty object where there is no address. The order does not count, since ingress-nginx may write the
-    /// same addresses in its own.
+    /// same addresses in another order.
     fn merged(&self, present: &Self, _: &str, _: Timestamp) -> Self {
         let covers =
             |all: &Self, some: &Self| addresses(some).all(|one| addresses(all).any(|other| one == other));
@@ -144,7 +144,7 @@ impl Merge for IngressStatus {
         Vec::new()
     }
 
-    /// The address to take back may have been replaced by another controller's, and nothing in the status says so.
+    /// Removing our address cannot be rebased: another controller may have replaced it, and the status does not say whose it is.
     fn can_be_rebased(&self) -> bool {
         addresses(self).next().is_some()
     }
@@ -236,7 +236,7 @@ fn merge_entries<E: StatusEntry>(
         }
     }
     all.append(&mut ours);
-    // Ours that are new come last: "If this slice is full, implementations MUST NOT add further entries."
+    // Our new entries come last: "If this slice is full, implementations MUST NOT add further entries."
     all.truncate(max);
     all
 }
@@ -271,8 +271,8 @@ fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp
         }
     }
     all.append(&mut ours);
-    // Where other controllers take the room, the API server would refuse the whole status. Our own types give way, beginning
-    // with the one that protects least.
+    // The API server refuses a status with too many conditions, counting those of other controllers. Our own types are dropped,
+    // beginning with the one that protects least.
     for mark in [SHADOWED, AFFECTED, LIMITS_AFFECTED, BACKENDS_AFFECTED, ACCESS_AFFECTED, WAITING] {
         if all.len() > MAX_CONDITIONS {
             all.retain(|condition| condition.kind != mark);

@@ -46,7 +46,7 @@ pub async fn run(
     }
 }
 
-/// Returns the object that a resource was made from, whose author can mend it.
+/// Returns the object that a resource was made from, whose author can fix it.
 fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -> Option<ObjectReference> {
     let objects = &desired.cluster.objects;
     let (kind, metadata) = match resource {
@@ -59,7 +59,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         ResourceKey::Listener(listener) if let Some(set) = listener_set_of(listener) => {
             (Kind::ListenerSet, &objects.listener_sets.get(&set)?.metadata)
         }
-        // Older data planes refuse those with a new field until they are replaced, and the statuses of the policies say so.
+        // Older data planes refuse policies with a new field until they are replaced, and the policies' statuses say so.
         ResourceKey::BackendSettings(_)
         | ResourceKey::TrafficPolicy(_)
         | ResourceKey::AccessPolicy(_)
@@ -70,7 +70,7 @@ fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -
         | ResourceKey::RouteLimits(_)
         | ResourceKey::ListenerPolicies(_)
         | ResourceKey::RoutePolicies(_) => return None,
-        // They serve the listener with its other groups until they are replaced.
+        // Older data planes serve the listener with its other TLS groups until they are replaced.
         ResourceKey::ListenerGroups(_) => return None,
         ResourceKey::Listener(_)
         | ResourceKey::Backend(_)

@@ -1,4 +1,4 @@
-//! Looks for shadowed routes on the leader, after configurations are on their way, and within a share of the time.
+//! Finds shadowed routes on the leader. It runs after configurations have been pushed, and uses a limited share of CPU time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,9 +9,9 @@ use tokio::time::{Instant, sleep};
 
 use crate::translate::DesiredState;
 
-/// How long a change waits, so that its push and its status have the processors first.
+/// How long a change waits, so that its push and its status get the CPU first.
 const DELAY: Duration = Duration::from_millis(150);
-/// The time after which a pass begins no further hostname.
+/// The time after which a pass stops starting on further hostnames.
 const PASS: Duration = Duration::from_millis(100);
 /// The pause after a pass, as a multiple of its duration.
 const PAUSE: u32 = 4;

@@ -104,7 +104,7 @@ async fn policy_that_the_cluster_lacks_gets_no_status_and_no_event() {
         "metadata": { "name": "copy", "namespace": "shop" },
         "spec": { "targetRefs": [{ "group": "gateway.networking.k8s.io", "kind": "HTTPRoute", "name": "app" }] },
     });
-    // A write would reach this namesake.
+    // A write would go to this cluster object of the same name.
     leader.cluster.put_object(policy.clone());
     let policy = AnyObject::parse(Kind::AccessPolicy, &policy).expect("it is valid");
     let add = |state: &mut ClusterState| {

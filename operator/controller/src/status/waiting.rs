@@ -18,7 +18,7 @@ use crate::translate::DesiredState;
 
 /// The reason of the Event and of the condition, whichever kind they wait for.
 pub(super) const REASON: &str = "WaitingForPolicies";
-/// The pause before another attempt at the Events for which a namespace had no room.
+/// The pause before retrying Events that exceeded the rate limit of their namespace.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
 /// The uids and generations of the objects that have their Event.
@@ -53,7 +53,7 @@ pub async fn run(
     }
 }
 
-/// Publishes the Events that are missing; returns whether there was room for all.
+/// Publishes the Events that are missing; returns whether all of them could be queued.
 fn publish(
     state: &DesiredState,
     events: &Events,
@@ -72,7 +72,7 @@ fn publish(
     {
         for (kind, metadata) in ours(objects, state, annotations) {
             let Some(resource) = state.cluster.resources.get(kind.as_str()) else { continue };
-            // An object without a uid is not in the cluster. One with a waiting edit is in both sets.
+            // An object without a uid is not in the cluster. An object with a waiting edit is both waiting and affected.
             if metadata.uid.is_none() || !seen.insert(&metadata.uid) {
                 continue;
             }

@@ -52,7 +52,7 @@ async fn accept(listener: TcpListener, app: Router) {
         connections.spawn(async move {
             let server = auto::Builder::new(TokioExecutor::new());
             tokio::select! {
-                // A failed request is reported by whoever sent it.
+                // A failed request is not logged here: the client reports it.
                 _ = server.serve_connection(TokioIo::new(stream), service) => {}
                 () = place.evicted() => {}
             }

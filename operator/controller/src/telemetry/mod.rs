@@ -79,7 +79,7 @@ pub struct Telemetry {
 /// Labels of [`Telemetry::objects`].
 #[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
 pub struct State {
-    /// As in `kind:`
+    /// The kind of the objects, as written in `kind:`.
     pub kind: &'static str,
     /// `accepted`, `refused`, and for Gateways and ListenerSets `programmed`
     pub state: &'static str,
@@ -92,7 +92,7 @@ pub struct RequestLabels {
     pub code: String,
     /// The address of the API server
     pub host: String,
-    /// As in HTTP
+    /// The HTTP method.
     pub method: String,
 }
 
@@ -106,20 +106,20 @@ struct Certificate {
 /// A label for the kind alone.
 #[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
 pub struct KindLabel {
-    /// As in `kind:`
+    /// The kind, as written in `kind:`.
     pub kind: &'static str,
 }
 
 /// Labels of writes.
 #[derive(Clone, Debug, Eq, EncodeLabelSet, Hash, PartialEq)]
 pub struct Write {
-    /// As in `kind:`
+    /// The kind of the written object, as in `kind:`.
     pub kind: &'static str,
     /// `written`, `conflict` or `failed`
     pub result: &'static str,
 }
 
-/// What the process uses, read at each scrape.
+/// The resource usage of the process, read at each scrape.
 #[derive(Debug)]
 struct Process;
 
@@ -257,7 +257,7 @@ impl Default for Telemetry {
 impl Telemetry {
     /// Replaces the expiry times of all certificates, in seconds since 1970, by Secret.
     pub(crate) fn set_expiries(&self, certificates: &SharedMap<ObjectKey, i64>) {
-        // The lock keeps a scrape from seeing half of them.
+        // The lock keeps a scrape from seeing only half of the certificates.
         let _registry = self.registry.lock().expect("nothing panics while it registers");
         self.expiries.clear();
         for (key, expiry) in certificates {

@@ -13,7 +13,7 @@ pub(super) fn count(statuses: &Statuses, telemetry: &Telemetry) {
     let mut counts: BTreeMap<(Kind, &str), i64> = BTreeMap::new();
     let of_objects = statuses.conditions().filter(|it| !matches!(it.part, Part::Listener(_)));
     let of_objects = Vec::from_iter(of_objects);
-    // An object has the conditions of each of its parents, and these are in a row.
+    // An object has one set of conditions for each of its parents, and these sets are adjacent.
     for object in of_objects
         .chunk_by(|one, next| (one.kind, one.namespace, one.name) == (next.kind, next.namespace, next.name))
     {

@@ -14,8 +14,9 @@ use tokio::time::Instant;
 use super::KindLabel;
 use crate::sync::lock;
 
-/// The most that a waiting change counts in the age that data planes get: just above the 40 seconds after which they look for a
-/// fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a broken watch still stands out.
+/// The cap on how much a waiting change adds to the age that is reported to data planes: just above the 40 seconds after which
+/// they look for a fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a broken watch
+/// still stands out.
 const MAX_REPORTED_WAIT: Duration = Duration::from_secs(45);
 
 #[derive(Debug, Default)]
@@ -51,7 +52,7 @@ impl WatchAges {
         age
     }
 
-    /// Notes when the oldest change arrived that is not served yet; `None` if no change waits.
+    /// Records the arrival of the oldest change that is not served yet; `None` if no change waits.
     pub fn set_waiting_since(&self, arrival: Option<Instant>) {
         *lock(&self.waiting_since) = arrival;
     }
@@ -80,7 +81,7 @@ impl WatchAges {
         let watches = lock(&self.watches);
         let inputs = watches.iter().filter(|(kind, _)| Kind::find(kind).is_some());
         let ages = inputs.filter_map(|(_, watch)| watch.upgrade()).map(WatchAge);
-        // A refused kind ages on all replicas alike, and would hide their differences. It counts only if all are refused.
+        // A refused kind ages alike on all replicas and would hide their differences, so it counts only if all kinds are refused.
         let oldest = ages.filter_map(|age| Some((age.0.is_refused.load(Relaxed), age.since()?))).min();
         oldest.map_or(Duration::ZERO, |(_, current)| current.elapsed())
     }

@@ -19,7 +19,7 @@ pub struct CpuShare {
 /// Translations of changes in one namespace may take this long without waiting, and a tenth of a core in the long run.
 const NAMESPACE_BURST: Duration = Duration::from_millis(100);
 const NAMESPACE_SHARE: u32 = 10;
-/// The same for all translations together: many namespaces may change in turns, as when a cluster is restored.
+/// The same limits for all translations together: many namespaces may change in turns, as when a cluster is restored.
 const TOTAL_BURST: Duration = Duration::from_secs(1);
 const TOTAL_SHARE: u32 = 2;
 /// Maximum time that a change waits.
@@ -40,7 +40,7 @@ impl CpuShare {
         };
         charge(&mut self.all);
         self.namespaces.retain(|_, share| !share.used(now).is_zero());
-        // It is unknown whose changes took the time. Those of a namespace that has cost much lately are the most likely ones.
+        // It is unknown whose changes took the time. Charge the namespaces that have been expensive lately, if any.
         let costs_much = |namespace: &&String| {
             self.namespaces.get_mut(*namespace).is_some_and(|share| share.used(now) >= NAMESPACE_BURST / 2)
         };
@@ -54,8 +54,8 @@ impl CpuShare {
         }
     }
 
-    /// Returns how long the next translation has to wait when anything changed in these namespaces: until the first of them has its
-    /// turn. The changes of the others are translated with it.
+    /// Returns how long the next translation has to wait after changes in these namespaces: until the first of them has CPU time
+    /// left. The changes of the others are translated with it.
     pub fn wait(&self, namespaces: &BTreeSet<String>, now: Instant) -> Duration {
         let wait = |namespace| self.namespaces.get(namespace).map_or(Duration::ZERO, |share| share.wait(now));
         namespaces.iter().map(wait).min().unwrap_or_default().max(self.all.wait(now))

@@ -78,7 +78,7 @@ impl<'a> OnNodes<'a> {
             return;
         }
         let nodes = self.nodes();
-        // The Deployment that it replaces still serves behind the Service.
+        // The Deployment that the DaemonSet replaces still serves behind the Service.
         if nodes.is_empty() && self.cluster.managed.contains_key(&("Deployment", name)) {
             return;
         }

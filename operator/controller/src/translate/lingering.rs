@@ -1,6 +1,6 @@
-//! Keeps the protected rules that a Gateway has lost beside its new configuration, for [`LINGER`].
+//! Keeps serving the protected rules that a Gateway has lost, beside its new configuration, for [`LINGER`].
 //!
-//! Tools delete a protected route just before the open route that gets its requests, so the cluster passes through an open state.
+//! Tools delete a protected route just before the unprotected route that gets its requests, which briefly exposes them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,15 +21,15 @@ pub struct LingeringRoutes {
     /// The plans of the last translation.
     plans: SharedMap<ObjectKey, Plan>,
     by_gateway: BTreeMap<ObjectKey, Versions>,
-    /// The configurations of those Gateways, with their lingering routes.
+    /// The configurations of the Gateways that have lingering routes, including those routes.
     pub configs: SharedMap<ObjectKey, Arc<Config>>,
 }
 
-/// Lost routes by name and number, each with its end.
+/// Lost routes by name and number, each with the time at which it stops lingering.
 type Versions = BTreeMap<(RouteName, usize), (LostRoute, Instant)>;
 
 impl LingeringRoutes {
-    /// Follows a translation of a state of the cluster, and the clock. Returns when the next route ends.
+    /// Updates the lingering routes for a new translation and the current time. Returns when the next one expires.
     pub fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>, cluster: &ClusterState) -> Option<Instant> {
         let (before, now) = (std::mem::replace(&mut self.plans, plans.clone()), Instant::now());
         for change in before.changes(plans) {
@@ -45,7 +45,7 @@ impl LingeringRoutes {
         }
         self.by_gateway.retain(|gateway, versions| {
             let count = versions.len();
-            // A change from before the end may be the one that closes the gap.
+            // Keep an expired route while an older change of its namespace waits: that change may restore the protection.
             versions.retain(|(route, _), (_, end)| {
                 *end > now || cluster.waiting_since.get(&route.key.namespace).is_some_and(|since| since < end)
             });

@@ -27,7 +27,8 @@ use crate::translate::lingering::LingeringRoutes;
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
-/// An object with a new status needs no translation, but its earlier version stays in memory until the next. This many cause one.
+/// An object with a new status needs no translation, but its earlier version stays in memory until the next. This many such
+/// versions force a translation.
 const MAX_OUTDATED_VERSIONS: u64 = 500;
 
 /// The desired state, with the state of the cluster that it was translated from.
@@ -48,9 +49,9 @@ impl DesiredState {
     }
 }
 
-/// The inputs of translation. Each change of one starts another.
+/// The inputs of translation. A change of any input starts a new translation.
 pub struct Inputs {
-    /// The controller name, and what workloads are made of.
+    /// The controller name, and the settings for workloads.
     pub settings: Settings,
     /// The watched objects; `None` until all have been listed.
     pub cluster: watch::Receiver<Option<Arc<ClusterState>>>,
@@ -60,7 +61,7 @@ pub struct Inputs {
     pub workload_errors: watch::Receiver<WorkloadErrors>,
 }
 
-/// Translates after every change until an input ends. In a storm, changes wait for each other, for as long as `cpu_share` says.
+/// Translates after every change until an input ends. Under load, changes are batched for as long as `cpu_share` says.
 pub async fn run(
     mut inputs: Inputs,
     desired: watch::Sender<Option<Arc<DesiredState>>>,
@@ -94,16 +95,16 @@ pub async fn run(
         };
         // Our own status writes come back as changes; they need no new translation.
         if last.revision != cluster.revision || !last.can_be_kept(&snapshot) {
-            // By the clock of the pauses: where it stands still in tests, a slow machine makes nobody wait.
+            // Measure with Tokio's clock, like the pauses: tests stop it, so that a slow machine causes no waiting.
             let (began, is_first) = (time::Instant::now(), last.translation.is_none());
             let (revision, telemetry) = (cluster.revision, telemetry.clone());
             let task = tokio::task::spawn_blocking(move || {
                 last.translate(revision, snapshot, &telemetry);
                 last
             });
-            // A panic that nothing guards against loses what was kept.
+            // A panic outside of `guarded` loses the state of the last translation, so the next one starts afresh.
             last = task.await.unwrap_or_default();
-            // The first translation makes everything, and is no sign of a storm.
+            // The first translation processes all objects, so its time is not charged to any namespace.
             if !is_first {
                 cpu_share.spend(&namespaces, began.elapsed(), time::Instant::now());
             }
@@ -116,8 +117,8 @@ pub async fn run(
 }
 
 impl Inputs {
-    /// Waits for changes or a deadline, and then for the turn of those changes. Returns the namespaces that they are in, or `None`
-    /// once an input has ended.
+    /// Waits for changes or a deadline, and then until `cpu_share` allows a translation. Returns the namespaces that changed, or
+    /// `None` once an input has ended.
     async fn next(
         &mut self,
         seen: &Reports,
@@ -135,7 +136,7 @@ impl Inputs {
             if wait.is_zero() {
                 return Some(namespaces);
             }
-            // What changes meanwhile may be in a namespace that has an earlier turn.
+            // A change that arrives meanwhile may be in a namespace that can be translated sooner.
             match timeout(wait, self.changed()).await {
                 Ok(changed) => changed.ok()?,
                 Err(_) => return Some(namespaces),
@@ -151,7 +152,7 @@ impl Inputs {
         }
     }
 
-    /// Returns the namespaces in which anything is not as it was read last.
+    /// Returns the namespaces whose objects, acknowledgements or workload errors have changed since `seen`.
     fn changed_namespaces(&self, seen: &Reports) -> BTreeSet<String> {
         let cluster = self.cluster.borrow();
         let (acknowledged, errors) = (self.acknowledged.borrow(), self.workload_errors.borrow());
@@ -170,17 +171,17 @@ struct Last {
     observed: Observed,
     obstacles: BTreeMap<ObjectKey, String>,
     objects: ObjectSet,
-    /// How many of them have been replaced since by versions that translate to the same.
+    /// How many objects have been replaced since by versions that need no translation.
     outdated_versions: u64,
     translator: Translator,
     suspects: Suspects,
     translation: Option<Arc<Translation>>,
-    /// The remarks that were logged.
+    /// The notes of translation that were logged.
     logged: Notes,
 }
 
 impl Last {
-    /// Returns whether only a change of objects could call for another translation.
+    /// Returns whether the last translation stays valid, provided that no object has changed.
     fn can_be_kept(&self, snapshot: &Snapshot) -> bool {
         self.translation.is_some()
             && self.observed == snapshot.observed
@@ -188,7 +189,7 @@ impl Last {
             && self.outdated_versions < MAX_OUTDATED_VERSIONS
     }
 
-    /// Translates a snapshot, unless nothing that changed since is of any concern.
+    /// Translates a snapshot, unless no change since the last translation can affect the result.
     fn translate(&mut self, revision: u64, snapshot: Snapshot, telemetry: &Telemetry) {
         self.revision = revision;
         if self.can_be_kept(&snapshot) && !self.translator.is_affected(&snapshot) {
@@ -212,7 +213,7 @@ impl Last {
             }
         }
         self.suspects = guarded.suspects;
-        // Without a new one, the last one stays in force.
+        // If there is no new translation, the last one stays in force.
         let Some(translation) = guarded.translation else { return };
         self.objects = guarded.objects;
         log_notes(&translation.notes, &mut self.logged);

@@ -1,4 +1,4 @@
-//! Finds the name of a Gateway's workload. It is made from the class that the Gateway had first and never changes, since another
+//! Finds the name of a Gateway's workload. The name derives from the Gateway's first class and never changes, since another
 //! Service would have another address.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -12,7 +12,7 @@ use postern_translate::workload::orphans::{
 use crate::object::is_made_by;
 use crate::watch::ClusterState;
 
-/// The kinds whose objects tell the name. The Service is first, because it has the address.
+/// The kinds whose objects reveal the name of an existing workload. The Service is first, because it has the address.
 const KINDS: [&str; 4] = ["Service", "Deployment", "DaemonSet", "ServiceAccount"];
 
 /// Returns the name that the objects of a Gateway's workload have in common: that of the objects that it has, or else that of the
@@ -20,7 +20,7 @@ const KINDS: [&str; 4] = ["Service", "Deployment", "DaemonSet", "ServiceAccount"
 pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
     let class = gateway.spec.gateway_class_name.as_str();
     let usual = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
-    // What another installation has made for the Gateway is about to be deleted. Without the class, nobody knows which one is in charge.
+    // Ignore objects that another installation made, which are about to be deleted. Without the class, the controller is unknown.
     let class = cluster.objects.gateway_classes.get(&ObjectKey::new("", class));
     let controller = class.map(|class| &class.spec.controller_name);
     let is_owned = |metadata: &ObjectMeta| {
@@ -54,7 +54,7 @@ fn find(
     })
 }
 
-/// Returns the Gateway that the labels of a generated object without an owner name, if it exists.
+/// Returns the Gateway that is named in the labels of a generated object without an owner, if that Gateway exists.
 pub fn gateway_of_orphan<'a>(cluster: &'a ClusterState, metadata: &ObjectMeta) -> Option<&'a ObjectKey> {
     let (controller, namespace) = (orphaned_by(metadata)?, metadata.namespace.as_deref()?);
     // The label has a hash in place of the end of a long name.

@@ -20,15 +20,15 @@ use crate::watch::{ClusterState, ManagedObject};
 /// Acknowledgements of all data planes of one Gateway, combined.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Acknowledged {
-    /// The generation of the Gateway that all of them serve.
+    /// The generation of the Gateway that all data planes serve.
     pub generation: Option<i64>,
-    /// The generations of its ListenerSets that all of them serve.
+    /// The generations of the Gateway's ListenerSets that all data planes serve.
     pub listener_sets: Generations,
-    /// The generations of its policies that all of them serve.
+    /// The generations of the Gateway's policies that all data planes serve.
     pub policies: PolicyGenerations,
     /// Listeners that could not be opened, with the reason.
     pub failed_listeners: BTreeMap<String, String>,
-    /// Ports that could not be opened, with the reason. Those of HTTP/3 fail no listener.
+    /// Ports that could not be opened, with the reason. A failed HTTP/3 port does not fail its listener.
     pub failed_ports: BTreeMap<Port, String>,
     /// Listeners of which a part was refused, with the reason.
     pub refused_listeners: BTreeMap<String, String>,
@@ -36,7 +36,7 @@ pub struct Acknowledged {
     pub refused_routes: BTreeMap<RouteName, String>,
     /// Refused resources, with the reason.
     pub refused: BTreeMap<ResourceKey, String>,
-    /// Whether a ready pod is not connected. The generations say nothing about it.
+    /// Whether a ready pod is not connected. The generations say nothing about such a pod.
     pub has_absent_pods: bool,
     /// The message that names the ready pods that have lagged for a while.
     pub lagging_pods: Option<String>,
@@ -74,7 +74,7 @@ pub struct Reports {
 }
 
 impl Reports {
-    /// Brings up to date what the controller of this name has `observed` of every Gateway in the reports `before`.
+    /// Updates `observed`, which was computed from the reports `before`, for each Gateway whose reports may have changed.
     pub fn observe(
         &self,
         controller: &str,
@@ -89,7 +89,7 @@ impl Reports {
             let now = objects.gateways.get(&key).map(|gateway| {
                 let status = gateway.status.as_ref();
                 let reported = self.acknowledged.get(&key);
-                // A pod that is not connected has what was programmed before, and is not known to have more.
+                // A pod that is not connected is only known to have the generation that the status already calls programmed.
                 let complete = reported.filter(|reported| !reported.has_absent_pods);
                 let acknowledged = complete.cloned().unwrap_or_else(|| Acknowledged {
                     generation: status.and_then(|status| last_programmed_generation(&status.conditions)),
@@ -107,7 +107,7 @@ impl Reports {
         }
     }
 
-    /// Returns the Gateways of which anything else may be reported than `before`.
+    /// Returns the Gateways whose reports may differ from those in `before`.
     fn concerned_gateways(&self, before: &Self) -> BTreeSet<ObjectKey> {
         let (old, new) = (&before.cluster.objects, &self.cluster.objects);
         let mut keys = BTreeSet::from_iter(old.gateways.changed_keys(&new.gateways).cloned());
@@ -124,7 +124,7 @@ impl Reports {
         keys.extend(managed.filter_map(|it| gateway_of_orphan(&self.cluster, &it.metadata)).cloned());
         keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
         if old.changed_descendants(new).next().is_some() {
-            // A policy that is created again must not pass for the programmed one of the same name.
+            // Recompute Gateways with absent pods: a recreated policy must not pass for its programmed predecessor.
             let incomplete = self.acknowledged.iter().filter(|(_, reported)| reported.has_absent_pods);
             keys.extend(incomplete.map(|(key, _)| key.clone()));
         }
@@ -192,7 +192,7 @@ pub fn owners(metadata: &ObjectMeta) -> impl Iterator<Item = ObjectKey> {
     metadata.owner_references.iter().flatten().map(move |owner| ObjectKey::new(namespace, &owner.name))
 }
 
-/// Divides the errors of a Gateway's workload: those of Services for single addresses, by their places, and the first of all others.
+/// Splits the errors of a Gateway's workload into those of per-address Services, by index, and the first other error.
 fn address_obstacles(
     errors: Option<&BTreeMap<ManagedRef, String>>,
     services: &[ObjectKey],
@@ -250,8 +250,8 @@ fn programmed_policies(
     all
 }
 
-/// Returns the generation that was programmed when the status was written. It holds while no data plane is connected:
-/// they keep serving, so an operator that restarts marks no Gateway as down.
+/// Returns the generation that was programmed when the status was written. It applies while no data plane is connected: data
+/// planes keep serving, so an operator that restarts marks no Gateway as down.
 pub fn last_programmed_generation(conditions: &[Condition]) -> Option<i64> {
     let programmed = conditions.iter().find(|condition| condition.kind == "Programmed")?;
     programmed.observed_generation.filter(|_| programmed.status == ConditionStatus::True)

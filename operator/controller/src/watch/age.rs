@@ -22,12 +22,12 @@ use crate::telemetry::WatchAge;
 /// resumes it in both cases. The API server sends a bookmark before the end, so that resuming needs no new list.
 pub const WATCH_SECONDS: u32 = 30;
 
-/// The signs of life of one watch. Clones share them.
+/// Tracks whether one watch still works. Clones share the state.
 #[derive(Clone)]
 pub struct Liveness {
     /// When the objects were last known to be current.
     pub age: WatchAge,
-    /// The request that is open, unless it has failed.
+    /// The watch request that is open, unless it has failed.
     opened: Arc<Mutex<Option<Opened>>>,
     /// What the watch reads.
     pub source: Arc<Source>,
@@ -36,19 +36,19 @@ pub struct Liveness {
 /// A watch request that the API server has accepted.
 struct Opened {
     at: Instant,
-    /// The resource version after which it has asked for changes.
+    /// The resource version after which the request has asked for changes.
     version: u64,
-    /// Whether it has got neither an event nor a bookmark.
+    /// Whether the request has received neither an event nor a bookmark.
     is_silent: bool,
 }
 
 impl Liveness {
-    /// Creates the signs of life that keep an age up to date.
+    /// Creates a tracker that keeps `age` up to date.
     pub fn new(age: WatchAge, source: Arc<Source>) -> Self {
         Self { age, opened: Arc::default(), source }
     }
 
-    /// Returns a client for the watcher. Each of its requests shows that the one before has ended.
+    /// Wraps the watcher's client to observe its requests: each new request shows that the previous one has ended.
     pub fn observe(&self, client: Client) -> Client {
         let (this, namespace) = (self.clone(), client.default_namespace().to_owned());
         let service = service_fn(move |request: Request<Body>| {
@@ -82,9 +82,10 @@ impl Liveness {
         *lock(&self.opened) = None;
     }
 
-    /// A watch that the API server has ended has delivered all changes. One that ends at once, or by kube's limit on silence, has not.
+    /// Updates the age after a watch request ends. If the API server ended it, it has delivered all changes. A request that ends
+    /// at once, or by kube's limit on silence, has not.
     ///
-    /// Nor has one that waits for a version which a restore of etcd has taken back. It stays silent, and only a list tells why.
+    /// Nor has a watch that waits for a version which an etcd restore has undone. It stays silent, and only a list reveals that.
     async fn ended(&self) {
         let regular = Duration::from_secs(1)..Duration::from_secs((WATCH_SECONDS + 5).into());
         let Some(opened) = lock(&self.opened).take() else { return };

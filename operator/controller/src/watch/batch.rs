@@ -9,13 +9,13 @@ use tokio::time::{Instant, sleep};
 
 /// For how long events are left in the socket. The debounce holds them back for longer anyway.
 const PAUSE: Duration = Duration::from_millis(10);
-/// An event that had to be awaited for less than this was in the socket already, and more may be.
+/// An event that took less than this to arrive was already in the socket, and more may be.
 const MIN_IDLE: Duration = Duration::from_micros(200);
-/// The fewest events between two pauses. On a starved processor, even those that are in the socket have to be awaited.
+/// The minimum number of events between two pauses. On a starved CPU, even events in the socket seem to arrive slowly.
 const MIN_BATCH: usize = 8;
 
-/// Returns the same events, and pauses after churn that has followed closely on what came before. It does not pause while it is
-/// behind, so that it keeps up with any rate.
+/// Returns the same events, with a pause after a churn event that closely follows the previous one. It never pauses while events
+/// are backed up, so that it keeps up with any rate.
 pub fn batched<T>(events: impl Stream<Item = T> + Unpin, is_churn: fn(&T) -> bool) -> impl Stream<Item = T> {
     stream::unfold((events, 0_usize, false), move |(mut events, mut batch, should_pause)| async move {
         if should_pause {
@@ -51,7 +51,7 @@ mod tests {
 
     const MS: Duration = Duration::from_millis(1);
 
-    /// Returns when events are read that arrive at these milliseconds, and the longest time for which one has waited.
+    /// Reads events that arrive at these milliseconds. Returns when they were read, and the longest delay of any.
     async fn read(arrivals: Vec<u32>, is_churn: fn(&Instant) -> bool) -> (BTreeSet<Instant>, Duration) {
         let start = Instant::now();
         let events = stream::iter(arrivals).then(|ms| async move {

@@ -15,7 +15,7 @@ use tokio::sync::Notify;
 use super::source::Listed;
 use super::{MANAGED_KINDS, ManagedKind, WatchTarget};
 
-/// The resource of everything that is to be watched.
+/// The API resource of each kind that is to be watched.
 pub type Resources = BTreeMap<WatchTarget, ApiResource>;
 
 /// What is known of a kind that discovery has left out.
@@ -26,8 +26,8 @@ enum Presence {
     Unknown,
 }
 
-/// Adds the kinds that exist although discovery has left them out. `known` has those that are watched already, if the operator has
-/// started. Returns the kinds whose absence cannot be confirmed; those that were known stay.
+/// Adds the kinds that exist although discovery has left them out. `known` has the kinds that are watched already, if the
+/// operator has started. Returns the kinds whose absence cannot be confirmed; known ones stay in `found`.
 ///
 /// Fails if the API server gives no clear response.
 pub async fn complete(
@@ -36,7 +36,7 @@ pub async fn complete(
     found: &mut Resources,
     known: Option<&Resources>,
 ) -> kube::Result<Vec<Kind>> {
-    // Every supported version of Kubernetes has these.
+    // Every supported version of Kubernetes has the managed kinds.
     for ManagedKind { group, version, kind, .. } in MANAGED_KINDS {
         let built_in = || ApiResource::from_gvk(&GroupVersionKind::gvk(group, version, kind));
         found.entry(WatchTarget::Managed(kind)).or_insert_with(built_in);
@@ -66,12 +66,12 @@ pub async fn complete(
     Ok(unconfirmed)
 }
 
-/// Stands in for the watch of a kind of guard that is not installed. A route that comes right after its policy's CRD must wait for
-/// that policy.
+/// Stands in for the watch of a guard policy kind whose CRD is not installed. A route that comes right after its policy's CRD
+/// must wait for that policy.
 #[derive(Clone)]
 pub struct MissingKind {
     pub client: Client,
-    /// Makes discovery look for new kinds at once; `None` if it has found this one.
+    /// Makes discovery look for new kinds at once; `None` if discovery has already found this kind.
     pub discovery: Option<Arc<Notify>>,
 }
 

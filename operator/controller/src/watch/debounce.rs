@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep_until};
 pub struct Debounce {
     /// When the first pending change arrived.
     first: Option<Instant>,
-    /// When the last one did that is no churn.
+    /// When the last change arrived that is not churn.
     last: Option<Instant>,
     last_flush: Option<Instant>,
 }
@@ -28,13 +28,13 @@ impl Debounce {
         self.last = Some(now);
     }
 
-    /// Records the end of the lists that changes have waited for. Those changes are batched already, so they wait no longer.
+    /// Records that the lists which changes were waiting for have ended. Those changes are flushed without further delay.
     pub fn confirmed(&mut self, now: Instant) {
         self.changed(now);
         self.last_flush = None;
     }
 
-    /// Records a change of a sort that never stops in a large cluster. In a burst, it neither ends a batch nor prolongs one.
+    /// Records churn: a change that never stops in a large cluster, as of endpoints. It neither ends a batch nor prolongs one.
     pub fn churned(&mut self, now: Instant) {
         self.first.get_or_insert(now);
     }

@@ -28,7 +28,7 @@ pub struct Discovered {
     pub resources: BTreeMap<WatchTarget, ApiResource>,
     /// The channel of the Gateway API's CRDs.
     pub channel: Channel,
-    /// The release that the CRD of each kind of the Gateway API is from. Those that may not be read are left out.
+    /// The Gateway API release of each kind's CRD. CRDs that may not be read are left out.
     pub crds: BTreeMap<Kind, String>,
 }
 
@@ -36,11 +36,11 @@ pub struct Discovered {
 const POLL_INTERVAL: Duration = Duration::from_secs(20);
 /// Pause after a failure.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
-/// How long the start is put off while the API server does not let us confirm what discovery says. One that is starting refuses
-/// for some seconds what it permits later; after this time, the operator's role is taken to lack the right.
+/// How long the start is put off while the API server does not let us confirm what discovery says. A starting API server refuses
+/// for some seconds what it permits later; after this time, the operator's role must lack the permission.
 const START_DELAY: Duration = Duration::from_secs(15);
 
-/// Returns the kinds to look for. Those of Ingresses concern nobody who does not serve any.
+/// Returns the kinds to look for. The kinds for Ingresses are included only if Ingresses are served.
 fn kinds(has_ingresses: bool) -> impl Iterator<Item = Kind> {
     Kind::all().filter(move |kind| has_ingresses || !kind.is_of_ingresses())
 }
@@ -90,7 +90,7 @@ pub fn start(
                     }
                     POLL_INTERVAL
                 }
-                // Watches go on: an API server that is down has not lost its kinds.
+                // Keep the watches running: an outage of the API server does not mean that its kinds are gone.
                 Err(error) => {
                     answers_since = Instant::now();
                     // One warning for each outage.
@@ -120,7 +120,7 @@ fn log_missing_kinds(kinds: impl Iterator<Item = Kind>, found: &Discovered, miss
                 );
             }
         } else if missing.insert(kind) {
-            // Objects that refer to one of these say so in their status.
+            // Objects that refer to a missing kind say so in their status.
             let source = match kind.group() {
                 OWN_GROUP => Some("it comes with the chart postern-crds"),
                 X_GROUP => Some("it comes with the experimental channel of the Gateway API"),
@@ -204,7 +204,7 @@ async fn with_releases(client: &Client, resources: Resources) -> kube::Result<(D
         (kind, api.get_metadata_opt(&format!("{}.{}", kind.plural(), kind.group())).await)
     });
     let responses = join_all(requests.collect::<Vec<_>>()).await;
-    // Where it may not be read, nothing is done with experimental fields.
+    // If the CRDs may not be read, the standard channel is assumed, so no experimental fields are used.
     let mut found = Discovered { resources, channel: Channel::Standard, crds: BTreeMap::new() };
     let mut forbidden = Vec::new();
     for (kind, response) in responses {

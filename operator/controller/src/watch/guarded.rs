@@ -1,4 +1,4 @@
-//! Tells from statuses whether policies are in force, for an operator that may not read the policies themselves.
+//! Infers from statuses whether policies are in force, for an operator that may not read the policies themselves.
 
 use postern_translate::api::{Condition, ListenerStatus};
 use postern_translate::kinds::ObjectSet;
@@ -8,7 +8,7 @@ pub(super) fn has_marked_objects(objects: &ObjectSet, mark: &str) -> bool {
     has_condition(objects, |it| it.kind == mark)
 }
 
-/// Returns whether such a status says that a guard of another implementation has closed something.
+/// Returns whether a status says that requests are refused because of another implementation's policy.
 pub(super) fn has_closed_objects(objects: &ObjectSet) -> bool {
     has_condition(objects, |it| it.reason == "ForeignGuard")
 }

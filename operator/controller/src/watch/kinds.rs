@@ -88,9 +88,9 @@ impl Store {
         }
     }
 
-    /// Says that a kind cannot be read, and what follows from it. Returns whether the state has changed.
+    /// Records and logs that a kind cannot be read, with the consequences. Returns whether the state has changed.
     pub(super) fn leave_out(&mut self, target: WatchTarget, absence: Absence) -> bool {
-        // While required kinds fail as well, the API server has an outage, and nothing follows for this one.
+        // While required kinds fail as well, the API server has an outage, and the failure says nothing about this kind.
         let is_outage = absence == Absence::Failing
             && !self.watches.iter().all(|(target, watch)| watch.is_synced || self.can_do_without(*target));
         let can_do_without =
@@ -132,7 +132,7 @@ impl Store {
         is_left_out
     }
 
-    /// Takes back what [`Self::leave_out`] has said.
+    /// Undoes [`Self::leave_out`] for a kind.
     pub(super) fn take_back(&mut self, target: WatchTarget) {
         self.telemetry.forbidden.remove(&KindLabel { kind: target.name() });
         self.view.served.forbidden_kinds.remove(target.name());

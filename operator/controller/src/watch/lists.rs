@@ -1,4 +1,4 @@
-//! Confirms by consistent lists of metadata that watches have delivered everything up to some moment.
+//! Uses consistent lists of metadata to confirm that watches have delivered all changes up to some moment.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,16 +15,16 @@ use super::confirm::MissingKind;
 use super::references::Collection;
 use super::source::{Listed, Source, Versions};
 
-/// How long a watch that is behind a list may deliver nothing that the list has.
+/// How long a watch that is behind a list may go without delivering any of the missing changes.
 const MAX_SILENCE: Duration = Duration::from_secs(2);
 /// Time after which a kind counts as unreadable while its list is still awaited.
 const SLOW_LIST: Duration = Duration::from_secs(15);
 /// The pause after a list that has failed, or that the watch has not caught up with.
 const BACKOFF: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
-/// How many lists of one kind run at a time. One list of the whole cluster replaces more than that, where it is watched.
+/// How many lists of one kind run at a time. If more are due and the whole cluster is watched, one list replaces them.
 const LISTS_PER_KIND: usize = 8;
 
-/// A position in the sequence of arrivals and lists. A clock can show the same time for two of them.
+/// A logical time that orders arrivals of changes and lists. A real clock can show the same time for two of them.
 pub type Tick = u64;
 
 /// What one list confirms: a collection, or one object in it.
@@ -54,11 +54,11 @@ impl From<Collection> for Scope {
 /// What is known of a scope as of some [`Tick`].
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Verdict {
-    /// Its watch has delivered all older changes.
+    /// The scope's watch has delivered all older changes.
     Current,
-    /// A list is awaited, or the changes that it has shown.
+    /// A list is under way, or the watch has yet to deliver the changes that a list has shown.
     Pending,
-    /// Its lists fail, or its watch does not deliver.
+    /// The lists of the scope fail, or its watch does not deliver.
     Unreadable,
 }
 
@@ -67,7 +67,7 @@ pub enum Verdict {
 pub struct Lists {
     /// The watches of the kinds that have been listed once. Nothing waits for any other kind, except the `missing`.
     pub sources: BTreeMap<Kind, Vec<Arc<Source>>>,
-    /// The kinds of guards whose objects could not be served yet, if there were any.
+    /// The guard kinds whose objects cannot be served yet, because the CRD is missing or the first list is not complete.
     pub missing: BTreeMap<Kind, MissingKind>,
     delivered: BTreeMap<Collection, Versions>,
     checks: BTreeMap<Scope, Check>,
@@ -81,7 +81,7 @@ pub struct Lists {
 struct Check {
     /// The latest tick that was asked about since [`Lists::start`].
     wanted: Option<Tick>,
-    /// When the last list began, and the last that the watch has caught up with.
+    /// When the last list began, and when the last list began that the watch has caught up with.
     began: Tick,
     confirmed: Tick,
     phase: Phase,
@@ -121,7 +121,7 @@ impl Lists {
         })
     }
 
-    /// Notes an event. Returns whether it is newer than all that was known of the collection. A deletion that a list has
+    /// Records a watch event. Returns whether it is newer than all that was known of the collection. A deletion that a list has
     /// revealed has no `version`.
     pub fn deliver(&mut self, name: &ObjectRef, version: Option<u64>, exists: bool) -> bool {
         let collection = Collection::of(name);
@@ -157,7 +157,7 @@ impl Lists {
         self.sources.get(&collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
     }
 
-    /// Returns whether a scope is known as of a tick. If not, the next [`Self::start`] lists it.
+    /// Returns whether the watch of a scope is confirmed to be current as of a tick. If not, the next [`Self::start`] lists it.
     pub fn verdict(&mut self, scope: &Scope, tick: Tick) -> Verdict {
         let collection = &scope.collection;
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
@@ -252,8 +252,8 @@ impl Lists {
 }
 
 impl Check {
-    /// An object may differ from the list only by an event that is newer. One that was newer before the list began, as after a
-    /// restore of etcd, shows that the watch is wrong.
+    /// Returns whether the watch has caught up with a list: an object may differ from the list only by a newer event. An object
+    /// that was newer before the list began, as after a restore of etcd, shows that the watch is wrong.
     fn has_caught_up(&self, scope: &Scope, known: &Versions, listed: &Versions) -> bool {
         known.by_name.keys().chain(listed.by_name.keys()).filter(|name| scope.has(name)).all(|name| {
             let version = listed.by_name.get(name);

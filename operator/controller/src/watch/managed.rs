@@ -10,16 +10,16 @@ const POD_SPEC: &str = "/spec/template/spec";
 /// An object of a workload, or the Service of an XBackend, as the cluster has it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ManagedObject {
-    /// Its metadata.
+    /// The metadata of the object.
     pub metadata: ObjectMeta,
-    /// Its other fields, with null for the specification of its pods.
+    /// The other fields of the object, with null in place of the pod spec.
     pub data: Value,
-    /// That specification, as JSON text. It is read only after a change, and as a tree it would take far more memory.
+    /// The pod spec, as JSON text. It is read only after a change, and as a tree it would take far more memory.
     pod_spec: Option<Box<str>>,
 }
 
 impl ManagedObject {
-    /// Returns the specification of its pods, or null if it runs none.
+    /// Returns the pod spec, or null if the object runs no pods.
     pub fn pod_spec(&self) -> Value {
         self.pod_spec.as_deref().and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default()
     }
@@ -36,7 +36,7 @@ impl ManagedObject {
         object
     }
 
-    /// Returns whether two states of an object have nothing but their versions apart.
+    /// Returns whether two states of an object differ only in their `resourceVersion`.
     pub(super) fn is_same(&self, other: &Self) -> bool {
         let unversioned = |it: &Self| ObjectMeta { resource_version: None, ..it.metadata.clone() };
         self.data == other.data && self.pod_spec == other.pod_spec && unversioned(self) == unversioned(other)

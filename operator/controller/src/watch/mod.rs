@@ -54,9 +54,9 @@ pub struct ManagedKind {
     pub group: &'static str,
     /// The version that we write.
     pub version: &'static str,
-    /// As in `kind:`
+    /// The kind, as written in `kind:`.
     pub kind: &'static str,
-    /// Whether Gateways can run without it.
+    /// Whether Gateways can run without this kind.
     pub is_optional: bool,
 }
 
@@ -86,7 +86,7 @@ pub enum WatchTarget {
 }
 
 impl WatchTarget {
-    /// Returns the name of its kind. A kind of another implementation goes by the name of its CRD, since kinds share their names.
+    /// Returns the name of the watched kind. Another implementation's kind goes by its CRD's name, since kind names can collide.
     pub fn name(self) -> &'static str {
         match self {
             Self::Input(kind) => kind.as_str(),
@@ -95,7 +95,7 @@ impl WatchTarget {
         }
     }
 
-    /// Returns its kind if it is an input of translation.
+    /// Returns the watched kind if it is an input of translation.
     pub fn input(self) -> Option<Kind> {
         if let Self::Input(kind) = self { Some(kind) } else { None }
     }
@@ -202,20 +202,20 @@ struct Store {
 struct Watch {
     resource: ApiResource,
     epoch: u64,
-    /// The objects of a list that is under way; they replace the known ones once it is complete. `None` has been applied already.
+    /// The objects of a running list, which replace the known ones once it is complete. `None` marks one that is applied already.
     listed: BTreeMap<ObjectKey, Option<Parsed>>,
     sources: Vec<Arc<Source>>,
     is_synced: bool,
-    /// The kinds that were installed at the same time have the same number, until they are published together.
+    /// Kinds that were installed at the same time share this number, until they are published together.
     batch: Option<u64>,
-    /// Why it cannot be listed. What was listed before is kept.
+    /// Why the kind cannot be listed. What was listed before is kept.
     unread: Option<Absence>,
     task: JoinHandle<()>,
 }
 
 impl Store {
-    /// Serves the changes that need not wait, and returns the state to publish, if there is one yet. The first change since the last
-    /// call has `arrived` at that time.
+    /// Serves the changes that need not wait, and returns the state to publish, if there is one yet. `arrived` is when the first
+    /// change since the last call arrived.
     fn flush(&mut self, arrived: Option<Instant>) -> Option<ClusterState> {
         self.has_edit = false;
         let unlisted = self.watches.iter().filter(|(_, watch)| !watch.is_synced).map(|(target, _)| *target);

@@ -45,8 +45,8 @@ impl Store {
         }
     }
 
-    /// Lets changes wait for the kinds of guards that are not installed, or are held back by a first list. A kind that cannot be read
-    /// may stay so for long, and stops no change.
+    /// Makes changes wait for guard kinds that are not installed, or whose first list is under way. A kind that cannot be read
+    /// may stay so for long, and blocks no change.
     pub(super) fn note_missing_guards(&mut self) {
         let listing = self.watches.values().filter(|watch| !watch.is_synced && watch.unread.is_none());
         let mut batches = BTreeSet::from_iter(listing.filter_map(|watch| watch.batch));
@@ -83,8 +83,9 @@ impl Watch {
 impl WatchTarget {
     /// Returns whether the first state may be published while the kind cannot be read for this reason.
     ///
-    /// Guards and TLS protect requests, so a failure that will pass is waited for. A missing permission is not, because an installation
-    /// with its own RBAC rules has to keep serving when a CRD arrives. That ends once an operator has applied a policy of the kind.
+    /// Guards and TLS protect requests, so the operator waits out a temporary failure. It does not wait for a missing permission,
+    /// because an installation with its own RBAC rules has to keep serving when a CRD arrives. This exception ends once an
+    /// operator has applied a policy of the kind.
     pub(super) fn may_be_left_out(self, absence: Absence, view: &View) -> bool {
         let kind = match self {
             Self::Input(kind) => kind,
@@ -93,7 +94,7 @@ impl WatchTarget {
         };
         match (kind, absence) {
             (Kind::AccessPolicy | Kind::BackendPolicy | Kind::RateLimitPolicy, Absence::Failing) => false,
-            // Data planes may be serving the rules that refer to it.
+            // Data planes may be serving the rules that refer to this kind.
             (kind, Absence::Failing) if view.index.collections().any(|it| it.kind == kind) => false,
             (Kind::AccessPolicy, _) => !has_marked_objects(&view.latest, ACCESS_AFFECTED),
             (Kind::BackendPolicy, _) => !has_marked_objects(&view.latest, BACKENDS_AFFECTED),
@@ -103,7 +104,7 @@ impl WatchTarget {
         }
     }
 
-    /// Returns whether everything else can be served safely without its objects.
+    /// Returns whether everything else can be served safely without the objects of this kind.
     pub fn is_optional(self) -> bool {
         match self {
             Self::Input(kind) => kind.is_optional(),

@@ -8,12 +8,11 @@ use std::collections::VecDeque;
 pub struct RecentChanges {
     /// How many changes there have been.
     count: u64,
-    /// The namespaces, each with the number of its last change, which grows.
+    /// The namespaces, each with the number of its last change, in ascending order.
     namespaces: VecDeque<(String, u64)>,
 }
 
-/// Maximum number of remembered namespaces. Where more of them wait for a translation, one that need not wait is most likely among the
-/// last.
+/// Maximum number of remembered namespaces. If more have changed, one with CPU share left is most likely among the latest.
 const MAX_NAMESPACES: usize = 100;
 
 impl RecentChanges {

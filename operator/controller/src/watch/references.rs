@@ -12,17 +12,17 @@ use serde_json::Value;
 /// The kinds that routes and Ingresses attach to.
 pub const PARENT_KINDS: [Kind; 3] = [Kind::Gateway, Kind::IngressClass, Kind::ListenerSet];
 
-/// The objects of one kind in one namespace, which one list returns. A Namespace counts as an object in itself.
+/// The objects of one kind in one namespace, which one list returns. A Namespace counts as an object of its own namespace.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Collection {
     /// The kind.
     pub kind: Kind,
-    /// Empty for a cluster-scoped kind.
+    /// The namespace; empty for a cluster-scoped kind.
     pub namespace: String,
 }
 
 impl Collection {
-    /// Comes before all others.
+    /// The collection that sorts before all others.
     const FIRST: Self = Self::of_cluster(Kind::FIRST);
 
     /// Returns the collection of a kind without namespaces.
@@ -47,7 +47,7 @@ impl Collection {
 /// A reference in an object.
 #[derive(PartialEq)]
 pub struct Reference {
-    /// Its name is empty for ReferenceGrants and IngressClasses, of which any can apply.
+    /// The object that is referred to. Its name is empty for ReferenceGrants and IngressClasses, of which any can apply.
     pub target: ObjectRef,
     /// The number or the name of a port, or null.
     pub port: Value,
@@ -81,8 +81,8 @@ pub fn references(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<Reference
     found
 }
 
-/// Returns references to the endpoints of a slice's Service, and to those of each port, if any is ready. The Service itself is not in
-/// use because of a slice.
+/// Returns references to the endpoints of a slice's Service, and to those of each port, if any is ready. A slice alone does not
+/// count as a use of the Service.
 fn endpoints(slice: &EndpointSlice) -> Vec<Reference> {
     let mut conditions = slice.endpoints.iter().map(|it| it.conditions.as_ref()?.ready);
     if conditions.all(|is_ready| is_ready == Some(false)) {
@@ -123,7 +123,7 @@ impl Index {
             for (kind, key) in [(Kind::Gateway, &class.gateway), (Kind::ConfigMap, &class.config_map)] {
                 key.iter().for_each(|key| index.add(&classes, (kind, key.clone()), 1));
             }
-            // No Ingress depends on these, so they count as their own referrers.
+            // No Ingress depends on the ConfigMaps of TCP and UDP services, so they count as their own referrers.
             for map in
                 class.tcp_services.iter().chain(&class.udp_services).map(|key| (Kind::ConfigMap, key.clone()))
             {

@@ -30,11 +30,11 @@ use crate::telemetry::Telemetry;
 /// than this for a change to take effect.
 const FIRST_BACKOFF: Duration = Duration::from_millis(800);
 const MAX_BACKOFF: Duration = Duration::from_secs(4);
-/// Number of failures in a row that are taken for final, and how long they have to last. An API server that is starting refuses
-/// for some seconds what it permits later.
+/// Number of failures in a row that count as final, and how long they have to last. An API server that is starting refuses for
+/// some seconds what it permits later.
 const MAX_FAILURES: u32 = 3;
 const MIN_FAILING_TIME: Duration = Duration::from_secs(10);
-/// The shortest time between two restarts of a watch that is behind. Each lists the whole kind, and the API server may be overloaded.
+/// The shortest time between two restarts of a lagging watch. Each restart lists the whole kind, on a possibly overloaded server.
 const RESTART_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Types of Secrets that are large or numerous, and never hold a certificate for a listener.
@@ -62,18 +62,18 @@ pub enum Event {
     InitDone,
     /// An object was created or changed.
     Apply(Parsed),
-    /// An object of a later list of one namespace.
+    /// An object of a repeated list of one namespace.
     Relisted(Parsed),
-    /// An object was deleted at a resource version, which a list does not tell.
+    /// An object was deleted at a resource version, which is `None` if a list revealed the deletion.
     Delete(ObjectKey, Option<u64>),
     /// The API server does not permit to read the kind, or fails to list it. Another list is tried all the same.
     Unread(Absence),
-    /// Of the watched namespaces, exactly these do not permit to read the kind.
+    /// The complete set of watched namespaces in which we may not read the kind.
     Refused(BTreeSet<String>),
 }
 
 impl Event {
-    /// Returns whether it is an update of endpoints. There is one for each pod of the cluster that starts or ends.
+    /// Returns whether the event is an update of endpoints. There is one for each pod of the cluster that starts or ends.
     pub fn is_churn(&self) -> bool {
         let Self::Apply(Parsed::Input(AnyObject::EndpointSlice(slice))) = self else { return false };
         slice.metadata.generation > Some(1)
@@ -88,7 +88,7 @@ pub enum Parsed {
     Managed(ObjectKey, Arc<ManagedObject>),
     /// A policy of another implementation.
     Foreign(Arc<Foreign>),
-    /// Not of its kind's shape; it counts as missing. The number is its resource version.
+    /// An object that does not have its kind's shape, and counts as missing. The number is its resource version.
     Malformed(ObjectKey, u64),
 }
 
@@ -113,8 +113,8 @@ impl Parsed {
     }
 }
 
-/// Returns the source and the events of one kind, or of a part of it. They do not end. Ingresses keep their annotations whole
-/// if the operator `has_annotations` turned on.
+/// Returns the source and the events of one kind, or of a part of it. The stream never ends. Ingresses keep their annotations
+/// whole if the operator `has_annotations` turned on.
 pub fn reflect(
     client: Client,
     target: WatchTarget,
@@ -166,7 +166,7 @@ struct Reflector {
     config: watcher::Config,
     events: BoxStream<'static, watcher::Result<watcher::Event<DynamicObject>>>,
     liveness: Liveness,
-    /// Whether it watches only a part of the kind.
+    /// Whether the watch watches only a part of the kind.
     is_scoped: bool,
     keeps_annotations: bool,
     /// Failures in a row, how many of the last were refusals, and when the first happened.
@@ -176,7 +176,7 @@ struct Reflector {
     /// How long the next attempt has to wait.
     pause: Option<Duration>,
     is_listing: bool,
-    /// From when a request to restart is followed again.
+    /// The earliest time at which the watch may be restarted again.
     next_restart: Instant,
 }
 
@@ -201,7 +201,7 @@ impl Reflector {
             if let Ok(event) = &event {
                 self.is_listing = matches!(event, watcher::Event::Init | watcher::Event::InitApply(_));
             }
-            // A list that fails has begun, too.
+            // `Init` does not reset the failures: a list that fails sends it too.
             if !matches!(event, Err(_) | Ok(watcher::Event::Init)) {
                 (self.failures, self.refusals) = (0, 0);
             }
@@ -226,7 +226,7 @@ impl Reflector {
     }
 
     fn parse(&self, mut object: DynamicObject) -> Parsed {
-        // A list of addresses or a snippet that is cut short would mean something else.
+        // Keep annotations untrimmed: a list of addresses or a snippet that is cut short would mean something else.
         let annotations = object.metadata.annotations.take_if(|_| self.keeps_annotations);
         let mut parsed = parse(self.target, object);
         if let (Parsed::Input(AnyObject::Ingress(ingress)), Some(mut annotations)) =
@@ -238,7 +238,7 @@ impl Reflector {
         parsed
     }
 
-    /// Counts a failure. Returns what it means, if it lasts.
+    /// Counts a failure. Returns why the kind cannot be read, once the failures have lasted long enough.
     fn fail(&mut self, error: &watcher::Error) -> Option<Absence> {
         let kind = self.target.name();
         self.liveness.failed();
@@ -248,7 +248,7 @@ impl Reflector {
         }
         let lasts = self.failing_since.elapsed() >= MIN_FAILING_TIME;
         self.failures = self.failures.saturating_add(1);
-        // A missing permission, a missing CRD, and a broken conversion webhook.
+        // These codes mean a missing permission, a missing CRD, and a broken conversion webhook.
         self.liveness.age.set_refused(lasts && matches!(status_code(error), Some(403 | 404 | 500)));
         self.refusals = if status_code(error) == Some(403) { self.refusals.saturating_add(1) } else { 0 };
         // A version that has expired during an outage shows that the API server is back, so the list need not wait again.
@@ -256,7 +256,7 @@ impl Reflector {
         self.pause = Some(backoff(if has_expired { 1 } else { self.failures }));
         tracing::debug!(kind, %error, failures = self.failures, "cannot watch, will retry");
         if self.refusals > 0 {
-            // The end of a list tells that it is permitted again; a watch that is resumed would tell nothing.
+            // Restart with a list, whose end shows that reading is permitted again. A resumed watch would show nothing.
             self.events = watcher(self.api.clone(), self.config.clone()).boxed();
             let is_final = lasts && self.refusals >= MAX_FAILURES;
             if is_final && self.is_scoped {
@@ -294,7 +294,7 @@ fn config(target: WatchTarget) -> watcher::Config {
     let config = watcher::Config::default().timeout(WATCH_SECONDS);
     let ours = format!("{}={}", MANAGED_BY.0, MANAGED_BY.1);
     match target {
-        // The budgets of users decide whether a Gateway gets a default one.
+        // No label selector: the budgets of users decide whether a Gateway gets a default one.
         WatchTarget::Managed("PodDisruptionBudget") => config,
         // Kubernetes gives this label to the pods of DaemonSets, and not to those of Deployments.
         WatchTarget::Managed("Pod") => config.labels(&format!("{ours},controller-revision-hash")),

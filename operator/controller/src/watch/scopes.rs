@@ -50,7 +50,7 @@ struct Whole {
     parts: Vec<Part>,
     /// Whether the first list has ended.
     is_listed: bool,
-    /// Whether the kind is unread while all parts are refused. What refers to a Secret fails closed without it.
+    /// Whether the kind counts as unread while all parts are refused. Secrets do not: their referrers fail closed anyway.
     needs_a_part: bool,
 }
 
@@ -58,14 +58,14 @@ struct Whole {
 struct Part {
     namespace: String,
     known: BTreeSet<ObjectKey>,
-    /// Those of them that the list under way has not had yet.
+    /// The known objects that the running list has not returned yet.
     unlisted: BTreeSet<ObjectKey>,
     is_listed: bool,
     is_forbidden: bool,
 }
 
 impl Whole {
-    /// Returns what an event of a part means for the whole.
+    /// Translates an event of one part into events of the whole kind.
     fn apply(&mut self, index: usize, event: Event) -> Vec<Event> {
         let was_forbidden = self.parts[index].is_forbidden;
         let is_refusal = matches!(event, Event::Unread(Absence::Forbidden));

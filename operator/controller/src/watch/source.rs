@@ -23,7 +23,7 @@ const VERSION_WAIT: Duration = Duration::from_secs(2);
 pub struct Source {
     pub(super) client: Client,
     pub(super) resource: ApiResource,
-    /// `None` is the whole cluster.
+    /// The watched namespace; `None` for the whole cluster.
     pub(super) namespace: Option<String>,
     pub(super) field_selector: Option<String>,
     /// Whether the last request of the watch has failed.
@@ -34,9 +34,9 @@ pub struct Source {
 /// The resource versions in one collection.
 #[derive(Default)]
 pub struct Versions {
-    /// Those of its objects.
+    /// The resource version of each object.
     pub by_name: BTreeMap<String, u64>,
-    /// That of the collection as a whole.
+    /// The resource version of the collection as a whole.
     pub newest: u64,
 }
 
@@ -83,7 +83,7 @@ impl Listed {
 }
 
 impl Source {
-    /// Returns whether it watches a namespace, or the whole cluster if that is empty.
+    /// Returns whether the watch covers a namespace, or the whole cluster if `namespace` is empty.
     pub fn covers(&self, namespace: &str) -> bool {
         // A tenant can write any text into a reference, and a list for it would fail for ever.
         let is_name = namespace.len() <= 63
@@ -96,8 +96,8 @@ impl Source {
         self.restart.notify_waiters();
     }
 
-    /// Lists what some watches read of a namespace, or of all if that is empty. With a `name`, the API server reads only that object.
-    /// The result has every write that was complete before.
+    /// Lists the objects of some watches in a namespace, or in all if that is empty. With a `name`, the API server reads only
+    /// that object. The result includes every write that had completed before the request.
     pub async fn list(
         sources: Vec<Arc<Self>>,
         Collection { kind, namespace }: Collection,
@@ -132,7 +132,7 @@ impl Source {
         namespace: &str,
         name: Option<&str>,
     ) -> kube::Result<()> {
-        // `kubectl apply` copies the contents of an object into its metadata.
+        // Secrets and ConfigMaps get smaller pages, because `kubectl apply` copies the contents of an object into its metadata.
         let mut params = ListParams::default().limit(if kind.is_content() { 100 } else { 500 });
         let mut namespace = Some(namespace).filter(|namespace| !namespace.is_empty());
         // A tenant can write any text into a reference, and a list with a malformed selector would fail for ever.

@@ -19,17 +19,17 @@ use crate::object::ManagedRef;
 pub struct ClusterState {
     /// Grows with every change of `objects` that is more than a status.
     pub revision: u64,
-    /// Grows with every other new version of one of `objects`.
+    /// Grows with every new version of one of `objects` that does not raise `revision`.
     pub unchanged_versions: u64,
-    /// When the latest revisions arrived, the newest last. Who reads this state may have skipped those before it.
+    /// When the latest revisions arrived, the newest last. A reader may have skipped earlier states.
     pub arrivals: VecDeque<(u64, Instant)>,
-    /// Where anything changed lately.
+    /// The namespaces that have changed lately.
     pub recent: RecentChanges,
     /// The objects that translation reads.
     pub objects: ObjectSet,
-    /// The objects whose latest versions are not among them, if that has lasted for a while.
+    /// The objects whose latest versions are not in `objects`, if that has lasted for a while.
     pub waiting: Option<Arc<Overdue>>,
-    /// When the oldest change of each namespace arrived that is not among `objects` yet.
+    /// The arrival time of each namespace's oldest change that is not in `objects` yet.
     pub waiting_since: BTreeMap<String, Instant>,
     /// The objects that we manage: workloads of Gateways, and Services of XBackends.
     pub managed: SharedMap<ManagedRef, Arc<ManagedObject>>,
@@ -37,11 +37,11 @@ pub struct ClusterState {
     pub resources: SharedMap<&'static str, ApiResource>,
     /// The kinds that are served without their objects, since we may not read them.
     pub forbidden_kinds: BTreeSet<&'static str>,
-    /// The same where the API server fails to list them.
+    /// The kinds that are served without their objects, since the API server fails to list them.
     pub failing_kinds: BTreeSet<&'static str>,
     /// The channel of the Gateway API's CRDs.
     pub channel: Channel,
-    /// The release that the CRD of each kind of the Gateway API is from.
+    /// The Gateway API release of each kind's CRD.
     pub crds: BTreeMap<Kind, String>,
 }
 

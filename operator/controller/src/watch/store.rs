@@ -21,7 +21,7 @@ impl Store {
         };
         match event {
             Event::Init => watch.listed.clear(),
-            // Most contents are dropped, which must not wait for the end of their list.
+            // Handle Secrets and ConfigMaps at once: most are dropped, and should not stay in memory until the list ends.
             Event::InitApply(object) if is_content(target) => {
                 watch.listed.insert(object.key(), None);
                 return self.receive(target, object.key(), Some(object), None);
@@ -53,7 +53,7 @@ impl Store {
         false
     }
 
-    /// Takes a complete list from a watch. What it lacks is deleted, except in the namespaces that refuse the kind.
+    /// Takes a complete list from a watch. Objects that are not in it are deleted, except in the namespaces that refuse the kind.
     pub(super) fn receive_list(&mut self, target: WatchTarget, listed: BTreeMap<ObjectKey, Option<Parsed>>) {
         self.view.served.revision +=
             u64::from(!matches!(target, WatchTarget::Managed(_)) && !is_content(target));
@@ -75,7 +75,7 @@ impl Store {
         }
     }
 
-    /// Takes a version of an object, or its deletion. `version` is that of the event, and `None` for a list.
+    /// Records a new version of an object, or its deletion. `version` is that of the event, and `None` for a list.
     fn receive(
         &mut self,
         target: WatchTarget,
@@ -126,7 +126,7 @@ impl Store {
         true
     }
 
-    /// Passes on the Secrets and ConfigMaps that were fetched or dropped. The cluster has had them before any waiting change.
+    /// Passes on the Secrets and ConfigMaps that were fetched or dropped. They existed in the cluster before any waiting change.
     pub(super) fn pass_on_contents(&mut self) {
         for name in std::mem::take(&mut self.contents.changed) {
             self.pass_on(&ObjectSet::default(), name, Some(0));
@@ -149,7 +149,7 @@ impl Store {
         let served = &mut self.view.served;
         let before = served.managed.get(&name).cloned();
         served.managed.set(&name, object.clone());
-        // Their controllers write them every few seconds. Others are applied by their version, which has to be known.
+        // Skip unchanged autoscalers and budgets, which are rewritten every few seconds. Applies need other kinds' versions.
         let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&name.0);
         if is_busy && before.zip(object).is_some_and(|(before, object)| before.is_same(&object)) {
             return false;

@@ -51,7 +51,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     if matches!(target, Input(Kind::ListenerSet | Kind::Ingress)) {
         metadata.managed_fields = written.map(status_writers);
     }
-    // Pods are for Kubernetes to adopt.
+    // Pods are adopted by Kubernetes, not by the operator.
     let is_adopted = matches!(target, Managed(_) | Input(Kind::Service)) && target != Managed("Pod");
     let marks = is_adopted.then(|| marks_of_orphan(metadata)).flatten();
     match target {
@@ -78,7 +78,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
         Managed(_) | Foreign(_) => {}
         Input(kind) => {
             metadata.annotations = metadata.annotations.take().and_then(|all| read_annotations(kind, all));
-            // Those of all others are for people and their tools, and may be longer than the rest.
+            // The labels of other kinds are not read, and may be larger than the rest of the object.
             if !LABELED.contains(&kind) {
                 metadata.labels = None;
             }
@@ -103,7 +103,7 @@ fn read_annotations(kind: Kind, mut all: BTreeMap<String, String>) -> Option<BTr
             name.contains("ingress") || name == IGNORE || is_foreign_guard(name, value)
         }
         Kind::ConfigMap | Kind::EndpointSlice | Kind::Namespace | Kind::Secret => false,
-        // It may be the `existingService` of a Gateway.
+        // The Service may be the `existingService` of a Gateway.
         Kind::Service if tells_about_clients(name) => true,
         _ => {
             [IGNORE, REPLACES].contains(&name.as_str())
@@ -135,7 +135,7 @@ fn selector_of_budget(data: &Value) -> Value {
     serde_json::json!({ "spec": { "selector": if selector.to_string().len() > 1024 { &all } else { selector } } })
 }
 
-/// Keeps who wrote the status, and when. In that of a ListenerSet or an Ingress, nothing else tells whose it is.
+/// Keeps who wrote the status, and when. The status of a ListenerSet or an Ingress names no controller.
 fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
     let of_status = written.into_iter().filter(|it| it.subresource.as_deref() == Some("status"));
     let mut kept = Vec::from_iter(of_status.map(|it| ManagedFieldsEntry { fields_v1: None, ..it }));
@@ -167,7 +167,7 @@ fn trim_endpoints(labels: Option<&BTreeMap<String, String>>, data: &mut Value) {
 fn trim_input(kind: Kind, data: &mut Value) {
     match kind {
         Kind::ServiceImport => keep(data, &["spec"]),
-        // Its labels say it all.
+        // Only the labels of a Namespace are read.
         Kind::Namespace => *data = Value::Object(Map::new()),
         Kind::Secret => {
             keep(data, &["data", "type"]);
@@ -206,7 +206,7 @@ fn trim_input(kind: Kind, data: &mut Value) {
     }
 }
 
-/// Returns whether translation reads the entry of a Secret by this name without being told to.
+/// Returns whether translation reads a Secret entry of this name even if no object names the entry.
 pub(super) fn is_well_known_entry(name: &str) -> bool {
     CERTIFICATE_ENTRIES.contains(&name) || name == HEADERS_ENTRY
 }
@@ -218,7 +218,7 @@ fn keep(mapping: &mut Value, fields: &[&str]) {
     }
 }
 
-/// Cuts off what is longer than certificates may be. What is left is longer still, so that translation refuses it.
+/// Truncates entries that are too long for certificates. They stay above the limit, so that translation refuses them.
 fn truncate(entries: &mut Value, max: impl Fn(&str) -> usize) {
     for (name, entry) in entries.as_object_mut().into_iter().flatten() {
         if let Value::String(text) = entry {
@@ -227,7 +227,7 @@ fn truncate(entries: &mut Value, max: impl Fn(&str) -> usize) {
     }
 }
 
-/// Shortens all entries of a ConfigMap but these to what a response body may have and a little more: a policy can name any of them.
+/// Truncates all ConfigMap entries but `except` to just above the limit of a response body: a policy can name any of them.
 fn shorten_bodies(entries: &mut Value, except: &[&str]) {
     for (name, entry) in entries.as_object_mut().into_iter().flatten() {
         if let (Value::String(text), false) = (entry, except.contains(&name.as_str())) {

@@ -18,7 +18,7 @@ pub struct View {
     pub served: ClusterState,
     /// The references of the served objects.
     pub index: Index,
-    /// Those of the latest objects, except for ConfigMaps and EndpointSlices.
+    /// The references of the latest objects, except for ConfigMaps and EndpointSlices.
     pub latest_index: Index,
     /// Tells how current `latest` is.
     pub lists: Lists,
@@ -35,7 +35,7 @@ impl View {
     pub fn serve(&mut self, objects: &ObjectSet, name @ (kind, key): &ObjectRef) {
         let served = &mut self.served;
         served.revision += 1;
-        // A Namespace counts as a change in itself: whoever may do everything in it may label it, too.
+        // A change of a Namespace counts for that namespace: its administrator may be able to label it, too.
         served.recent.add(&Collection::of(name).namespace);
         if let Some(Telemetry { traces, .. }) = &self.telemetry {
             match objects.get(*kind, key) {
@@ -59,7 +59,7 @@ impl View {
         namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
     }
 
-    /// Returns the refused kinds that freeze a namespace (design/operator.md). What refers to any other kind fails closed without it.
+    /// Returns the refused kinds that freeze a namespace (design/operator.md). For other kinds, their referrers fail closed.
     pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<Kind> {
         let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
         let freezes =

@@ -1,4 +1,4 @@
-//! The hosts and the backends of the places that AccessPolicies can cover.
+//! The hosts and the backends of the rules and listeners that AccessPolicies can cover.
 
 use std::collections::BTreeMap;
 
@@ -40,7 +40,7 @@ pub(crate) fn narrowest(listener: &Listener, of_route: Option<&Hostname>) -> Opt
         .or_else(|| of_route.or(own).cloned())
 }
 
-/// Returns the weakest protection of each backend, among the exits for which `counts` holds.
+/// Returns the weakest protection of each backend, among the ways to it (exits) for which `counts` holds.
 pub(crate) fn weakest_ways(
     config: &Config,
     counts: fn(&Exit<'_>) -> bool,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::{Config, Hostname, ObjectKey, Route};
 
-/// Returns both without the routes and listeners of unaffected hosts, or `None` if the change can affect any host.
+/// Returns both configurations without the routes and listeners of unaffected hosts, or `None` if the change can affect any host.
 ///
 /// A route that is left out has only exact hosts, whose rules and listeners are the same in both.
 pub(super) fn narrowed(old: &Config, new: &Config) -> Option<[Config; 2]> {

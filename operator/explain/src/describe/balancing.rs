@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use postern_config::{Backend, Balancing, Endpoint};
 use serde::Serialize;
 
-/// What is to be said about the `endpoints` of a backend that are not all equal.
+/// Which `endpoints` of a backend the data planes prefer, if they do not treat all alike.
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Preferred {
-    /// Whether they are the cluster IP of the Service.
+    /// Whether the endpoints are the cluster IP of the Service.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_cluster_ip: bool,
     /// The addresses of the other IP family, for data planes that cannot connect to the `endpoints`.
@@ -34,7 +34,7 @@ impl Preferred {
         }
     }
 
-    /// Returns it as lines for people.
+    /// Returns the preferences as lines of text.
     pub fn lines(&self) -> Vec<String> {
         let list = |all: &[Endpoint]| Vec::from_iter(all.iter().map(ToString::to_string)).join(", ");
         let mut lines = Vec::new();

@@ -30,12 +30,12 @@ pub(crate) struct Destination {
     /// The port of the selected pods.
     #[serde(skip_serializing_if = "Option::is_none")]
     target_port: Option<IntOrString>,
-    /// Each is `HOST:PORT`.
+    /// The addresses that are written in the objects, each as `HOST:PORT`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     addresses: BTreeSet<String>,
     #[serde(skip)]
     endpoints: Vec<SocketAddr>,
-    /// The workloads in the files that it selects, and that have its port.
+    /// The workloads in the files that match the selector and have the target port.
     #[serde(skip)]
     pub(crate) pods: BTreeSet<PodPort>,
 }
@@ -97,7 +97,7 @@ impl Destination {
         destination
     }
 
-    /// Returns those of all ports of the backends with a name, whether or not a route uses them.
+    /// Returns the destinations of all ports of the backends with a name, whether or not a route uses them.
     pub(crate) fn all_of(input: &Input, config: &Config, name: &ObjectKey) -> Vec<Self> {
         let mut keys = BTreeSet::from_iter(config.backends.keys().filter(|key| key.object == *name).cloned());
         let of_service =
@@ -114,7 +114,7 @@ impl Destination {
         all
     }
 
-    /// Returns its target port at each of some workloads that has it.
+    /// Resolves the target port in each of these workloads that has it.
     fn ports_of(&self, templates: &[Arc<PodTemplate>]) -> BTreeSet<PodPort> {
         let port = |template: &Arc<PodTemplate>| {
             let number = match self.target_port.as_ref()? {
@@ -126,7 +126,7 @@ impl Destination {
         templates.iter().filter_map(port).collect()
     }
 
-    /// Returns what identifies its application. Unlike [`Self::may_overlap`], a common landmark leaves no doubt.
+    /// Returns what identifies the application. Unlike [`Self::may_overlap`], a common landmark leaves no doubt.
     pub(crate) fn into_landmarks(self) -> Vec<Landmark> {
         let addresses = self.endpoints.iter().map(ToString::to_string).chain(self.addresses);
         let mut all =
@@ -142,7 +142,7 @@ impl Destination {
         all
     }
 
-    /// Returns its endpoints if nothing else chooses them, so that someone has written them.
+    /// Returns the endpoints if they are written by hand, and not chosen by a selector, an address or a ServiceImport.
     pub(crate) fn written_endpoints(&self) -> &[SocketAddr] {
         let is_written = self.key.kind != BackendKind::ServiceImport
             && self.selector.is_empty()

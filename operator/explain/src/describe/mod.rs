@@ -55,7 +55,7 @@ pub fn rule(route: &RouteName, index: usize) -> String {
     }
 }
 
-/// Returns the same for the rule of a candidate.
+/// Returns the name of a candidate's rule, such as `shop/app rule 0`.
 pub fn rule_of<A>(candidate: &Candidate<A>) -> String {
     rule(candidate.route(), candidate.rule().rule().index)
 }
@@ -86,22 +86,22 @@ pub(crate) fn protocol(protocol: &Protocol) -> &'static str {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ListenerFacts {
-    /// Its port.
+    /// The listener's port.
     pub port: Port,
     /// As in `protocol:`.
     pub protocol: &'static str,
     /// Whether clients need a certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<&'static str>,
-    /// The UDP port that `Alt-Svc` names, if it offers HTTP/3.
+    /// The UDP port that `Alt-Svc` names, if the listener offers HTTP/3.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub http3_port: Option<u16>,
-    /// What its `tls.options` set.
+    /// What the listener's `tls.options` set.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub tls_options: Vec<String>,
-    /// `*` for all hosts.
+    /// The hostname; `*` for all hosts.
     pub hostname: String,
-    /// What requests pass before a rule is selected. What an authorization service would change is not known here.
+    /// The filters that run before a rule is selected. What an authorization service would change is not known here.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<String>,
 }
@@ -252,16 +252,16 @@ pub struct Share {
     /// Which addresses are preferred.
     #[serde(flatten)]
     pub preferred: Preferred,
-    /// How TLS is spoken with it; absent for cleartext.
+    /// The TLS settings for the backend; absent for cleartext.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<BackendTls>,
-    /// The version of the PROXY protocol that tells it the address of the client; absent if it is not told.
+    /// The version of the PROXY protocol that tells the backend the client's address; absent if it is not used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub proxy_protocol: Option<ProxyProtocol>,
-    /// The limit on its retries; absent if there is none.
+    /// The limit on retries to the backend; absent if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retry_budget: Option<RetryBudget>,
-    /// The settings of its BackendPolicies, where one request or connection is explained.
+    /// The settings of the backend's BackendPolicies. Set only when one request or connection is explained.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<Setting>,
     /// The response, if the gateway responds itself.
@@ -315,7 +315,7 @@ pub struct Answer {
     /// The HTTP status; absent if a connection or datagram is dropped.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<u16>,
-    /// The API's reason, for what is invalid.
+    /// The Gateway API's reason, if the cause is an invalid object or reference.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// The reason as a sentence without a full stop.
@@ -333,12 +333,12 @@ impl Answer {
         Self { status: None, reason: None, because: because.into() }
     }
 
-    /// Returns whether the client is sent elsewhere, rather than away.
+    /// Returns whether the answer is a redirect, and not an error.
     pub fn is_redirect(&self) -> bool {
         self.status.is_some_and(|status| status < 400)
     }
 
-    /// Returns whether it reports a failure. What a filter responds is intended, whatever its status is.
+    /// Returns whether the answer reports a failure. A response from a filter is intended, whatever its status is.
     pub fn is_fault(&self) -> bool {
         !self.is_redirect() && self.because != FILTER_RESPONDS
     }
@@ -364,7 +364,7 @@ pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>)
     let total: u64 = backends.iter().map(|backend| u64::from(backend.weight)).sum();
     let shares = backends.iter().map(|backend| {
         let mut share = share(config, &backend.target, backend.weight, total, unknown);
-        // What is invalid cannot redirect.
+        // An invalid backendRef fails even if it has a redirect filter.
         if let (Some(_), Some(redirect)) = (&share.backend, fixed_answer(&backend.filters)) {
             (share.endpoints, share.preferred, share.answer) = (None, Preferred::default(), Some(redirect));
         } else if config.standby_of(backend).is_some() {

@@ -1,9 +1,9 @@
-//! Says what a rule of the drop-in switch stands for. Nobody has written such a rule, so its name and its number tell little.
+//! Describes the origin of a rule that drop-in mode has generated. No user wrote such a rule, so its name and index say little.
 
 use postern_config::monitoring::IngressPath;
 use postern_config::{Config, RouteName, RouteRule};
 
-/// Describes where a rule comes from; `None` unless the switch has generated it.
+/// Describes where a rule comes from; `None` unless drop-in mode has generated it.
 pub fn generated_for(config: &Config, route: &RouteName, rule: usize) -> Option<String> {
     let origin = config.route_origins.get(route)?;
     let IngressPath { namespace, ingress, path, service, .. } = origin.rules.get(rule)?;

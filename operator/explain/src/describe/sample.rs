@@ -17,7 +17,7 @@ pub struct Sample {
     /// The headers other than `Host`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub headers: BTreeMap<String, String>,
-    /// What happens to it instead, if it does not reach the rule that it is an example of.
+    /// What happens to the request instead, if it does not reach the rule that it is an example of.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caveat: Option<String>,
 }
@@ -37,7 +37,7 @@ impl Sample {
         }
     }
 
-    /// Returns the command that sends it, for a POSIX shell.
+    /// Returns the command that sends the request, for a POSIX shell.
     pub fn curl(&self) -> String {
         let mut words = vec!["curl".to_owned()];
         match self.method.as_str() {

@@ -35,9 +35,9 @@ pub enum Shield {
 /// What protects the requests of a rule on one listener.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Shields {
-    /// Everything that can refuse them.
+    /// Everything that can refuse the requests.
     pub all: Vec<Shield>,
-    /// Which of their exits have which filters.
+    /// Which exits of the rule, such as backends and mirrors, are behind which filters.
     pub filters: FilterChecks,
     /// Whether no request reaches a backend.
     pub is_closed: bool,
@@ -104,7 +104,7 @@ impl Shields {
         }
     }
 
-    /// Returns the shields that a `newer` version has in no form.
+    /// Returns the shields that have no counterpart in a `newer` version.
     fn lost_in(&self, newer: &Self) -> Vec<Shield> {
         let is_kept = |old: &Shield| {
             newer.all.iter().any(|new| match (old, new) {
@@ -204,7 +204,7 @@ pub fn lifted_guards(old: &Config, new: &Config) -> impl Fn(Kind, &ObjectKey) ->
 
 fn of_address_sources(old: &Plan, new: &Plan) -> Option<String> {
     let fields = old.client_trust.changed_address_sources(&new.client_trust);
-    // `serve` applies these fields only on request, and then by variables.
+    // `serve` applies these fields only if it is asked to, and they then show up in `variables`.
     let applies = !fields.is_empty() && old.variables != new.variables;
     (applies && has_shields(&old.config) && has_shields(&new.config)).then(|| {
         format!(
@@ -236,7 +236,7 @@ fn has_shields(config: &Config) -> bool {
         || Place::all(config).iter().any(|(_, _, place)| !Shields::new(place).all.is_empty())
 }
 
-/// Calls `visit` with each shield that requests lose, and an example of them. Returns whether all hosts could be compared.
+/// Calls `visit` with each shield that requests lose, and an example request. Returns whether all hosts could be compared.
 fn each_loss(old: &Config, new: &Config, mut visit: impl FnMut(Shield, String)) -> bool {
     let narrowed = super::affected::narrowed(old, new);
     let [old, new] = narrowed.as_ref().map_or([old, new], <[_; 2]>::each_ref);

@@ -11,7 +11,7 @@ use super::access::{Place, Protection};
 /// The requests that fulfill a match on some hosts, or on all hosts if it names none.
 pub type Requests = Exemption;
 
-/// What `exemptACMESolvers` amounts to on the route of a solver.
+/// The exemption that `exemptACMESolvers` amounts to on the route of an ACME solver.
 static CHALLENGES: LazyLock<Exemption> = LazyLock::new(|| {
     let path = PathMatch::PathPrefix(acme::CHALLENGES.into());
     RouteMatch { path, method: Some("GET".into()), ..RouteMatch::default() }.into()
@@ -32,12 +32,12 @@ pub fn skips(policy: &AccessPolicy, place: &Place<'_>, wanted: &[&Requests]) -> 
     exemptions(policy, place).any(|exemption| covers_any(exemption, wanted))
 }
 
-/// Returns the strongest protection that a request can have which fulfills all of these matches.
+/// Returns the strongest protection that a request can have if it fulfills all of these matches.
 pub fn at_most(place: &Place<'_>, wanted: &[&Requests]) -> Protection {
     place.protection(|guard| skips(guard.policy, place, wanted))
 }
 
-/// Returns the weakest one.
+/// Returns the weakest protection that a request can have if it fulfills all of these matches.
 pub fn at_least(place: &Place<'_>, wanted: &[&Requests]) -> Protection {
     place.protection(|guard| exemptions(guard.policy, place).any(|exemption| may_apply(exemption, wanted)))
 }
@@ -77,7 +77,7 @@ fn covers_any(
     })
 }
 
-/// Returns true only if a policy of the place `new` refuses each of the wanted requests that `earlier` refuses at the place `old`.
+/// Returns true only if some policy at the place `new` still refuses each `wanted` request that `earlier` refused at `old`.
 pub fn is_kept(earlier: &Guard<'_>, old: &Place<'_>, new: &Place<'_>, wanted: &[&Requests]) -> bool {
     skips(earlier.policy, old, wanted)
         || new.enforced().any(|guard| {
@@ -109,7 +109,7 @@ fn is_as_strict(new: &AccessPolicy, old: &AccessPolicy) -> bool {
                     && keeps(&new.allow, &old.allow, |part, whole| are_among(part, whole) || old.deny.is_empty() && are_within(part, whole))
             })
             && keeps(&new.csrf, &old.csrf, |new, old| is_subset(new, old))
-            // With a first method, rules on claims begin to match.
+            // Adding a first authentication method can admit more, because rules on claims begin to match.
             && (old.authentication.is_empty() && old.authorization.is_none()
                 || new.authentication.is_empty() == old.authentication.is_empty() && is_subset(&new.authentication, &old.authentication))
             && keeps(&new.authorization, &old.authorization, |new, old| {
@@ -118,19 +118,19 @@ fn is_as_strict(new: &AccessPolicy, old: &AccessPolicy) -> bool {
             && keeps(&new.external, &old.external, PartialEq::eq)
 }
 
-/// Returns whether no further request passes because its service fails.
+/// Returns whether `new` admits no more requests than `old` while the authorization service fails.
 fn keeps_failures(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     old.external.is_none()
         || !new.external_fails_open
         || old.external_fails_open && new.external_timeout == old.external_timeout
 }
 
-/// Returns whether neither credentials nor a service have become a way around the other.
+/// Returns whether `new` still requires both the credentials and the authorization service, if `old` did.
 fn keeps_both_checks(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     !new.external_is_alternative || old.external_is_alternative
 }
 
-/// Returns whether no admission is reused for longer, or for further requests.
+/// Returns whether `new` caches the authorization service's approvals no longer, and for no more requests, than `old`.
 fn keeps_asking(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     let Some(cache) = new.external_cache.filter(|_| old.external.is_some()) else { return true };
     old.external_cache.is_some_and(|earlier| {
@@ -147,7 +147,7 @@ fn cache(policy: &AccessPolicy) -> Option<&postern_config::AuthCache> {
     }
 }
 
-/// Returns whether no further path goes to the service without a check.
+/// Returns whether `new` sends no more paths unchecked to the authorization service than `old`.
 fn keeps_prefix(new: &AccessPolicy, old: &AccessPolicy) -> bool {
     let was_own =
         |prefix: &String| old.external_prefix.as_ref().is_some_and(|earlier| is_below(prefix, earlier));
@@ -197,12 +197,12 @@ fn is_subset<T: PartialEq>(part: &[T], whole: &[T]) -> bool {
     part.iter().all(|item| whole.contains(item))
 }
 
-/// The same for networks, of which a policy can have thousands.
+/// Returns whether all networks of `part` are in `whole`. It uses sets, since a policy can have thousands.
 fn are_among(part: &[String], whole: &[String]) -> bool {
     part == whole || BTreeSet::from_iter(part).is_subset(&whole.iter().collect())
 }
 
-/// Returns whether some networks have no address that others lack.
+/// Returns whether every address of the networks in `part` is also in the networks of `whole`.
 fn are_within(part: &[String], whole: &[String]) -> bool {
     let merged = |networks: &[String]| {
         let parsed = Option::from_iter(networks.iter().map(|network| network.parse().ok()));

@@ -26,7 +26,7 @@ pub fn backends<'c>(old: &'c Config, new: &'c Config) -> Vec<Succession<'c>> {
         let Some((earlier, now)) = left.get(&key.without_filter()).zip(new.backends.get(key)) else {
             continue;
         };
-        // Otherwise a filter was only renamed.
+        // If the TLS settings are the same, a filter was only renamed.
         if earlier.iter().all(|before| before.tls != now.tls) {
             pairs.extend(earlier.iter().map(|before| (key, [*before, &**now])));
         }

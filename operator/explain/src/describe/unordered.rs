@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-/// Their names, in configurations and parameters. The order of any other list counts.
+/// The names of those lists, in configurations and parameters. The order of any other list counts.
 const UNORDERED: [&str; 16] = [
     "addresses",
     "allow",

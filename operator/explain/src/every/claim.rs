@@ -1,6 +1,6 @@
 //! Describes the requests that could break one expectation. It may describe too many, but never too few.
 //!
-//! Regions read a request as routing does. An exemption holds for fewer requests than that, and a limit counts more.
+//! A region is a set of requests, matched as routing does. An exemption holds for fewer requests, and a limit counts more.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -23,12 +23,12 @@ use crate::describe::shields::Shield;
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Claim<'c> {
     Protection(Protection),
-    /// This AccessPolicy checks them.
+    /// This AccessPolicy checks the requests.
     Policy(&'c str),
     Https,
     Namespace(&'c str),
     RateLimit,
-    /// None is served. Any request that breaks this shows that the entry selects something.
+    /// No selected request is served. Any request that breaks this shows that the entry selects something.
     Unreached,
 }
 
@@ -44,7 +44,7 @@ impl<'c> Claim<'c> {
         all.into_iter().flatten()
     }
 
-    /// Returns the name of its field.
+    /// Returns the name of the claim's field in the test file.
     pub fn part(self) -> &'static str {
         match self {
             Self::Protection(_) => "protection",
@@ -76,14 +76,14 @@ pub(super) struct Scope<'c> {
     pub entry: &'c Entry,
     pub claim: Claim<'c>,
     hidden_clients: &'c [HiddenClients],
-    /// What is left of each AccessPolicy where addresses say nothing about clients.
+    /// Each AccessPolicy without its address checks, for listeners that do not see the real addresses of clients.
     without_addresses: BTreeMap<&'c str, Arc<AccessPolicy>>,
     selected: Rc<Region>,
-    /// One for each exception.
+    /// The requests of each entry of `except`.
     excepted: Regions,
     /// The exemptions of each AccessPolicy.
     exempt: BTreeMap<&'c str, Regions>,
-    /// What each AccessPolicy refuses, whoever sends it.
+    /// The requests that each AccessPolicy refuses, whoever sends them.
     denied: BTreeMap<&'c str, Regions>,
     /// The requests that each RateLimitPolicy counts, whoever sends them.
     counted: BTreeMap<&'c str, Vec<(RouteMatch, Rc<Region>)>>,
@@ -232,7 +232,7 @@ impl<'c> Scope<'c> {
         self.misleading(exit).map_or(guard.policy, |_| &self.without_addresses[guard.name.as_str()])
     }
 
-    /// Returns why addresses say nothing about clients at an exit, if the claim rests on them there.
+    /// Returns why addresses say nothing about clients at an exit, if the claim depends on addresses there.
     pub fn misplaced_trust(&self, exit: &Exit<'c>) -> Option<&'c HiddenClients> {
         let is_weakened = |guard: &Guard<'c>| {
             let rest = self.effective(*guard, exit);
@@ -281,7 +281,7 @@ impl<'c> Scope<'c> {
         }
     }
 
-    /// Returns whether the fields of a selector hold that are the same for all requests of an exit.
+    /// Returns whether an exit has the Gateway, the port and the backend that a selector asks for.
     fn applies(&self, selector: &Selector, exit: &Exit<'c>) -> bool {
         selector.gateway.as_ref().is_none_or(|gateway| gateway == self.gateway)
             && selector.port.is_none_or(|port| port == exit.listener.port.number)

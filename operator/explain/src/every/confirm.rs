@@ -17,7 +17,7 @@ use crate::describe::access::Protection;
 use crate::describe::sample::Sample;
 use crate::route::ExplainRequest;
 
-/// Stands for a client that no policy names (RFC 5737).
+/// A documentation address that stands for a client that no policy names (RFC 5737).
 const ANY_CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 /// The most addresses from which one request is tried.
 const MAX_CLIENTS: usize = 16;
@@ -25,21 +25,21 @@ const MAX_CLIENTS: usize = 16;
 /// A request that shows the opposite of an expectation.
 #[derive(Clone, Debug, Serialize)]
 pub struct Counterexample {
-    /// The field of `expect` that it refutes.
+    /// The field of `expect` that the request refutes.
     pub part: &'static str,
-    /// The Gateway that gets it.
+    /// The Gateway that gets the request.
     pub gateway: String,
     /// The request. The URL of `OPTIONS *` has no path.
     #[serde(flatten)]
     pub request: Sample,
-    /// The command that sends it. For a datagram, it is the one that explains it.
+    /// The command that sends the request. For a datagram, it is the command that explains the datagram.
     pub command: String,
-    /// What happens to it.
+    /// What happens to the request.
     pub outcome: String,
-    /// The address that it has to come from, if that matters.
+    /// The address that the request has to come from, if that matters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<IpAddr>,
-    /// What else it takes, such as `with valid credentials`.
+    /// What else the request needs, such as `with valid credentials`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub conditions: Vec<String>,
 }
@@ -114,7 +114,7 @@ fn forge<'c>(
     })
 }
 
-/// Returns the other route that takes a suspected request as it is sent.
+/// Returns the route that actually takes a suspected request, if that is not the route of the exit.
 fn winner_of_tie(pipeline: &Explainer, sample: &SampleRequest, exit: &Exit<'_>) -> Option<RouteName> {
     let own = exit.route.filter(|route| exit.listener.filters.is_empty() && !route.key.is_converted())?;
     let (taker, _) = pipeline.request(&to_request(sample, exit)?.question()).rule?;
@@ -135,7 +135,7 @@ fn scheme(exit: &Exit<'_>) -> Scheme {
     if exit.listener.protocol.begins_with_tls() { Scheme::Https } else { Scheme::Http }
 }
 
-/// Returns a request as a URL can have it.
+/// Returns the request without the `*` of `OPTIONS *`, which a URL cannot have.
 fn without_asterisk(request: &SampleRequest) -> SampleRequest {
     SampleRequest { path: request.path.trim_start_matches('*').into(), ..request.clone() }
 }
@@ -180,7 +180,7 @@ fn show(scope: &Scope<'_>, request: &SampleRequest, exit: &Exit<'_>) -> Countere
     }
 }
 
-/// Returns any client, and then one of each network that a policy favors.
+/// Returns an arbitrary client address, and then one from each network that a policy trusts or allows.
 fn clients<'c>(scope: &Scope<'c>, exit: &Exit<'c>) -> impl Iterator<Item = IpAddr> + use<'c> {
     let mut networks: Vec<&String> = Vec::new();
     for Guard { policy, .. } in &exit.guards {

@@ -26,7 +26,7 @@ pub struct Entry {
     pub(super) expect: Expected,
 }
 
-/// The requests that fulfill all of its fields.
+/// Selects the requests that fulfill all of the fields below.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Selector {
@@ -42,9 +42,9 @@ pub(super) struct Selector {
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub(super) struct Expected {
-    /// The least protection.
+    /// The minimum protection.
     pub protection: Option<Protection>,
-    /// An AccessPolicy that checks them, as `NAMESPACE/NAME`.
+    /// An AccessPolicy that checks the requests, as `NAMESPACE/NAME`.
     pub policy: Option<String>,
     pub scheme: Option<String>,
     pub namespace: Option<String>,
@@ -138,7 +138,7 @@ impl Selector {
         self.path.is_some() || self.path_prefix.is_some()
     }
 
-    /// Returns its conditions on the path and the method.
+    /// Returns the selector's conditions on the path and the method.
     pub fn conditions(&self) -> RouteMatch {
         let exact = self.path.as_deref().and_then(normalized_path).map(PathMatch::Exact);
         let prefix = self.path_prefix.as_deref().and_then(normalized_path).map(PathMatch::PathPrefix);

@@ -1,4 +1,4 @@
-//! The exits that proofs are about.
+//! The exits that proofs are about: the ways in which a request can leave a rule, such as to a backend, a mirror or a redirect.
 
 use postern_compare::protection::Place;
 pub(super) use postern_compare::protection::{Exit, Kind};

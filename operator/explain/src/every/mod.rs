@@ -1,7 +1,7 @@
 //! Proves what an entry `every:` of a test file states, or finds a request that shows the opposite.
 //!
 //! `claim` describes the requests that could break the statement, and errs toward too many. If the routing table has none of
-//! them, it is proven. Otherwise `confirm` runs them through the pipeline, and only one that gets through is a counterexample.
+//! them, that is a proof. Otherwise `confirm` runs them through the pipeline, and only one that gets through is a counterexample.
 
 mod claim;
 mod confirm;
@@ -26,7 +26,7 @@ use crate::input::{GatewayError, Input};
 
 /// The most suspected requests that are run through the pipeline of a Gateway for one claim.
 const MAX_SUSPECTS: usize = 500;
-/// The search for the checks on which a proof rests ends with so many.
+/// The most checks that are collected as the grounds of a proof.
 const MAX_GROUNDS: usize = 20;
 
 /// The result of an entry. It is proven if there is no difference.
@@ -44,7 +44,7 @@ pub struct Proof {
 enum Found {
     Nothing,
     Request(Box<Counterexample>),
-    /// Why there may be one.
+    /// Why a counterexample may exist, although none was found.
     Undecided(String),
 }
 
@@ -52,7 +52,7 @@ enum Found {
 pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
     let gateways = input.plans(entry.every.gateway.as_ref())?;
     let mut entry = entry.clone();
-    // An exception stands for its name alone.
+    // Only the selected backend gets aliases. A backend in `except` stands for its name alone.
     entry.every.backend.iter_mut().for_each(|backend| backend.find_aliases(input));
     let entry = &entry;
     let mut proof = Proof::default();
@@ -95,8 +95,8 @@ pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     rules
 }
 
-/// Returns the `wanted` number of checks that selected requests pass, or all if they are fewer. Fails with the reason if the
-/// lack of a counterexample proves nothing.
+/// Returns up to `wanted` checks that selected requests pass. Fails with the reason if the lack of a counterexample proves
+/// nothing.
 fn grounds(
     input: &Input,
     gateways: &[(&ObjectKey, &Config)],

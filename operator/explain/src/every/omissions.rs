@@ -14,7 +14,7 @@ use crate::input::Input;
 use crate::input::gaps::words::{self, Words};
 use crate::input::gaps::{self, Question};
 
-/// The reasons behind which no request can hide. A listener without its certificate keeps its routes.
+/// The reasons of conditions that cannot hide a reachable rule. A listener without its certificate keeps its routes.
 const HARMLESS: [&str; 5] = [
     "InvalidCertificateRef",
     "ListenersNotResolved",
@@ -67,7 +67,7 @@ fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &C
     let is_elsewhere =
         parent.kind == Kind::Gateway && entry.every.gateway.as_ref().is_some_and(|own| *own != key);
     if of.kind.as_str().ends_with("Policy") {
-        // A full status can leave out the selected Gateway.
+        // A status with the maximum number of ancestors can leave out the selected Gateway.
         return is_elsewhere && objects.gateways.len() + objects.listener_sets.len() <= MAX_ANCESTORS;
     }
     // Once it is accepted, a route can take hostnames from others.

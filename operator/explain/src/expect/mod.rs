@@ -45,7 +45,7 @@ pub struct Case {
     /// The claims of the valid token that the request is assumed to carry.
     #[serde(default)]
     pub claims: Map<String, Value>,
-    /// What is expected. Everything else may be as it is.
+    /// What is expected. Parts that are not named are not checked.
     pub expect: Expected,
 }
 
@@ -65,8 +65,7 @@ pub struct Expected {
     pub path: Option<String>,
     /// The host that the backend sees.
     pub host: Option<String>,
-    /// Headers that the backend gets, with the values of several lines joined by `, `. `null` expects that it gets none of a
-    /// name.
+    /// Headers that the backend gets, with the values of several lines joined by `, `. `null` expects that the header is absent.
     pub headers: BTreeMap<String, Option<String>>,
     /// Parts of the settings that are in force, by their names in policies. `null` expects that there is no such setting.
     pub settings: BTreeMap<String, Value>,
@@ -87,12 +86,12 @@ pub struct Difference {
     pub part: String,
     /// What the test says.
     pub expected: String,
-    /// What it is.
+    /// The actual value.
     pub found: String,
 }
 
 impl Case {
-    /// Returns the request. Fails with a message if it is none.
+    /// Returns the request. Fails with a message if it is malformed.
     pub fn request(&self) -> Result<ExplainRequest, String> {
         let parts = self.request.split_once(' ');
         let (name, url) = parts.ok_or_else(|| {
@@ -195,7 +194,7 @@ pub fn rule(explained: &Explained) -> Option<&str> {
     Some(winner.name.split_once(" match ").map_or(&*winner.name, |(rule, _)| rule))
 }
 
-/// Returns what each part may be expected to be, in the order of [`Expected`].
+/// Returns the values that would satisfy each part, in the order of the fields of [`Expected`].
 fn found(request: &ExplainRequest, explained: &Explained, shares: &[&Share]) -> [Vec<String>; 6] {
     let rule = rule(explained);
     let route = rule.and_then(|rule| Some(rule.split_once(" rule ")?.0));

@@ -20,8 +20,8 @@ pub fn check_names(expected: &BTreeMap<String, Value>) -> Result<(), String> {
     }
 }
 
-/// Returns the settings that are not as expected. One of a BackendPolicy has to hold for `backend`, or else for all backends that
-/// have a weight.
+/// Returns the settings that are not as expected. A setting of a BackendPolicy has to hold for `backend`, or else for all
+/// backends that have a weight.
 pub fn differences(
     expected: &BTreeMap<String, Value>,
     backend: Option<&str>,

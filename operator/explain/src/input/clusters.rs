@@ -6,12 +6,12 @@ use std::path::Path;
 use postern_translate::kinds::Kind;
 use postern_translate::manifest::Duplicate;
 
-/// The files with the versions of each Gateway that is defined more than once. Each version is that of one cluster.
+/// The files that define a Gateway which is defined more than once. Each definition belongs to one cluster.
 #[derive(Clone, Default)]
 pub struct Clusters(BTreeSet<String>);
 
 impl Clusters {
-    /// Finds them among the objects that replace each other.
+    /// Finds those files among the objects that replace each other.
     pub fn new(duplicates: &[Duplicate]) -> Self {
         let gateways = duplicates.iter().filter(|it| it.kind == Kind::Gateway);
         Self(gateways.flat_map(|it| [it.kept.source.clone(), it.replaced.source.clone()]).collect())

@@ -60,7 +60,7 @@ pub struct Input {
     pub is_partial: bool,
     /// The parts of the files or the cluster that were not read or not applied.
     pub gaps: Vec<gaps::Gap>,
-    /// Where the statuses in a cluster are not those that follow from its objects.
+    /// The differences between the statuses in a cluster and those that follow from its objects.
     pub differences: Vec<Finding>,
     /// What is wrong with the objects of files.
     pub errors: Vec<ManifestError>,
@@ -143,7 +143,7 @@ impl Input {
     pub fn gateways_of(&self, namespace: Option<&str>) -> BTreeSet<&ObjectKey> {
         let plans = &self.translation.plans;
         let Some(only) = namespace else { return plans.keys().collect() };
-        // What a Gateway does not accept is not in its configuration.
+        // Look at the objects too: routes and ListenerSets that a Gateway does not accept are not in its configuration.
         let objects = &self.snapshot.objects;
         let routes = objects.routes().filter(|route| route.key.namespace == only);
         let sets = objects.listener_sets.iter().filter(|(key, _)| key.namespace == only);
@@ -163,7 +163,8 @@ impl Input {
         used
     }
 
-    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, since those can take its requests.
+    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, which can take the namespace's
+    /// requests.
     pub fn select(&mut self, namespace: &str) {
         let used = BTreeSet::from_iter(self.gateways_of(Some(namespace)).into_iter().cloned());
         self.translation.plans.retain(|gateway, _| used.contains(gateway));

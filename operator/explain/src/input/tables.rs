@@ -57,7 +57,7 @@ impl Tables {
     }
 }
 
-/// Returns the settings of a Gateway's data planes in a cluster. Fails if they would not start with them.
+/// Returns the settings of a Gateway's data planes in a cluster. Fails if the settings are invalid.
 pub fn pod_settings(plan: &Plan) -> io::Result<Settings> {
     let mut settings = Settings::default();
     Options::from_variables(&plan.pod_variables).map_err(io::Error::other)?.apply(&mut settings);

@@ -29,7 +29,7 @@ fn finding(
     if keys.iter().all(|key| key.name == SUPPLIED_CERTIFICATE) {
         return None;
     }
-    // Without any, the listener has a condition that says so.
+    // Without certificates, the listener has a condition that says so.
     let leaves = linted.certificates.of_listener(keys)?;
     let hostnames = hostnames(config, name, listener);
     let has_own = |hostname: &Hostname| {
@@ -47,7 +47,7 @@ fn finding(
         let specs =
             linted.input.snapshot.objects.gateways.get(gateway).map(|gateway| &gateway.spec.listeners);
         let index = specs.and_then(|specs| specs.iter().position(|spec| spec.name == *name));
-        // The other listeners are those of ListenerSets.
+        // A listener without an index belongs to a ListenerSet.
         let path = index.map_or("spec".into(), |index| format!("spec.listeners[{index}]"));
         linted.finding(FindingKind::UncoveredHost, Kind::Gateway, gateway, path, fact, hint)
     })

@@ -1,6 +1,6 @@
 //! Conditions that report a problem, and guards whose targets do not exist.
 //!
-//! Files are often only a part of what a cluster has. So what other objects could put right is only a warning.
+//! Files are often only a part of what a cluster has. A problem that other objects could fix is therefore only a warning.
 
 use std::collections::BTreeSet;
 
@@ -33,7 +33,7 @@ const EXPLAINED: [&str; 4] =
 /// How messages say that an object is missing. The API's reasons do not tell that from a wrong port or a wrong key.
 const ABSENT: &str = "does not exist";
 
-/// The problems, each with whether it is one whatever else a cluster has.
+/// The problems, each with whether it is certain regardless of what else a cluster has.
 pub(super) type Reported = Vec<(Finding, bool)>;
 
 /// Returns the problems, except for those that `known` findings explain.
@@ -108,14 +108,14 @@ fn is_certain(input: &Input, of: &Conditions<'_>, condition: &Condition) -> bool
 pub struct UnusedServices<'a>(Vec<&'a ObjectKey>);
 
 impl<'a> UnusedServices<'a> {
-    /// Finds them.
+    /// Finds the unused Services.
     pub fn new(objects: &'a ObjectSet, translation: &Translation) -> Self {
         let backends = translation.plans.values().flat_map(|plan| plan.config.backends.keys());
         let used = BTreeSet::from_iter(backends.map(|backend| &backend.object));
         Self(objects.services.keys().filter(|key| !used.contains(key)).collect())
     }
 
-    /// Returns a hint for a message that calls a Service missing, if one of them has nearly its name.
+    /// Returns a hint for a message that calls a Service missing, if an unused one has nearly its name.
     pub fn suggest(&self, message: &str) -> Option<String> {
         misspelled_service(message, &self.0)
             .map(|name| format!("did you mean Service `{name}`, which no route uses?"))
@@ -136,7 +136,7 @@ fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a
     })
 }
 
-/// Finds each missing target of a guard, and each misspelled one of TLS. Its conditions stay healthy as long as another target exists.
+/// Finds missing targets of guards, and misspelled targets of TLS policies. Conditions stay healthy while any target exists.
 fn missing_targets(linted: &Linted) -> Reported {
     let (objects, mut reported) = (&linted.input.snapshot.objects, Reported::default());
     let names = objects.names();

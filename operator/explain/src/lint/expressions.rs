@@ -10,7 +10,7 @@ use crate::describe;
 
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
-    // Those of GRPCRoutes are not what their authors wrote.
+    // Skip GRPCRoutes: their expressions are generated, and not what their authors wrote.
     let routes = configs.flat_map(|config| &config.routes).filter(|(name, _)| name.kind == RouteKind::Http);
     let hint = "use that match instead: it is easier to read, and takes precedence over regular expressions";
     let mut findings = BTreeMap::new();

@@ -8,9 +8,9 @@ use postern_translate::manifest::DEFAULT_NAMESPACE;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Translates without each grant in turn. Those that change nothing can be removed, all together.
+/// Translates without each grant in turn. Grants that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
-    // What may not be read, or is invalid, may need them.
+    // Objects that may not be read, or are invalid, may need the grants.
     let mut invalid = linted.input.snapshot.objects.invalid.keys();
     if linted.input.is_partial || invalid.any(|(kind, _)| kind.has_status()) {
         return Vec::new();
@@ -20,7 +20,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let with = translator.translate(&snapshot);
     let mut findings = Vec::new();
     let grants = linted.input.snapshot.objects.reference_grants.iter();
-    // Others are for objects that we do not read.
+    // Other grants are for objects that we do not read.
     let is_ours = |grant: &ReferenceGrant| {
         let is_unseen = |namespace: &str| has_others(linted, namespace) || may_get_objects(linted, namespace);
         grant.spec.from.iter().all(|from| from.group == GROUP && !is_unseen(&from.namespace))
@@ -58,7 +58,7 @@ fn may_get_objects(linted: &Linted, namespace: &str) -> bool {
     !linted.input.is_live() && !has_any(namespace) && has_any(DEFAULT_NAMESPACE)
 }
 
-/// Returns whether a Gateway of a namespace, or of a route there, is another controller's or outside the input, and may need its grants.
+/// Returns whether a namespace, or a route in it, has a Gateway that is another controller's or unread, and may need grants.
 fn has_others(linted: &Linted, namespace: &str) -> bool {
     let (objects, plans) = (&linted.input.snapshot.objects, &linted.input.translation.plans);
     let is_anothers = |gateway: &ObjectKey| !plans.contains_key(gateway);

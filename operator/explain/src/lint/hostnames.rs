@@ -13,7 +13,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
         let name = route.name();
         let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
         let attachments = Vec::from_iter(configs.flat_map(|config| attachments(config, &name)));
-        // Its conditions say why a route is attached nowhere.
+        // The route's conditions already say why it is attached nowhere.
         if attachments.is_empty() {
             continue;
         }

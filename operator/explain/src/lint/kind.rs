@@ -48,7 +48,7 @@ listed_kinds! {
         UncheckedBody,
         /// Clients pass while a login service is down.
         OptionalLogin,
-        /// An admission is reused for other paths.
+        /// The cached approval of an authorization service is reused for other paths.
         ReusedAdmission,
         /// An ExternalAuth filter lists no response headers.
         UnlistedHeaders,
@@ -56,9 +56,9 @@ listed_kinds! {
         RemovedIdentity,
         /// A Gateway relies on a default that decides which clients pass.
         DecidingDefault,
-        /// A limit counts each connection separately.
+        /// A rate limit counts each connection separately.
         LimitByPort,
-        /// A limit counts clients together, or has a field without effect.
+        /// A rate limit counts clients together, or has a field without effect.
         CoarseLimit,
         /// A backend's certificate is not verified.
         UnverifiedBackend,

@@ -1,4 +1,4 @@
-//! Limits that count otherwise than they seem to.
+//! Rate limits that count differently than they seem to.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,11 +11,11 @@ use super::{Finding, FindingKind, Linted};
 use crate::describe::access::{Place, Protection};
 use crate::describe::{self, first_few};
 
-/// Where requests have a value for a part of a key that comes from their identity.
+/// Which rules give their requests a value for an identity part of a limit's key, such as a claim.
 #[derive(Default)]
 struct Coverage {
     is_provided_anywhere: bool,
-    /// The rules whose requests never have one.
+    /// The rules whose requests never have that value.
     lacking: BTreeSet<String>,
 }
 

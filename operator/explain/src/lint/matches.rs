@@ -63,7 +63,7 @@ fn findings(linted: &Linted, (route, rule): &Rule<'_>, matches: &BTreeMap<usize,
     unreached.map(|(index, reach)| finding(format!(".matches[{index}]"), reach.obstacles.clone())).collect()
 }
 
-/// Returns who takes the requests for a match, and why.
+/// Returns the rules that take the requests of a match, and why.
 fn obstacles(table: &RouteTable<()>, obscured: &Obscured<'_, ()>) -> Vec<String> {
     let Obscured { port, listener, candidate, by } = obscured;
     if !by.is_empty() {

@@ -1,4 +1,4 @@
-//! Finds what is valid in manifests or a cluster, and does nothing or something else than it seems to.
+//! Finds valid settings in manifests or a cluster that have no effect, or another effect than they seem to have.
 
 mod access;
 mod backendless;
@@ -52,7 +52,7 @@ struct Audited<'a> {
 /// Something to look at in an object.
 #[derive(Debug, Serialize)]
 pub struct Finding {
-    /// What it is about.
+    /// The kind of the finding.
     #[serde(skip)]
     pub kind: FindingKind,
     /// The namespace of the object.
@@ -65,7 +65,7 @@ pub struct Finding {
     pub object: String,
     /// The field: `spec.rules[0].matches[1]`.
     pub path: String,
-    /// What is odd about it, without a full stop.
+    /// What is odd about the field, without a full stop.
     pub fact: String,
     /// What to do.
     pub hint: String,

@@ -17,11 +17,11 @@ type BySetting = BTreeMap<&'static str, Fate>;
 #[derive(Default)]
 struct Fate {
     is_in_force: bool,
-    /// The origins of the values that override it.
+    /// The origins of the values that override the setting.
     overridden_by: BTreeSet<String>,
-    /// Whether one of those is not enforced, as when a route overrides a default.
+    /// Whether one of the overriding values is not enforced, as when a route overrides a default.
     yields: bool,
-    /// The rules whose own field overrides it.
+    /// The rules whose own field overrides the setting.
     own_fields: BTreeSet<String>,
 }
 

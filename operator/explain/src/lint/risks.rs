@@ -18,7 +18,7 @@ pub(super) fn check(linted: &Linted) -> Reported {
         !risk.kind.invalidates() && !matches!(risk.kind, RiskKind::SkippedChecks | RiskKind::UnwrittenHeader)
     });
     if input.is_live() && input.is_partial {
-        // The operator knows the parameters and policies that this user may not read.
+        // Keep only the risks that statuses confirm: the operator knows the parameters and policies that this user may not read.
         let confirmed = conditions::warnings(&translation.statuses);
         risks.retain(|(kind, key, risk)| {
             confirmed.iter().any(|said| {

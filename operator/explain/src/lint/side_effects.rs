@@ -10,7 +10,7 @@ use super::{Finding, FindingKind, Linted, is_converted};
 use crate::describe::access::weakest_ways;
 use crate::describe::first_few;
 
-/// The bytes of error pages at one Gateway above which there is a warning. A limit would let one tenant displace the others' pages.
+/// The total size of a Gateway's error pages that causes a warning. A hard limit would let one tenant displace others' pages.
 const LARGE_BODIES: usize = 16 * 1024 * 1024;
 
 /// Returns each warning once, however many Gateways a policy reaches.
@@ -77,7 +77,7 @@ fn large_bodies(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option
     Some(linted.finding(FindingKind::SideEffect, Kind::Gateway, gateway, "spec", fact, hint))
 }
 
-/// Finds standbys whose own rules all protect them better than a rule of their target does.
+/// Finds standby backends that a failover exposes with less protection than all of their own rules give them.
 fn exposed_standbys(linted: &Linted, config: &Config) -> Vec<Finding> {
     if config.backend_settings.values().all(|settings| settings.fallback.is_none()) {
         return Vec::new();

@@ -11,7 +11,7 @@ use crate::describe::sample::{self, Sample};
 pub(super) fn check(linted: &Linted, audited: &[Audited<'_>]) -> Vec<Finding> {
     let mut findings = BTreeMap::new();
     for Audited { config, audit, .. } in audited {
-        // Those that take no request at all are reported as such.
+        // Matches that take no request at all are reported as unreached instead.
         let obscured: HashSet<_> = audit.obscured.iter().map(|it| std::ptr::from_ref(it.candidate)).collect();
         for tie in audit.ties.iter().filter(|tie| !obscured.contains(&std::ptr::from_ref(tie.loser))) {
             if linted.are_apart(tie.winner.route(), tie.loser.route()) {

@@ -8,7 +8,7 @@ pub(super) const BUFFER_SIZE: usize = 64 * 1024;
 /// The largest window, in the form that makes zlib expect the header of gzip.
 const GZIP_WINDOW: u8 = 16 + 15;
 
-/// How files begin that are not read, and what to do with them.
+/// The magic bytes of unsupported file types, each with advice.
 const UNSUPPORTED: [(&[u8], &str); 5] = [
     (b"\x28\xb5\x2f\xfd", "it is compressed with zstd: pipe it through `zstd -dc`"),
     (b"\xfd7zX", "it is compressed with xz: pipe it through `xz -dc`"),
@@ -23,7 +23,7 @@ pub(super) struct Source<'r> {
     is_gzip: bool,
     /// The state within one member of the archive. `cat a.gz b.gz` has two.
     member: Option<Inflate>,
-    /// The result of the next read.
+    /// The error that the next read returns.
     failure: Option<io::Error>,
     pub(super) bytes_read: u64,
 }

@@ -22,7 +22,7 @@ pub(super) fn find(text: &[u8], delimiter: &[u8], has_escapes: bool) -> Option<u
     }
 }
 
-/// Returns what follows a delimiter. Those have a few bytes, for which a call of `memcmp` takes longer than a loop.
+/// Returns what follows a delimiter. Delimiters have a few bytes, for which a call of `memcmp` takes longer than a loop.
 #[inline]
 pub(super) fn without_prefix<'t>(text: &'t [u8], delimiter: &[u8]) -> Option<&'t [u8]> {
     let (start, rest) = text.split_at_checked(delimiter.len())?;
@@ -33,7 +33,7 @@ pub(super) fn without_prefix<'t>(text: &'t [u8], delimiter: &[u8]) -> Option<&'t
 /// each value.
 #[derive(Clone, Copy)]
 pub(super) struct Decoder<'a> {
-    /// The line, if it has neither.
+    /// The line, if it has neither escapes nor invalid bytes.
     plain: Option<&'a str>,
     has_escapes: bool,
 }

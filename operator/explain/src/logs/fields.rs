@@ -41,7 +41,7 @@ pub(super) enum Field {
     Rule,
     Scheme,
     Seconds,
-    /// Only requests over TLS have it, but not all of them.
+    /// The TLS server name. Only requests over TLS have one, but not all of them.
     ServerName,
     Service,
     ServicePort,
@@ -49,7 +49,7 @@ pub(super) enum Field {
     Status,
     /// The path with the query.
     Target,
-    /// Exactly the requests over TLS have it.
+    /// A value that is present exactly for requests over TLS.
     Tls,
     User,
     Version,
@@ -69,7 +69,7 @@ pub(super) struct Draft<'a> {
     service_port: Option<Text<'a>>,
 }
 
-/// Returns a value unless it stands for none.
+/// Returns a value unless it is empty or `-`.
 pub(super) fn present(value: Text<'_>) -> Option<Text<'_>> {
     (!matches!(&*value, "" | "-")).then_some(value)
 }
@@ -192,7 +192,7 @@ impl<'a> Draft<'a> {
         if let Some(end) = end {
             record.time = Some(end.saturating_sub(record.duration.unwrap_or_default()));
         }
-        // A fragment can hold a token, and its sign alone decides the response.
+        // Keep only the `#` of a fragment: the rest can hold a token, and the sign alone decides the response.
         if let Some(sign) = memchr::memchr(b'#', record.path.as_bytes()) {
             record.path = part(&record.path, 0..sign + 1);
         }

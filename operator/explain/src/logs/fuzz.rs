@@ -2,13 +2,13 @@
 
 use crate::logs::{Line, Parser, Reader};
 
-/// Takes any bytes.
+/// A fuzzing target, which takes any bytes.
 pub type Target = fn(&[u8]);
 
 /// The targets by name, for `dataplane/tests/fuzz/run`.
 pub const TARGETS: [(&str, Target); 2] = [("log", file), ("log-format", format)];
 
-/// A whole file, compressed or not.
+/// Fuzzes a whole file, compressed or not.
 fn file(bytes: &[u8]) {
     static PARSER: std::sync::LazyLock<Parser> = std::sync::LazyLock::new(Parser::default);
     let (mut reader, mut last) = (Reader::new(Box::new(bytes), &PARSER), 1);
@@ -20,7 +20,7 @@ fn file(bytes: &[u8]) {
     assert!(reader.failure().is_some() || reader.bytes_read() == bytes.len() as u64);
 }
 
-/// A format of nginx, and lines below it.
+/// Fuzzes a log format of nginx in the first line, with log lines after it.
 fn format(bytes: &[u8]) {
     let mut lines = bytes.split(|byte| *byte == b'\n');
     let Ok(parser) = Parser::new(lines.next().and_then(|first| str::from_utf8(first).ok())) else { return };

@@ -52,14 +52,14 @@ fn mark_omitted(record: &mut Record<'_>) {
     if record.version.is_none() || record.body_bytes.is_none() || record.duration.is_none() {
         return;
     }
-    // A request without a route does not succeed, so the field was dropped.
+    // A request cannot succeed without a route, so the log format must have dropped the field.
     if record.route == Logged::Unknown
         && record.reason.is_none()
         && matches!(record.status, Some(100..300 | 304))
     {
         return;
     }
-    // A later step shows that the earlier ones had a value.
+    // A logged later step, such as a response, shows that the route, the backend and the endpoint had values.
     let has_response =
         record.backend_status.value().is_some() || record.first_byte.is_some() || record.is_cached;
     let steps = [&mut record.endpoint, &mut record.backend, &mut record.route];

@@ -1,4 +1,4 @@
-//! Finds the format of a line. Each line stands for itself, so one file can hold the logs of several programs.
+//! Finds the format of a line. Each line is detected separately, so one file can hold the logs of several programs.
 
 use postern_config::monitoring::REQUEST_LINE;
 
@@ -7,14 +7,14 @@ use super::template::{FormatError, Template};
 use super::values::split_timestamp;
 use super::{Line, MAX_LINE, Proxy, Unreadable, keyed, pairs};
 
-/// The default of nginx, which others extend.
+/// The default log format of nginx, which others extend.
 const COMBINED: &str = r#"$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent""#;
-/// The default of Envoy. Variables with made-up names are skipped.
+/// The default log format of Envoy. Variables with made-up names are skipped.
 const ENVOY: &str = concat!(
     r#"[$postern_start_time] "$request" $status $postern_reason $postern_request_bytes $bytes_sent $postern_milliseconds "#,
     r#"$service_time "$forwarded_for" "$http_user_agent" "$req_id" "$host" "$upstream_addr""#,
 );
-/// The default of Istio, which adds details and the connection to that of Envoy.
+/// The default log format of Istio, which adds details and the connection to that of Envoy.
 const ISTIO: &str = concat!(
     r#"[$postern_start_time] "$request" $status $flags $postern_reason $termination "$transport_failure" "#,
     r#"$postern_request_bytes $bytes_sent $postern_milliseconds $service_time "$forwarded_for" "$http_user_agent" "#,
@@ -60,7 +60,7 @@ impl Parser {
         if line.starts_with(b"{") {
             return keyed::read(line, &pairs::of_json(line)?);
         }
-        // Messages quote requests, and so could pass for one.
+        // The proxy's own messages quote requests, and so could be mistaken for access log lines.
         if is_message(line) || is_listener(line) {
             return Some(Line::Other);
         }
@@ -76,7 +76,7 @@ impl Default for Parser {
         let known = [
             Template::new(Proxy::IngressNginx, REQUEST_LINE),
             extended(Proxy::Nginx, ""),
-            // `main`, in the configuration of nginx's packages and images.
+            // The format `main` in the configuration of nginx's packages and images.
             extended(Proxy::Nginx, r#" "$http_x_forwarded_for""#),
             extended(
                 Proxy::Traefik,

@@ -30,7 +30,7 @@ pub struct Reader<'r> {
     failure: Option<io::Error>,
 }
 
-/// What one line of a file has of a line of the proxy.
+/// The part of a proxy's log line that one line of the file holds.
 struct Piece<'a> {
     text: Cow<'a, [u8]>,
     is_stderr: bool,
@@ -74,7 +74,7 @@ impl<'r> Reader<'r> {
                 ));
             }
         }
-        // The start of a line could pass for a whole line of a shorter format.
+        // A line that was cut off is unreadable: its start could pass for a whole line of a shorter format.
         self.returned = self.joined.iter().position(|start| !start.is_empty())?;
         Some((self.number, Line::Unreadable(Unreadable::Format)))
     }
@@ -105,7 +105,7 @@ impl<'r> Reader<'r> {
         has_line
     }
 
-    /// Adds what the buffer has of the current line. Returns whether that ends there, with LF, CRLF or CR.
+    /// Adds what the buffer has of the current line. Returns whether the line ends there, with LF, CRLF or CR.
     fn read_part(&mut self) -> io::Result<bool> {
         let buffer = self.source.fill_buf()?;
         self.has_ended = buffer.is_empty();

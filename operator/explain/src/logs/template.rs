@@ -9,12 +9,12 @@ use super::{Line, Proxy};
 /// Why lines cannot be read by a format.
 #[derive(Debug, Eq, PartialEq, thiserror::Error)]
 pub enum FormatError {
-    /// Also the result when a shell has expanded the variables.
+    /// The format has no variable for the path. This also happens when a shell has expanded the variables.
     #[error(
         "the log format has no path: it needs `$request`, `$request_uri` or `$uri`, set off from other variables"
     )]
     NoPath,
-    /// Longer than a data plane accepts.
+    /// The format is longer than a data plane accepts.
     #[error("the log format is longer than {} characters", MAX_TEMPLATE)]
     TooLong,
 }
@@ -43,11 +43,11 @@ enum Shape {
     Any,
     /// A time, which has at least this length.
     Wide(usize),
-    /// Continues after `, ` and ` : `.
+    /// A list, which continues after `, ` and ` : `.
     List,
     /// The request line, which has two spaces.
     Request,
-    /// Ends before this byte, with which the next value starts.
+    /// A value that ends before this byte, with which the next value starts.
     Before(u8),
     /// `$uri` before `$is_args$args`.
     Path,
@@ -87,7 +87,7 @@ impl Template {
                         last.shape = Shape::Path
                     }
                     _ if last.shape == Shape::QuestionMark => {}
-                    // Nothing shows where one ends, so neither is used.
+                    // Two variables are adjacent, and nothing shows where the first ends, so neither is used.
                     _ => {
                         *last = Slot::default();
                         continue;

@@ -61,7 +61,7 @@ pub(super) fn split_timestamp(line: &[u8]) -> Option<(&[u8], &[u8])> {
 
 /// Reads an address, with or without a port. A list has none: the log does not say which entry the proxy trusted.
 pub(super) fn address(text: &str) -> Option<IpAddr> {
-    // As the first field of a line, it includes any prefix, such as that of syslog.
+    // As the first field of a line, the value includes any prefix, such as that of syslog.
     let word = (!text.contains(',')).then(|| last_try(text))?;
     let address = word.parse::<IpAddr>().or_else(|_| word.parse::<SocketAddr>().map(|socket| socket.ip()));
     Some(address.ok()?.to_canonical())

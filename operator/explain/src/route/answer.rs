@@ -1,4 +1,4 @@
-//! Words a response that the pipeline has made, with the names of the objects that are behind it.
+//! Describes a response that the pipeline has made, with the names of the objects that are behind it.
 
 use http::header::CONTENT_LENGTH;
 use postern_config::routing::PortTable;
@@ -10,7 +10,7 @@ use super::view::Explained;
 use crate::describe::policy::{Policies, size};
 use crate::describe::{self, Answer, FILTER_RESPONDS, REDIRECTED};
 
-/// Where a request has got to.
+/// The point in the pipeline that a request has reached.
 pub struct Reached<'a, 'p> {
     pub request: &'a ExplainRequest,
     pub policies: &'a Policies<'p>,
@@ -19,7 +19,7 @@ pub struct Reached<'a, 'p> {
     pub step: Step,
 }
 
-/// Words a response by what it says itself.
+/// Describes a response from its own content alone.
 pub fn plain(reply: &Reply, step: Step) -> Answer {
     let because = match reply.reason {
         Some(_) => reply.message.as_str(),
@@ -31,7 +31,7 @@ pub fn plain(reply: &Reply, step: Step) -> Answer {
 }
 
 impl Reached<'_, '_> {
-    /// Words a response. `explained` has the verdicts, the limits, the backends and the settings.
+    /// Describes a response. `explained` has the verdicts, the limits, the backends and the settings.
     pub fn answer(&self, reply: &Reply, explained: &Explained) -> Answer {
         let refusal = explained.access.as_ref().and_then(|access| access.answer());
         let answer =

@@ -6,7 +6,7 @@ use serde::Serialize;
 /// The key of a request, and the terms on which its response is stored.
 #[derive(Serialize)]
 pub struct CacheView {
-    /// The terms for people.
+    /// The terms as text.
     pub summary: String,
     /// What the data plane has decided.
     #[serde(flatten)]

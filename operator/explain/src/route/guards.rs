@@ -1,4 +1,4 @@
-//! The verdicts of AccessPolicies, which the pipeline has reached.
+//! The verdicts that AccessPolicies have reached in a run of the pipeline.
 
 use postern_dataplane::explain::{Judgment, Verdict};
 use serde::Serialize;
@@ -9,7 +9,7 @@ use crate::describe::access::{Place, Protection};
 /// What the AccessPolicies make of a request or a connection.
 #[derive(Default, Serialize)]
 pub struct Judged {
-    /// Its protection, without the policies from which it is exempt.
+    /// The protection of the request, without the policies from which it is exempt.
     pub protection: Protection,
     /// The overall verdict.
     pub verdict: Verdict,

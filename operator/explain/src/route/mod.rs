@@ -59,8 +59,8 @@ pub fn ask_connection(input: &Input, gateway: Option<&ObjectKey>, connection: &E
     Ok(explained.with(unattached::find(input, &connection.server_name)))
 }
 
-/// Lets `explain` go on at the Gateway that was named, else the only one with the port and the host, else the only one with the port.
-/// A selected namespace prefers the Gateway that has its routes for the host, and then its own.
+/// Calls `explain` for the Gateway that was named, else the only one with the port and the host, else the only one with the port.
+/// With a selected namespace, the Gateway with its routes for the host is preferred, and then its own Gateway.
 fn enter(
     input: &Input,
     named: Option<&ObjectKey>,

@@ -36,9 +36,9 @@ pub struct ExplainRequest {
     pub query: Option<String>,
     /// The path and the query as the client sends them.
     pub sent_target: String,
-    /// Whether it is sent over HTTP/2.
+    /// Whether the request is sent over HTTP/2.
     pub is_http2: bool,
-    /// Whether it is sent over HTTP/3.
+    /// Whether the request is sent over HTTP/3.
     pub is_http3: bool,
     /// The headers.
     pub headers: HeaderMap,
@@ -122,7 +122,7 @@ impl ExplainRequest {
         })
     }
 
-    /// Does the same with headers by name.
+    /// Parses the URL like [`Self::new`], with headers given by name.
     pub(crate) fn with_headers(
         method: Method,
         url: &str,
@@ -140,7 +140,7 @@ impl ExplainRequest {
         }
     }
 
-    /// Returns it for the pipeline, which is to choose the first backendRef.
+    /// Returns the request for the pipeline, which is to choose the first backendRef.
     pub(crate) fn question(&self) -> Question<'_> {
         Question {
             method: &self.method,

@@ -17,7 +17,7 @@ impl FromStr for Claim {
     }
 }
 
-/// Returns the payload of a token with these claims. One that is repeated is a list.
+/// Returns the payload of a token with these claims. A repeated claim becomes a list.
 pub fn payload(claims: &[Claim]) -> Map<String, Value> {
     let value = |name: &str| {
         let values = Vec::from_iter(claims.iter().filter(|it| it.0 == name).map(|it| it.1.as_str()));

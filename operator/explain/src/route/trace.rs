@@ -10,7 +10,7 @@ pub struct Trace {
     /// What the client used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<ClientSide>,
-    /// The steps that it has reached, in order.
+    /// The steps that the request has reached, in order.
     pub steps: Vec<StepTrace>,
     /// What was assumed in place of I/O.
     pub assumptions: Vec<&'static str>,
@@ -23,7 +23,7 @@ pub struct Trace {
     /// What a gRPC client gets in place of the status, in a response with 200.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub grpc_status: Option<u8>,
-    /// The head that the first backend gets that can be reached.
+    /// The request head that the first reachable backend gets.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend_request: Option<BackendRequest>,
 }

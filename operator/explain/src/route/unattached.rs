@@ -13,11 +13,11 @@ use crate::input::Input;
 pub struct Unattached {
     /// `HTTPRoute shop/app`
     pub route: String,
-    /// Its parentRef.
+    /// The route's parentRef.
     pub parent: String,
-    /// Its condition there, or why it has none.
+    /// The route's condition for that parent, or why it has none.
     pub because: String,
-    /// Whether its Gateway cannot be read, so that it may well serve the request.
+    /// Whether the Gateway cannot be read, so that the route may well be served.
     #[serde(skip)]
     pub is_unknown: bool,
 }

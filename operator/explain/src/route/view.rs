@@ -37,13 +37,13 @@ pub struct Explained {
     /// The first candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub winner: Option<Winner>,
-    /// The verdicts of AccessPolicies; `None` if it does not get as far as them.
+    /// The verdicts of AccessPolicies; `None` if the request does not get as far as them.
     #[serde(skip_serializing_if = "has_no_policies")]
     pub access: Option<Judged>,
     /// The limits of RateLimitPolicies that count the request, in order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub limits: Vec<CoveringLimit>,
-    /// The filters of its rule.
+    /// The filters of the winning rule.
     pub filters: Vec<String>,
     /// What the rule's filters change in the request that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -62,7 +62,7 @@ pub struct Explained {
     /// The settings that TrafficPolicies have for the request.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<Setting>,
-    /// How it uses the cache, with the first backendRef that can be reached.
+    /// How the request uses the cache, with the first backendRef that can be reached.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cache: Option<CacheView>,
     /// The rule's own `timeouts` and `retry`, in the form of settings.
@@ -127,29 +127,29 @@ pub struct RequestView {
 /// The listener that is reached.
 #[derive(Serialize)]
 pub struct ListenerView {
-    /// Its name.
+    /// The name of the listener.
     pub name: String,
-    /// Its settings.
+    /// The settings of the listener.
     #[serde(flatten)]
     pub facts: ListenerFacts,
 }
 
-/// A match or a route of layer 4, and how it has fared.
+/// A match or a route of layer 4, and whether it matched.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CandidateView {
     /// `shop/app rule 0 match 1`
     pub name: String,
-    /// `*` for all hosts.
+    /// The hostname; `*` for all hosts.
     pub hostname: String,
-    /// What it asks for.
+    /// The conditions of the match.
     pub conditions: String,
     /// `matched`, `outranked` or `mismatch`.
     pub outcome: &'static str,
-    /// Why it has not won.
+    /// Why the candidate has not won.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
-    /// Whether its hostname is what does not match.
+    /// Whether the mismatch is in the hostname.
     #[serde(skip)]
     pub is_for_other_hosts: bool,
 }
@@ -158,12 +158,12 @@ pub struct CandidateView {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Winner {
-    /// As in [`CandidateView`].
+    /// The name, as in [`CandidateView`].
     pub name: String,
-    /// Its advantage over the next candidate that matches.
+    /// The winner's advantage over the next candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub beats_the_next_on: Option<String>,
-    /// What the drop-in switch has generated its rule for.
+    /// The origin of the winning rule, if drop-in mode has generated it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub generated_for: Option<String>,
 }
@@ -231,7 +231,7 @@ impl CandidateView {
 }
 
 impl Explained {
-    /// Adds the unattached routes. If one may take what no other route does, all that was found about other Gateways is beside the point.
+    /// Adds the unattached routes. If no rule matches and one of them has an unreadable Gateway, the other results are dropped.
     pub(super) fn with(self, unattached: Vec<Unattached>) -> Self {
         let explained = Self { unattached, ..self };
         if !explained.is_unknown() {

@@ -1,4 +1,4 @@
-//! The stage that marks a Gateway and its routes while a guard that the routes inherit refuses their requests.
+//! The translation stage that adds a condition to a Gateway and its routes while an inherited, broken policy refuses requests.
 //!
 //! The status of that policy may be in a namespace that the owners of the routes cannot read. Nothing is marked while it is valid.
 
@@ -22,11 +22,11 @@ use crate::translation::Plan;
 /// A policy that fails the requests that it covers.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 struct Broken {
-    /// The type of the condition that names it.
+    /// The type of the condition that names the policy.
     condition: &'static str,
     kind: Kind,
     name: PolicyName,
-    /// Whether it has no fault of its own, but cannot run at the listener.
+    /// Whether the policy has no fault of its own, but cannot run at the listener.
     has_obstacle: bool,
 }
 
@@ -35,7 +35,7 @@ struct Broken {
 pub(crate) struct BrokenGuards {
     /// The plans at the last run.
     plans: SharedMap<ObjectKey, Plan>,
-    /// By Gateway and listener. No inner collection is empty.
+    /// The broken policies by Gateway and listener. No inner collection is empty.
     broken: BTreeMap<ObjectKey, BTreeMap<String, BTreeSet<Broken>>>,
     gateways: Marked<ObjectKey, GatewayStatus>,
     routes: Marked<RouteName, RouteStatus>,
@@ -72,7 +72,7 @@ impl Stage for BrokenGuards {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The conditions follow from earlier stages.
+        // The conditions of this stage depend only on the results of earlier stages.
         false
     }
 }
@@ -168,11 +168,11 @@ fn at(place: &Place<'_>) -> BTreeSet<Broken> {
 }
 
 impl Broken {
-    /// Sets its condition on an object, in place of one that says that policies apply.
+    /// Sets the condition for this broken policy on an object, replacing the one that says that policies apply.
     fn mark(&self, conditions: &mut Vec<Condition>, object: &ObjectKey) {
         let Self { condition, kind, name, has_obstacle } = self;
         let problem = if *has_obstacle { "cannot run its checks on a listener" } else { "is invalid" };
-        // The cause can name the Secrets of another namespace.
+        // The message leaves out the cause, which can name the Secrets of another namespace.
         let fix = match name.split_once('/') {
             Some((namespace, _)) if namespace != object.namespace => {
                 format!("ask the owner of namespace `{namespace}` to fix it")

@@ -1,7 +1,8 @@
 //! Passes the counts of rate limits between the data planes of each Gateway, without reading or keeping them.
 //!
-//! Only the last leader does, so that all meet at one replica. Each is told how many have met and how many the Gateway has, and
-//! they take that share of a limit. No message is dropped: a data plane that cannot get one loses its stream, and counts alone.
+//! Only the last leader relays, so that all data planes connect to one replica. Each is told how many are connected and how many
+//! the Gateway has, and together they take that share of a limit. No message is dropped: a data plane that cannot receive one
+//! loses its stream, and counts alone.
 
 use std::collections::{BTreeMap, HashMap};
 use std::pin::Pin;
@@ -27,7 +28,7 @@ const MAX_BYTES_PER_SECOND: u64 = 16 * 1024 * 1024;
 /// Maximum number of bytes that wait for the data planes of one namespace, and of messages that wait for one of them.
 const MAX_WAITING_SIZE: usize = 16 * 1024 * 1024;
 const MAX_WAITING: usize = 512;
-/// What a message counts as at least, in bytes.
+/// The minimum size in bytes that a message counts as.
 const LEAST_SIZE: usize = 512;
 
 /// The messages for one data plane.
@@ -40,7 +41,7 @@ pub struct Relay {
     namespaces: Mutex<HashMap<String, Arc<Mutex<Namespace>>>>,
 }
 
-/// The data planes of one tenant, which cannot use up what the others need.
+/// The data planes of one namespace. Limits are per namespace, so that one tenant cannot starve the others.
 struct Namespace {
     /// The members of each Gateway by their number, the oldest first.
     gateways: HashMap<String, BTreeMap<u64, Queue>>,
@@ -51,7 +52,7 @@ struct Namespace {
 
 type Queue = mpsc::Sender<(Relayed, OwnedSemaphorePermit)>;
 
-/// One data plane among those of its Gateway, until this is dropped.
+/// The membership of one data plane in the relay of its Gateway. Dropping it removes the data plane.
 struct Member {
     relay: Arc<Relay>,
     namespace: Arc<Mutex<Namespace>>,
@@ -68,7 +69,8 @@ impl Relay {
         Arc::new(Self { leads, current, namespaces: Mutex::default() })
     }
 
-    /// Serves the stream of a data plane of this Gateway. One that cannot share here is still told the number of replicas.
+    /// Serves the stream of a data plane of this Gateway. A data plane that cannot share counts here still gets the replica
+    /// count.
     pub fn serve(
         self: &Arc<Self>,
         gateway: ObjectKey,
@@ -83,7 +85,7 @@ impl Relay {
             Ok(member) => member,
             Err(status) => return stream::iter([alone, Err(status)]).boxed(),
         };
-        // A task of its own notices the silence of a data plane that does not read either. It ends with the stream of `told`.
+        // A separate task detects a silent data plane even if that has stopped reading too. The task ends with `told`.
         let listening = tokio::spawn(member.listen(told));
         let messages = stream::poll_fn(move |cx| queued.poll_recv(cx)).map(|(relayed, _)| Ok(relayed));
         let error = stream::once(listening).filter_map(async |ended| ended.ok()?.err().map(Err));
@@ -99,7 +101,7 @@ impl Relay {
                 "at most {MAX_MEMBERS} data planes of a Gateway share counts"
             )));
         }
-        // For the messages about its coming and going.
+        // Charge for the messages that tell the other members when this one joins and leaves.
         state.spend(2 * (others + 1) * LEAST_SIZE)?;
         state.next += 1;
         let number = state.next;
@@ -139,7 +141,7 @@ impl Relay {
 }
 
 impl Namespace {
-    /// Returns whether forgetting it would give it more than its bounds allow.
+    /// Returns whether the namespace has used part of its limits, which forgetting it would reset.
     fn owes(&mut self) -> bool {
         self.bytes.refill(Instant::now().into_std());
         !self.bytes.is_full() || self.waiting.available_permits() < MAX_WAITING_SIZE
@@ -152,7 +154,7 @@ impl Namespace {
         Err(Status::resource_exhausted("the data planes of the namespace share too many counts"))
     }
 
-    /// Sends each member of a Gateway its message, if it has one. A member that has no room for it is removed.
+    /// Sends each member of a Gateway its message, if it has one. A member that has no room in its queue is removed.
     fn send(&mut self, gateway: &ObjectKey, replicas: u32, message: impl Fn(u64) -> Option<Relayed>) {
         let Some(members) = self.gateways.get_mut(&gateway.name) else { return };
         let present = members.len() as u32;
@@ -184,7 +186,7 @@ impl Member {
         if counts.len() > MAX_TOLD_SIZE {
             return Err(Status::invalid_argument(format!("counts have at most {MAX_TOLD_SIZE} bytes")));
         }
-        // A copy, so that the queues do not keep the buffer that it was read into.
+        // Copy the counts, so that the queues do not keep the whole read buffer in memory.
         let counts = Relayed { counts: counts.to_vec().into(), ..Relayed::default() };
         let (replicas, mut state) = (self.relay.replicas(&self.gateway), lock(&self.namespace));
         let members = state.gateways.get(&self.gateway.name).filter(|it| it.contains_key(&self.number));

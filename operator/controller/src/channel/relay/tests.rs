@@ -10,7 +10,7 @@ use super::*;
 struct Plane {
     told: UnboundedSender<Result<Told, Status>>,
     relayed: Outgoing,
-    /// The last numbers of those present, and of all.
+    /// The last reported numbers of connected data planes, and of all replicas.
     share: (u32, u32),
 }
 
@@ -29,7 +29,7 @@ impl Plane {
         sleep(Duration::from_millis(1)).await;
     }
 
-    /// Reads all that waits. Returns the bytes of counts, or the code that the stream has ended with.
+    /// Reads all queued messages. Returns the bytes of counts, or the code that the stream has ended with.
     fn read(&mut self) -> Result<usize, Code> {
         let mut size = 0;
         while let Some(next) = tokio::task::unconstrained(self.relayed.next()).now_or_never() {

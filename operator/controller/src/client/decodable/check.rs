@@ -10,7 +10,7 @@ use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visi
 /// Maximum nesting of an object. serde_json allows 127 levels, including those of the list around it.
 const MAX_DEPTH: usize = 100;
 
-/// Where a value is in its document. The items of a list have the names of that list.
+/// The position of a value in its JSON document. The items of a list have the `name` and `parent` of that list.
 #[derive(Clone, Copy, Default)]
 pub struct Place<'a> {
     /// The name of the mapping that has the field.
@@ -32,7 +32,7 @@ impl<'a> Place<'a> {
         Self { depth: self.depth + 1, ..self }
     }
 
-    /// Returns whether the types of Kubernetes have a time here. The name alone does not tell: users choose the keys of some mappings.
+    /// Returns whether Kubernetes has a timestamp here. The name alone does not tell: users choose the keys of some mappings.
     pub fn has_time(self) -> bool {
         match self.parent {
             "metadata" => self.name.ends_with("Timestamp"),

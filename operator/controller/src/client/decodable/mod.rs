@@ -1,4 +1,4 @@
-//! Makes each response of the API server decodable, so that an object which is not fails alone.
+//! Makes each response of the API server decodable, so that one undecodable object does not fail a whole list or watch.
 //!
 //! Kubernetes stores values that our libraries refuse, such as the last day of the year 9999, or 130 levels of nesting. kube decodes
 //! a whole page at once, so one of them would fail every list and watch of its kind. This layer works on the bytes, and thereby
@@ -55,7 +55,7 @@ pub fn decodable(client: Client) -> Client {
 /// The body of a watch, which has one event in each line.
 struct Events {
     target: Target,
-    /// The start of an event.
+    /// The start of an event whose line is not complete yet.
     line: Vec<u8>,
 }
 

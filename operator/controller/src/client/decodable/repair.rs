@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 use super::check::{Place, is_reserved};
 use crate::client::target::{Target, Verb};
 
-/// The unknown field that marks a lost value, and the spec that has lost it. Statuses quote it.
+/// The name of the unknown field that marks a replaced value, and the spec that contained it. Statuses quote this name.
 const MARKER: &str = "(cannot be decoded)";
-/// What replaces a time that is out of range. It keeps its order among ordinary times, and a deleted object stays deleted.
+/// The replacements for timestamps that are out of range. They keep the order of times, and a deleted object stays deleted.
 const EARLIEST: &str = "0001-01-02T00:00:00Z";
 const LATEST: &str = "9999-01-01T00:00:00Z";
-/// The depth from which a value is replaced as a whole, since each level costs a pass over it. No time of Kubernetes is deeper.
+/// The depth from which a value is replaced as a whole, since each level costs a pass over it. No timestamp is nested deeper.
 const MAX_SEARCH_DEPTH: usize = 12;
 
 /// A mapping whose values are only skipped over, which works at any depth.
@@ -25,7 +25,7 @@ pub fn repaired(body: &[u8], target: &Target) -> Option<Vec<u8>> {
     if str::from_utf8(body).is_ok_and(|text| Place::default().accepts(text)) {
         return None;
     }
-    // The API server does the same with all strings but those in `fieldsV1`.
+    // The API server also replaces invalid UTF-8, in all strings but those in `fieldsV1`.
     let text = String::from_utf8_lossy(body);
     let mut fields: Fields<'_> = serde_json::from_str(&text).ok()?;
     let (name, value) = match target.verb {
@@ -54,7 +54,7 @@ fn object(raw: &RawValue, target: &Target) -> Option<Box<RawValue>> {
         }
         let mut is_lost = false;
         let mut field = value(field.get(), Place::default().field(&name), &mut is_lost);
-        // A patch may have any shape, so the marker inside of it would not be noticed.
+        // Mark the spec too: a patch in it may have any shape, so a marker inside the patch would go unnoticed.
         if let Some(spec) = field.as_object_mut().filter(|_| is_lost && name == "spec") {
             spec.insert(MARKER.into(), true.into());
             is_invalid = true;
@@ -101,6 +101,6 @@ fn value(json: &str, place: Place<'_>, is_lost: &mut bool) -> Value {
         }
     }
     *is_lost = true;
-    // Every type takes this for a wrong shape or an unknown field. Null would be taken for an absent restriction.
+    // Every type rejects this marker as a wrong shape or an unknown field. Null would read as an absent restriction.
     json!({ MARKER: true })
 }

@@ -1,7 +1,7 @@
 //! Writes statuses that differ from the desired ones, by the leader only, and never over a newer generation's.
 //!
-//! Changed objects wait in a queue, so that many of one namespace delay no other. The queue has only their names: a status is
-//! compared when it can be written, so it is the newest, and a backlog takes little memory.
+//! Changed objects wait in a queue, so that many changes in one namespace delay no other namespace. The queue has only their
+//! names: a status is compared when it can be written, so it is the newest, and a backlog takes little memory.
 
 mod changed;
 mod compare;
@@ -28,8 +28,8 @@ use crate::status::events::{Events, Notice};
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
 
-/// How long the status of a changed route waits for its push. On a small cluster, the write would take the processors that the push
-/// needs.
+/// How long the status of a changed route waits for the push of its configuration. On a small cluster, the write would take the
+/// CPU that the push needs.
 const HEAD_START: Duration = Duration::from_millis(5);
 
 /// Writes statuses.
@@ -44,19 +44,19 @@ pub struct StatusWriter {
     last: Option<Arc<DesiredState>>,
     /// The shadowed routes; `None` until all routes have been analyzed.
     shadowed: Option<Shadowed>,
-    /// Those that the queue was filled from.
+    /// The value of `shadowed` when the queue was last filled.
     last_shadowed: Option<Shadowed>,
-    /// When to compare objects again although nothing about them has changed. Those that wait for a turn are in `pace` instead.
+    /// When to compare objects again although nothing about them has changed. Large statuses that wait are in `pace` instead.
     again: BTreeMap<ObjectRef, Instant>,
-    /// When the next of them is due.
+    /// When the next entry of `again` is due.
     wake_at: Option<Instant>,
     /// How often writing an object has failed in a row, while it waits for another attempt.
     failures: BTreeMap<ObjectRef, u32>,
-    /// When numbers of attached objects were last written by themselves.
+    /// When each object last had a write that changed only its counts of attached objects.
     counted_at: BTreeMap<ObjectRef, Instant>,
     /// Since when the status of an object waits for data planes to follow.
     premature_since: BTreeMap<ObjectRef, Instant>,
-    /// Warnings about Ingresses that wait for room among the Events of their namespace.
+    /// Warnings about Ingresses that exceeded their namespace's limit on Events, and will be retried.
     unpublished: BTreeMap<ObjectRef, Vec<Notice>>,
     pace: Pace,
     /// Failures that were not logged: how many, and the first.
@@ -64,7 +64,7 @@ pub struct StatusWriter {
 }
 
 impl StatusWriter {
-    /// Writes with this client, as the controller of this name.
+    /// Creates a writer that uses this client and this controller name.
     pub fn new(client: Client, controller: &str, events: Events, telemetry: Telemetry) -> Self {
         Self {
             patcher: Arc::new(Patcher { client, events, telemetry }),
@@ -145,7 +145,7 @@ impl StatusWriter {
         }
     }
 
-    /// Returns whether a route has another status in this state than in the last one.
+    /// Returns whether a route has a different status in `newest` than in the last state.
     fn has_other_routes(&self, newest: Option<&DesiredState>) -> bool {
         self.last.as_deref().zip(newest).is_some_and(|(last, newest)| {
             last.translation
@@ -168,7 +168,7 @@ impl StatusWriter {
         (self.last, self.wake_at, self.pace) = (None, None, Pace::default());
     }
 
-    /// Records what came of a write. `failures` are those in a row, this one included. `took` is there for a large status.
+    /// Records the outcome of a write. `failures` counts consecutive ones, including this. `took` is set for a large status.
     fn finish(&mut self, name: ObjectRef, failures: u32, outcome: Outcome, took: Option<Duration>) {
         self.queue.finish(&name);
         if let Some(took) = took {
@@ -192,7 +192,7 @@ impl StatusWriter {
         }
     }
 
-    /// Ends the turns of large statuses that are over, and wakes up for the next.
+    /// Ends the finished turns of large statuses, and schedules a wake-up for the next turn.
     fn end_turns(&mut self) {
         let next = self.pace.end_turns(|name| self.queue.contains(name));
         self.wake_at = self.wake_at.into_iter().chain(next).min();

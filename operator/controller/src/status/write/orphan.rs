@@ -1,4 +1,4 @@
-//! The last conditions of ListenerSets whose Gateway is gone.
+//! Resets the conditions of ListenerSets whose Gateway is gone.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
 use postern_translate::api::{Condition, ConditionStatus, ListenerSet, ListenerSetStatus};
@@ -6,10 +6,10 @@ use postern_translate::kinds::{Kind, ObjectSet};
 
 use crate::object::MANAGER;
 
-/// Returns the status of a ListenerSet whose conditions are ours, and whose Gateway is gone or that names none any more; `None`
-/// where nothing has to be taken back.
+/// Returns the reset status of a ListenerSet whose conditions are ours, and whose parent Gateway is gone or no longer named;
+/// `None` if there is nothing to reset.
 ///
-/// Nobody else will do so. A Gateway that another controller has taken over is left to that one, and so are its ListenerSets.
+/// No other controller would reset them. A Gateway that another controller has taken over is left to it, with its ListenerSets.
 pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetStatus> {
     let parent = &set.spec.parent_ref;
     let gateway = parent.gateway(set.metadata.namespace.as_deref().unwrap_or_default());
@@ -40,7 +40,7 @@ pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetSta
     Some(ListenerSetStatus { conditions, listeners: Vec::new() })
 }
 
-/// Returns whether nobody else has written the status as late as we have, where nothing in it names a controller.
+/// Returns whether `managedFields` show us as the last writer of a status. This is for statuses that name no controller.
 pub fn is_written_by_us(metadata: &ObjectMeta) -> bool {
     let writers = metadata.managed_fields.iter().flatten();
     let last = writers.max_by_key(|it| {

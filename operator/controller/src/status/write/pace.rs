@@ -1,7 +1,7 @@
 //! Limits the time that the API server spends on the large statuses of a namespace. One Secret can be in thousands of listeners,
 //! whose statuses all change with it, and every tenant has the same API server.
 //!
-//! Bytes do not tell that time: for each status, the API server validates the whole object anew, on a processor that we do not know.
+//! The size does not predict that time: for each status, the API server validates the whole object again, on an unknown CPU.
 
 use postern_translate::kinds::ObjectRef;
 use std::collections::BTreeMap;
@@ -11,12 +11,12 @@ use tokio::time::Instant;
 
 use crate::time_share::TimeShare;
 
-/// Statuses up to this many bytes never wait. That of a route has a thousand, and each listener as many.
+/// Statuses up to this many bytes never wait. The status of a route has about 1,000 bytes, as does that of each listener.
 pub(super) const SMALL: usize = 16 * 1024;
 /// Larger statuses of a namespace may take this long to write without a pause, and a tenth of the time in the long run.
 const BURST: Duration = Duration::from_secs(2);
 const SHARE: u32 = 10;
-/// The most that one write counts. What takes longer is an outage.
+/// The most time that one write is charged. A longer write indicates an outage.
 const MAX_WRITE: Duration = Duration::from_secs(2);
 
 /// The turns of large statuses: one at a time in each namespace, in the order in which they have asked.
@@ -79,8 +79,8 @@ impl Pace {
         namespace.turn.take_if(|turn| turn == name);
     }
 
-    /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if any object waits
-    /// for nothing else.
+    /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if an object waits
+    /// only for its namespace's pause to end.
     pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
         let now = Instant::now();
         self.namespaces.retain(|_, namespace| {

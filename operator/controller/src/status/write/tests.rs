@@ -92,7 +92,7 @@ async fn status_that_changes_while_it_waits_keeps_its_turn() {
         let mut desired = DesiredState::clone(&desired(0));
         let gateways = &mut Arc::make_mut(&mut desired.cluster).objects.gateways;
         let statuses = &mut Arc::make_mut(&mut desired.translation).statuses.gateways;
-        // A newer Gateway is sorted before it.
+        // A newer Gateway is sorted before the first one.
         let (newer, object) = (ObjectKey::new("shop", "a"), gateways[&gateway().1].clone());
         gateways.set(&newer, (count > 1).then_some(object));
         let status = GatewayStatus { attached_listener_sets: Some(count), ..GatewayStatus::default() };

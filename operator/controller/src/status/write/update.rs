@@ -39,7 +39,7 @@ pub struct StatusUpdate {
     pub base_version: Option<String>,
     /// The generation that the status is about.
     pub generation: Option<i64>,
-    /// Whether it sets or removes the condition that changes wait. A newer generation may be one of them, and is no reason to give up.
+    /// Whether the update sets or removes `postern.dev/Waiting`. A newer generation may be what waits, so it cancels no write.
     pub reports_waiting: bool,
     /// The difference to write.
     pub change: StatusChange,
@@ -59,9 +59,9 @@ pub struct StatusChange {
     pub patch: Value,
     /// Notices for the author of the object.
     pub notices: Vec<Notice>,
-    /// Whether nothing but the numbers of what is attached changes.
+    /// Whether only the counts of attached objects change.
     pub is_deferrable: bool,
-    /// Whether data planes will most likely have followed in a moment.
+    /// Whether the change only reports that data planes lag behind an edit, which they will most likely apply in a moment.
     pub is_premature: bool,
 }
 
@@ -70,7 +70,7 @@ pub struct StatusChange {
 pub struct Written {
     /// The versions that our writes replaced: while the watch returns one of them, it lags behind us.
     pub superseded: Vec<Option<String>>,
-    /// The version that it created.
+    /// The version that the write created.
     pub version: Option<String>,
     /// The status as the API server stored it.
     pub status: Value,
@@ -85,12 +85,12 @@ impl Written {
 
 /// The result of an update.
 pub enum Outcome {
-    /// It was written.
+    /// The status was written.
     Written(Written),
     /// Nothing was to be written: the status is up to date, or the object is gone or has changed and will be translated
     /// again.
     Unchanged,
-    /// It is to be retried.
+    /// The write has failed with this error, and will be retried.
     Failed(String),
 }
 
@@ -128,7 +128,7 @@ impl StatusChange {
         })
     }
 
-    /// Returns whether it has to wait for its turn among the large statuses of its namespace. This serializes the patch.
+    /// Returns whether the change has to wait for its turn among the large statuses of its namespace. This serializes the patch.
     pub fn is_large(&self) -> bool {
         self.patch.to_string().len() > SMALL
     }
@@ -136,11 +136,11 @@ impl StatusChange {
 
 /// Sends updates to the API server.
 pub struct Patcher {
-    /// The client that it uses.
+    /// The client of the API server.
     pub client: Client,
-    /// Where it tells what changes.
+    /// Publishes the Events about changed conditions.
     pub events: Events,
-    /// Where it counts writes.
+    /// The metrics and traces of the writes.
     pub telemetry: Telemetry,
 }
 
@@ -177,7 +177,7 @@ impl Patcher {
         let mut version = update.base_version.clone();
         let (mut patch, mut notices) = (update.change.patch.clone(), update.change.notices.clone());
         for attempt in 1..=MAX_ATTEMPTS {
-            // The lead may have been lost since the object was queued, or since the last attempt.
+            // Leadership may have been lost since the object was queued, or since the last attempt.
             if !*leads.borrow() {
                 return Outcome::Unchanged;
             }

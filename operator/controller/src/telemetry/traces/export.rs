@@ -16,7 +16,7 @@ use tokio::task::JoinHandle;
 use tonic::Code;
 use tonic::transport::Endpoint;
 
-/// Takes spans for an exporter.
+/// The queue of spans that wait for the exporter.
 pub(super) type SpanQueue = Arc<Queue<EncodedSpan>>;
 
 /// The task that sends spans.
@@ -51,7 +51,7 @@ impl Exporter {
 }
 
 impl Collector for PlainCollector {
-    // These can be signs of overload too.
+    // These gRPC codes can be signs of overload too.
     const ALSO_RETRIED: &[Code] = &[Code::Internal, Code::ResourceExhausted, Code::Unknown];
 
     async fn connect(&mut self, open: Option<Client>) -> Result<Connected, ExportError> {

@@ -1,8 +1,8 @@
 //! Traces of changes: one for each change of an object, from the event of its watch to the acknowledgements of data planes and the
 //! write of its status.
 //!
-//! Stages say in a line what happens, at the moments that metrics are made of. The life of a trace is decided here: it begins with
-//! an event that leads to a translation, and is sent as a whole once nothing follows any more.
+//! Each stage of the operator reports its events with one call, where it also records its metrics. This module decides the life
+//! of a trace: it begins with a watch event that leads to a translation, and is sent as a whole once nothing more follows.
 
 mod export;
 mod subscriber;
@@ -33,9 +33,9 @@ pub struct Traces(Arc<OnceLock<Tracer>>);
 struct Tracer {
     /// How many of 100 changes are traced.
     sampling_rate: u8,
-    /// Whether this replica leads. Every replica translates each change, and hears of all data planes: one of them tells it.
+    /// Whether this replica leads. Every replica translates each change, and hears of all data planes: only the leader traces.
     leads: Gauge,
-    /// Gets the spans of traces that are over.
+    /// The `tracing` subscriber that gets the spans of finished traces.
     subscriber: Dispatch,
     lost: Counter,
     changes: Mutex<Changes>,
@@ -46,21 +46,21 @@ struct Tracer {
 /// The changes that are under way.
 #[derive(Default)]
 struct Changes {
-    /// Those that wait for translation.
+    /// The changes that wait for translation.
     waiting: Vec<Change>,
-    /// Those that have been translated, the latest last.
+    /// The traces of the translated changes, the latest last.
     traces: Vec<Trace>,
-    /// The revisions whose configurations are being published: those after the first, up to the second.
+    /// The revisions whose configurations are being published: from the first number (exclusive) to the second (inclusive).
     publishing: (u64, u64),
 }
 
 /// Maximum number of spans that are kept until their traces are sent. The exporter takes so many at once.
 const MAX_SPANS: usize = 2_000;
-/// How often traces are looked through for those that are over.
+/// How often finished traces are looked for.
 const INTERVAL: Duration = Duration::from_secs(1);
 
 impl Traces {
-    /// Traces so many of 100 changes, and sends the traces to the collector at `http://HOST:PORT`, as those of `service`.
+    /// Traces `sampling_rate` percent of the changes, and sends the traces of `service` to the collector at `http://HOST:PORT`.
     ///
     /// Panics outside of a Tokio runtime.
     pub fn start(&self, collector: Uri, sampling_rate: u8, service: &ObjectKey, telemetry: &Telemetry) {
@@ -73,7 +73,7 @@ impl Traces {
             changes: Mutex::default(),
             exporter: Mutex::new(Some(exporter)),
         };
-        // There is never another one.
+        // `start` is called only once, so no tracer is set yet.
         let _ = self.0.set(tracer);
         let traces = self.clone();
         tokio::spawn(async move {
@@ -84,7 +84,7 @@ impl Traces {
         });
     }
 
-    /// Says that an object was created or changed. `objects` are those before, and `revision` is the one that has the change.
+    /// Records that an object was created or changed. `objects` is the state before, and `revision` the first with the change.
     pub(crate) fn changed(&self, kind: Kind, object: &AnyObject, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && !objects.is_unchanged(object)
@@ -93,7 +93,7 @@ impl Traces {
         }
     }
 
-    /// Says that an object was deleted.
+    /// Records that an object was deleted.
     pub(crate) fn deleted(&self, kind: Kind, key: &ObjectKey, objects: &ObjectSet, revision: u64) {
         if let Some(tracer) = self.sample()
             && let Some(object) = objects.get(kind, key)
@@ -102,13 +102,13 @@ impl Traces {
         }
     }
 
-    /// Says that no Gateway is concerned by any change up to a revision. Those get no trace.
+    /// Records that the changes up to a revision affect no Gateway. They get no trace.
     pub(crate) fn ignored(&self, revision: u64) {
         let Some(tracer) = self.0.get() else { return };
         lock(&tracer.changes).waiting.retain(|change| change.revision > revision);
     }
 
-    /// Says that all changes up to a revision have been translated, since `began`.
+    /// Records that all changes up to a revision have been translated, since `began`.
     pub(crate) fn translated(&self, revision: u64, began: Instant) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = lock(&tracer.changes);
@@ -117,15 +117,15 @@ impl Traces {
         traces.extend(translated.map(|change| Trace::begin(change, began)));
     }
 
-    /// Says that the configurations of a revision are published now: what is pushed until the next call follows from changes since
-    /// the last one.
+    /// Records that the configurations of a revision are published now: what is pushed until the next call follows from changes
+    /// since the last one.
     pub(crate) fn publishing(&self, revision: u64) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = lock(&tracer.changes);
         changes.publishing = (changes.publishing.1, revision);
     }
 
-    /// Says that the data planes of a Gateway, by their pods, are to get this version of its configuration.
+    /// Records that a version of a Gateway's configuration is being pushed to these pods.
     pub(crate) fn pushed<'a>(
         &self,
         gateway: &ObjectKey,
@@ -151,14 +151,14 @@ impl Traces {
         }
     }
 
-    /// Says that data planes of a Gateway may have acknowledged something. `has` tells whether a pod has had a version.
+    /// Records that data planes of a Gateway may have acknowledged something. `has` tells whether a pod has had a version.
     pub(crate) fn acknowledged(&self, gateway: &ObjectKey, has: impl Fn(&str, &Version) -> bool) {
         let Some(tracer) = self.0.get() else { return };
         lock(&tracer.changes).traces.iter_mut().for_each(|trace| trace.acknowledge(gateway, &has));
     }
 
-    /// Says that a write of an object's status began at `began` and has ended, with a result as in the metric. It belongs to the
-    /// latest change of the object: those of earlier ones are out of date.
+    /// Records that a write of an object's status began at `began` and has ended, with a result as in the metric. It belongs to
+    /// the latest change of the object: the statuses of earlier changes are out of date.
     pub(crate) fn wrote_status(&self, object: &ObjectRef, result: &'static str, began: Instant) {
         let Some(tracer) = self.0.get() else { return };
         let mut changes = lock(&tracer.changes);

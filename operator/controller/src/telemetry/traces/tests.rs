@@ -32,11 +32,11 @@ async fn data_plane_that_does_not_acknowledge_has_a_span_that_failed() {
     let (collector, url) = Collector::spawn().await;
     let (telemetry, route) = route(url);
     let (traces, gateway) = (&telemetry.traces, ObjectKey::new("shop", "web"));
-    // While another replica leads, that one tells.
+    // While another replica leads, this one traces nothing.
     telemetry.leads.set(0);
     traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
     telemetry.leads.set(1);
-    // Both are translated at once, and each has a trace.
+    // Both changes are translated at once, and each has a trace.
     traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
     traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 2);
     traces.translated(2, Instant::now());
@@ -61,7 +61,7 @@ async fn data_plane_that_does_not_acknowledge_has_a_span_that_failed() {
 
 #[tokio::test]
 async fn stop_of_the_operator_loses_no_span_uncounted() {
-    // Nobody takes them there, so that all are counted.
+    // No collector listens at this address, so all spans are counted as lost.
     let (telemetry, route) = route(Uri::from_static("http://127.0.0.1:1"));
     let traces = &telemetry.traces;
     traces.changed(Kind::HttpRoute, &route, &ObjectSet::default(), 1);
@@ -92,7 +92,7 @@ fn unix_nanos() -> u64 {
 
 #[tokio::test]
 async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes() {
-    // The log of the process takes nothing, which must not matter.
+    // The log filter of the process is off, which must not affect traces.
     let _log = tracing_subscriber::registry().with(LevelFilter::OFF).set_default();
     let (collector, url) = Collector::spawn().await;
     let (telemetry, route) = route(url);
@@ -119,7 +119,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
     marks.push(pause().await);
     traces.stop().await;
 
-    // Each time as the number of marks before it.
+    // Express each time as the number of marks before it.
     let phase = |time: u64| marks.iter().filter(|mark| **mark < time).count();
     let spans = collector.arrived(5).await;
     let described = spans.iter().map(|span| {

@@ -13,13 +13,13 @@ pub(super) struct Change {
     pub(super) object: ObjectRef,
     /// The resource version of the object.
     pub(super) version: String,
-    /// The revision of the cluster's state that has it.
+    /// The revision of the cluster's state that has the change.
     pub(super) revision: u64,
     pub(super) began: Instant,
 }
 
-/// What has followed from a change that has been translated. It becomes spans when it is over, because only then is it known when
-/// each of them has ended.
+/// The steps that have followed from a translated change. They become spans when the trace is over, because only then is the end
+/// of each span known.
 pub(super) struct Trace {
     pub(super) change: Change,
     translation: Step,
@@ -53,7 +53,7 @@ const QUIET_PERIOD: Duration = Duration::from_secs(2);
 const MAX_AGE: Duration = Duration::from_secs(30);
 
 impl Trace {
-    /// The spans of a trace that nothing has followed from yet.
+    /// The number of spans in a trace without pushes or status writes.
     pub(super) const MIN_SPANS: usize = 2;
 
     /// Begins the trace of a change whose translation began at `translation` and ends now.

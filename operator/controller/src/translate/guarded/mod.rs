@@ -12,31 +12,31 @@ use postern_translate::kinds::{AnyRoute, Kind, ObjectRef, ObjectSet, Role};
 use postern_translate::snapshot::Snapshot;
 use postern_translate::{Translation, Translator, unread};
 
-/// A translation, and which objects had to be isolated for it.
+/// A translation, and the objects that had to be held back because they make translation panic.
 #[derive(Debug)]
 pub struct Guarded {
     /// `None` when translation panics whatever is left out; the last translation stays in force.
     pub translation: Option<Translation>,
     /// The objects that were translated.
     pub objects: ObjectSet,
-    /// The objects that make translation panic: an earlier state of them was translated, or none.
+    /// The objects that make translation panic: each was translated in an earlier version, or not at all.
     pub suspects: Suspects,
 }
 
 /// Objects that made translation panic.
 #[derive(Clone, Debug, Default)]
 pub struct Suspects {
-    /// Their names.
+    /// The names of the objects.
     pub names: Vec<ObjectRef>,
-    /// Their states that did.
+    /// The versions of the objects that caused the panic.
     states: ObjectSet,
     /// Whether stand-ins with their matches or targets panic too.
     needs_minimal: bool,
-    /// When they were tried last.
+    /// When the suspects were last tried.
     tried: Option<Instant>,
 }
 
-/// How often suspects are tried again although they are the same: another object may have been a part of the reason.
+/// How often suspects are tried again although they are unchanged: another object may have contributed to the panic.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
 impl Suspects {
@@ -64,7 +64,7 @@ pub fn guarded(
     former: &ObjectSet,
     suspects: &Suspects,
 ) -> Guarded {
-    // Nobody else has to wait while one object is not mended.
+    // Skip the search for known suspects, so that one broken object does not slow down every translation.
     if suspects.are_unchanged(&snapshot.objects)
         && let Some((translation, objects)) =
             isolated(translator, &snapshot, former, &suspects.names, suspects.needs_minimal)
@@ -90,8 +90,8 @@ pub fn guarded(
     Guarded { translation: None, objects: snapshot.objects, suspects }
 }
 
-/// Translates the earlier states of poisoned objects with all others, and says so in the statuses of the former. Returns what was
-/// translated as well, or `None` if that panics, too.
+/// Translates with the earlier versions of the `poisoned` objects, which cause panics, and says so in their statuses. Also
+/// returns the objects that were translated, or `None` if that panics, too.
 fn isolated(
     translator: &mut Translator,
     snapshot: &Snapshot,
@@ -180,7 +180,7 @@ fn replace(snapshot: &Snapshot, some: &[ObjectRef], other: &ObjectSet) -> Snapsh
     snapshot
 }
 
-/// Sets the status of a poisoned object. All other conditions of it are about its earlier state.
+/// Sets the status of an object that makes translation panic. Its other conditions describe its earlier version.
 fn report(translation: &mut Translation, snapshot: &Snapshot, kind: Kind, key: &ObjectKey) {
     let (objects, statuses) = (&snapshot.objects, &mut translation.statuses);
     let entries = |route: &AnyRoute<'_>| {

@@ -1,7 +1,8 @@
 //! The byte budget of each namespace for the Secrets and ConfigMaps that are referred to.
 //!
-//! The oldest objects are within it, up to the first that does not fit. That depends on the objects alone and not on the order of
-//! events, so all replicas agree. If all namespaces together ask for more than the total, the largest are cut to an equal share.
+//! The budget admits the oldest objects, up to the first that does not fit. That depends on the objects alone and not on the
+//! order of events, so all replicas agree. If all namespaces together ask for more than the total, the largest are cut to an
+//! equal share.
 
 use std::collections::BTreeMap;
 
@@ -17,14 +18,14 @@ pub struct Budgets {
     limit: usize,
     /// Bytes for all namespaces.
     total: Option<usize>,
-    /// What the total leaves of `limit`.
+    /// The effective limit of each namespace: `limit`, reduced if the total demands that.
     share: usize,
     /// The sum of all sizes.
     demand: usize,
     of_namespaces: BTreeMap<String, Budget>,
 }
 
-/// Sizes in bytes. Everything `within` is older than everything `beyond`.
+/// The object sizes of one namespace, in bytes. Everything `within` is older than everything `beyond`.
 #[derive(Debug, Default)]
 struct Budget {
     within: BTreeMap<Aged, usize>,

@@ -22,7 +22,7 @@ const MAX_REQUESTS_PER_NAMESPACE: usize = 4;
 /// The pause after a failure.
 const BACKOFF: Backoff =
     Backoff::new(Duration::from_millis(200), Duration::from_secs(5)).with_jitter(0.5..1.0);
-/// Number of refusals in a row that are taken for final. An API server that is starting refuses for a moment what it permits later.
+/// Number of refusals in a row that count as final. An API server that is starting refuses for a moment what it permits later.
 const MAX_REFUSALS: u32 = 5;
 
 /// The objects that are being fetched.
@@ -38,9 +38,9 @@ pub struct Fetches {
 
 /// One fetch, which is retried until it succeeds or is dropped.
 pub struct Fetch {
-    /// Whether it has failed repeatedly.
+    /// Whether the fetch has failed repeatedly.
     pub is_failing: bool,
-    /// Whether the API server has kept refusing it.
+    /// Whether the API server has kept refusing the fetch.
     pub is_forbidden: bool,
     task: AbortHandle,
 }
@@ -114,7 +114,7 @@ struct Request {
     client: Client,
     object: ObjectRef,
     version: String,
-    /// Those of the namespace come first, so that it never has more than its share of the queue for the others.
+    /// The namespace's permit is acquired first, so that one namespace cannot fill the queue for the global permits.
     permits: [Arc<Semaphore>; 2],
 }
 

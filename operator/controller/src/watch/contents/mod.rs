@@ -31,24 +31,24 @@ const MAX_QUEUED: usize = 32;
 pub struct Contents {
     /// All Secrets and ConfigMaps.
     known: BTreeMap<ObjectRef, Known>,
-    /// Those that have changed in the latest state. The store takes them out.
+    /// The Secrets and ConfigMaps that have changed in the latest state. The store drains this set.
     pub changed: BTreeSet<ObjectRef>,
     referred: Referred,
     budgets: Budgets,
     fetches: Fetches,
-    /// Objects that nothing refers to any more, and that are kept while a published state may.
+    /// Objects that nothing refers to any more, and that are kept while a published state may still refer to them.
     unused: BTreeSet<ObjectRef>,
     may_list: watch::Sender<bool>,
     telemetry: Telemetry,
 }
 
-/// What is kept of every object.
+/// The facts that are kept of every Secret and ConfigMap, even without its contents.
 struct Known {
-    /// Its resource version; `None` if it is malformed.
+    /// The resource version; `None` if the object is malformed.
     version: Option<String>,
-    /// When it was created, in seconds since 1970.
+    /// When the object was created, in seconds since 1970.
     created: i64,
-    /// The bytes that it takes when it is kept.
+    /// The bytes that the object takes when it is kept.
     size: usize,
 }
 
@@ -74,8 +74,8 @@ impl Contents {
 
     /// Paces a watch of Secrets or ConfigMaps, and returns any other as it is.
     ///
-    /// It begins once the references are known, so that its first list saves a fetch for each of them. It waits for the store, so
-    /// that objects which will be dropped do not pile up in `queue`.
+    /// The watch begins once the references are known, so that its first list saves a fetch for each of them. It waits for the
+    /// store, so that objects which will be dropped do not pile up in `queue`.
     pub fn pace(
         &self,
         target: WatchTarget,
@@ -111,7 +111,7 @@ impl Contents {
         mut unlisted: impl Iterator<Item = WatchTarget>,
     ) {
         let changed = self.referred.refresh(latest);
-        // All are counted before any is settled, so that none is dropped for the sake of one that is about to go.
+        // Charge all budgets before settling any object, so that none is dropped because of one that is about to be released.
         let moved: Vec<ObjectRef> = changed.iter().flat_map(|name| self.count(name)).collect();
         changed.iter().chain(&moved).for_each(|name| self.settle(name, None, latest));
         self.telemetry.pending_fetches.set(self.fetches.pending.len().try_into().unwrap_or(i64::MAX));
@@ -133,7 +133,7 @@ impl Contents {
     }
 
     /// Returns the kind and the verdict of each fetch that some changed objects wait for. The first state waits for all, because
-    /// data planes may be serving what refers to them.
+    /// data planes may be serving objects that need them.
     pub fn verdicts(
         &self,
         served: &ObjectSet,
@@ -145,7 +145,7 @@ impl Contents {
             if is_first {
                 return !fetch.is_forbidden;
             }
-            // A served version that lacks the same forbidden Secret is no better than the latest.
+            // If the served version needs the same forbidden Secret, keeping that version gains nothing.
             self.referred.referrers(name).any(|it| {
                 is_changed(it) && !(fetch.is_forbidden && Referred::named_by(served, it).contains(name))
             })
@@ -162,7 +162,7 @@ impl Contents {
         !self.unused.is_empty()
     }
 
-    /// Drops such objects, except for those that are `in_use` by older versions.
+    /// Drops the objects that nothing refers to, except for those that are `in_use` by older versions of the referrers.
     pub fn drop_unused(&mut self, in_use: &BTreeSet<ObjectRef>, latest: &mut ObjectSet) {
         for name in self.unused.extract_if(.., |name| !in_use.contains(name)) {
             latest.remove(name.0, &name.1);

@@ -9,7 +9,7 @@ use postern_convert::foreign::kinds::WATCHED;
 use crate::watch::WatchTarget;
 use crate::watch::confirm::Resources;
 
-/// Returns their resources. One that is `known` stays until its CRD is gone, because an API server that is starting lists too few.
+/// Returns the resources of those kinds. A `known` kind stays until its CRD is gone: a starting API server lists too few.
 ///
 /// Fails if the API server gives no clear response.
 pub async fn find(client: &Client, known: Option<&Resources>) -> kube::Result<Resources> {

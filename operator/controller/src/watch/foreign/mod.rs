@@ -1,4 +1,4 @@
-//! Watches the guards of other implementations. They are outside of the order of changes, so each change is served at once.
+//! Watches other implementations' policies that protect requests. Their changes are served at once, without ordering.
 
 pub(super) mod discover;
 
@@ -31,7 +31,7 @@ impl Store {
         all.filter(|it| it.kind == kind.kind && it.group == kind.group()).map(|it| it.key.clone())
     }
 
-    /// Takes a version of an object, or its deletion. Returns whether translation has to see it.
+    /// Records a new version of an object, or its deletion. Returns whether translation has to see it.
     pub(super) fn receive_foreign(
         &mut self,
         kind: &WatchedKind,

@@ -15,7 +15,7 @@ use crate::watch::lists::{Scope, Tick, Verdict};
 use crate::watch::references::{Collection, references};
 use crate::watch::view::{View, copy};
 
-/// How often a batch takes in the changes that have arrived during its lists. A namespace that never pauses is then cut.
+/// How often a batch absorbs changes that arrived during its lists. After that, later changes go into the next batch.
 const MAX_ROUNDS: u32 = 3;
 /// How long edits, and batches of only new objects, wait for Secrets and ConfigMaps that cannot be read (design/operator.md).
 const CONTENTS_WAIT: Duration = Duration::from_secs(120);
@@ -24,14 +24,14 @@ const CONTENTS_WAIT_OF_NEW: Duration = Duration::from_secs(5);
 /// The changes of one object.
 #[derive(Clone)]
 pub struct Change {
-    /// When the first one arrived.
+    /// When the first change arrived.
     pub since: Instant,
-    /// The same as a tick, and when the last one did.
+    /// When the first and the last change arrived, as ticks.
     pub first: Tick,
     pub last: Tick,
-    /// The resource versions of the first and the last one; `None` if one has arrived out of order, or with a list.
+    /// The resource versions of the first and the last change; `None` if any arrived out of order or with a list.
     pub versions: Option<[u64; 2]>,
-    /// Whether the object was served before them.
+    /// Whether the object was served before these changes.
     pub was_served: bool,
     /// The hosts of a route's served and last version.
     pub hosts: Hosts,
@@ -40,27 +40,27 @@ pub struct Change {
 /// Changes that are served together.
 #[derive(Default)]
 pub struct Batch {
-    /// The changes up to the cut, and their objects.
+    /// The changes up to [`Self::cut`], and the versions of their objects.
     pub changes: BTreeMap<ObjectRef, Change>,
     pub objects: ObjectSet,
-    /// The resource version at which the batch ends while its lists are under way, and the changes after that.
+    /// The resource version at which the batch is closed while its lists are under way, and the changes that came after it.
     pub cut: Option<u64>,
     pub later: BTreeMap<ObjectRef, Change>,
     /// The objects that can affect the changes, and as of when lists have to confirm them.
     pub needs: BTreeMap<Scope, Option<Tick>>,
-    /// More of them, if it completes the first state.
+    /// Additional needs, if this batch completes the first state after the operator's start.
     pub first_needs: Option<BTreeMap<Scope, Option<Tick>>>,
-    /// Since when it waits only for other batches.
+    /// Since when lists have confirmed the batch, so that it waits only for other batches.
     pub confirmed: Option<Tick>,
-    /// The kinds that keep it from being confirmed, or the batches that it waits for.
+    /// The unreadable kinds that block this batch, or a batch that it waits for.
     pub unreadable: BTreeSet<Kind>,
-    /// All kinds that it has been stuck on. What was served early remains until the rest is.
+    /// All kinds that the batch has been stuck on. Changes that were served early stay until the rest is served.
     pub stuck_on: BTreeSet<Kind>,
-    /// Whether its tenant holds it up, so that other namespaces do not wait for it.
+    /// Whether the namespace's own RBAC blocks the batch. Other namespaces then do not wait for it.
     pub is_isolated: bool,
-    /// When it can advance without an event or a list.
+    /// When the batch can advance without an event or a list.
     pub deadline: Option<Instant>,
-    /// The tick after the last end of a lingering guard. Only a later list shows all that was written while it lingered.
+    /// The tick after a lingering guard last expired. Only a later list shows all that was written while the guard lingered.
     pub after_lingering: Tick,
     has_needs: bool,
     rounds: u32,
@@ -106,13 +106,13 @@ impl Batch {
         all.hosts = change.hosts;
     }
 
-    /// Takes in the changes after the cut.
+    /// Removes the cut, and moves the changes that came after it into the batch.
     pub fn reopen(&mut self, latest: &ObjectSet, rounds: u32) {
         (self.cut, self.rounds, self.confirmed) = (None, rounds, None);
         take(&mut self.later).into_iter().for_each(|(name, change)| self.add(latest, name, change));
     }
 
-    /// Returns the newest resource version among its changes.
+    /// Returns the newest resource version among the changes of the batch.
     pub fn newest(&self) -> u64 {
         self.changes
             .values()
@@ -128,7 +128,7 @@ impl Batch {
         self.cut = Some(version);
     }
 
-    /// Finds out what it is waiting for.
+    /// Updates what the batch waits for, and whether lists have confirmed it.
     pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents) {
         let own = (Kind::Namespace, ObjectKey::new("", namespace));
         let is_deleted = self.has(&own) && !view.latest.namespaces.contains_key(&own.1);
@@ -187,7 +187,8 @@ impl Batch {
         verdicts.iter().all(|(_, verdict)| *verdict == Verdict::Current)
     }
 
-    /// What only a version before the cut refers to may be gone, or may never have been fetched.
+    /// Returns whether the batch may be served up to its cut. A version before the cut may refer to objects that are gone by now,
+    /// or were never fetched.
     fn may_be_cut(&self, view: &View) -> bool {
         let is_missing = |(kind, key): &ObjectRef| {
             !key.name.is_empty()

@@ -1,4 +1,4 @@
-//! Serves the changes that must not wait for their batch. None of them takes a guard from a request.
+//! Serves the changes that must not wait for their batch. None of these changes removes protection from a request.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,10 +19,10 @@ use crate::watch::contents::Contents;
 use crate::watch::references::{backends_of, references, spec};
 use crate::watch::view::View;
 
-/// How many waiting versions of one guard are enforced, and how many guards that came and went while one batch has waited.
+/// The maximum number of enforced waiting versions of one guard, and of guards created and deleted while one batch waits.
 const MAX_VERSIONS: usize = 8;
 
-/// Returns whether a change needs no batch: it is one of addresses, or brings or drops contents that no served object refers to.
+/// Returns whether a change needs no batch: it changes only endpoints, or adds or drops an unused Secret or ConfigMap.
 pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
     match (view.served.objects.get(*kind, key), view.latest.get(*kind, key)) {
         (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
@@ -31,7 +31,7 @@ pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
             let is_empty = new.endpoints.is_empty();
             backends_of(&old).eq(backends_of(&new)) && (is_empty || ports(&old).is_subset(&ports(&new)))
         }
-        // Other slices have endpoints for the same ports.
+        // A slice may be deleted at once if other slices have endpoints for the same ports.
         (Some(AnyObject::EndpointSlice(_)), None) => {
             references(&view.served.objects, name).iter().all(|it| view.index.times(&it.target, name) > 1)
         }
@@ -57,10 +57,10 @@ fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
     serve(view, names.iter().find(fits).unwrap_or(&names[MAX_VERSIONS]), version);
 }
 
-/// Serves what cannot wait of a batch that is stuck. `new_hosts` are those of all waiting routes that may replace another.
+/// Serves the urgent changes of a stuck batch. `new_hosts` are the hosts of all waiting routes that may replace another.
 pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hosts: &BTreeSet<String>) {
     let (served, latest) = (view.served.objects.clone(), view.latest.clone());
-    // The guards that a deleted route still has may have been deleted too.
+    // A deleted route stays served while any guard loses a target: the route's guards may have been deleted too.
     let loses_guard = |name: &ObjectRef| {
         let kept = targets_of(&latest, name);
         targets_of(&served, name).keys().any(|target| !kept.contains_key(target))
@@ -73,7 +73,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     let lacks_only_contents =
         !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| kind.is_content());
     let mut abandoned = 0;
-    // The guard that a lingering version comes from is still served.
+    // Skip lingering copies: the guard that they were copied from is still served.
     for name @ (kind, key) in batch.names().filter(|(_, key)| !is_lingering(&key.name)) {
         let (old, new) = (served.get(*kind, key), latest.get(*kind, key));
         let is_urgent = match (&old, &new) {
@@ -132,7 +132,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     }
 }
 
-/// Returns whether both exist, and the object was not deleted in between.
+/// Returns whether both versions exist, and the object was not deleted in between.
 pub fn is_same_object(old: Option<&AnyObject>, new: Option<&AnyObject>) -> bool {
     old.zip(new).is_some_and(|(old, new)| old.metadata().uid == new.metadata().uid)
 }

@@ -1,4 +1,4 @@
-//! Tells what guards are attached to, and which part of a guard can refuse a request.
+//! Finds the targets of guards (policies that protect requests), and which part of a guard can refuse a request.
 
 use std::collections::BTreeMap;
 
@@ -20,11 +20,11 @@ pub enum Target {
     Selected(TargetSelector),
 }
 
-/// Targets by a text that is equal for equal ones.
+/// Targets, keyed by a text that identifies each.
 pub type Targets = BTreeMap<String, Target>;
 
 impl Target {
-    /// Names a whole object.
+    /// Returns the target for a whole object, without a section.
     pub fn naming((kind, key): &ObjectRef) -> Self {
         Self::Named(PolicyTargetReference {
             group: kind.group().into(),
@@ -35,7 +35,7 @@ impl Target {
         })
     }
 
-    /// Returns it as an entry of [`Targets`].
+    /// Returns the target as an entry of [`Targets`].
     pub fn into_entry(self) -> (String, Self) {
         let text = match &self {
             Self::Named(it) => format!("{} {} {:?}", it.kind, it.name, it.section_name),
@@ -86,8 +86,8 @@ fn attached<S: DescendantSpec>(
     attached.map(|(key, _)| (S::KIND, key.clone()))
 }
 
-/// Returns a guard for other targets, without metadata. It has only the settings that can refuse a request, its cleartext or its
-/// caching, and replaces no other guard. `None` if no such setting is left.
+/// Returns a copy of a guard for other targets, without metadata. The copy has only the settings that can refuse a request, or
+/// forbid cleartext or caching, and replaces no other guard. `None` if no such setting is left.
 pub fn refusing_part<'t>(guard: &AnyObject, targets: impl Iterator<Item = &'t Target>) -> Option<AnyObject> {
     fn object<S: DescendantSpec>(spec: S) -> std::sync::Arc<Object<S>> {
         Object { metadata: Default::default(), spec, status: None }.into()

@@ -1,7 +1,7 @@
-//! Keeps the old version of a guard on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just before its route,
-//! so the cluster itself passes through an open state.
+//! Keeps the old version of a guard on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just before its
+//! route, so the cluster itself passes through an unprotected state.
 //!
-//! A lingering guard is one more object of the latest state. It comes and goes by the same order as all others.
+//! A lingering guard is one more object of the latest state. Its creation and deletion are ordered like any other change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,16 +21,16 @@ pub const LINGER: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub struct LingeringGuards {
     lost: BTreeMap<ObjectRef, LostGuard>,
-    /// The guards that a target has lately gained, by their kind and that target, and until when they can replace one that it loses.
+    /// The guards that each target has recently gained, by guard kind and target, and until when they can replace a lost one.
     gained: BTreeMap<(Kind, String), (Vec<ObjectRef>, Instant)>,
     /// The guards whose lingering versions have changed.
     changed: BTreeSet<ObjectRef>,
 }
 
 struct LostGuard {
-    /// The last version that has lost a target.
+    /// The last version of the guard that has lost a target.
     object: AnyObject,
-    /// Those targets, each with its end.
+    /// The lost targets, each with the time at which the guard stops lingering there.
     targets: BTreeMap<String, (Target, Instant)>,
 }
 
@@ -57,7 +57,7 @@ impl LingeringGuards {
         }
     }
 
-    /// A guard that another has replaced does not linger, since clients may be unable to pass both.
+    /// Records that a target has lost a guard. A replaced guard does not linger, since clients may be unable to pass both.
     fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target) {
         let now = Instant::now();
         if let Some((gained, end)) = self.gained.get_mut(&(guard.0, text.to_owned())) {
@@ -90,7 +90,7 @@ impl LingeringGuards {
         gained.1 = end;
     }
 
-    /// Ends what has lasted until a time.
+    /// Drops the gains and the lost targets that have expired by `time`.
     pub fn expire(&mut self, time: Instant) {
         self.gained.retain(|_, (_, end)| *end > time);
         for (guard, lost) in &mut self.lost {
@@ -100,17 +100,17 @@ impl LingeringGuards {
         }
     }
 
-    /// Returns when each lost target ends.
+    /// Returns when the guard stops lingering on each lost target.
     pub fn ends(&self) -> impl Iterator<Item = Instant> {
         self.lost.values().flat_map(|lost| lost.targets.values()).map(|(_, end)| *end)
     }
 
-    /// Returns whether it remembers nothing.
+    /// Returns whether no loss or gain of a guard is recorded.
     pub fn is_empty(&self) -> bool {
         self.lost.is_empty() && self.gained.is_empty()
     }
 
-    /// Takes the lingering versions that have changed, each with its name. `None` is one that has ended.
+    /// Takes the lingering versions that have changed, each with its name. `None` means that it has expired.
     pub fn take_changes(&mut self) -> Vec<(ObjectRef, Option<AnyObject>)> {
         let mut changes = Vec::new();
         for guard in std::mem::take(&mut self.changed) {
@@ -118,7 +118,7 @@ impl LingeringGuards {
                 self.lost.remove(&guard);
             }
             let key = ObjectKey::new(&guard.1.namespace, lingering::of_policy(&guard.1.name));
-            // The newest policy loses every conflict, and is the first to exceed a quota.
+            // The copy poses as the newest policy, which loses every conflict, and is the first to exceed a quota.
             let metadata = ObjectMeta {
                 name: Some(key.name.clone()),
                 namespace: Some(key.namespace.clone()),

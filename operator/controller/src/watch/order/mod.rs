@@ -1,5 +1,5 @@
-//! The order of changes (design/operator.md): those of a namespace are served together, once lists have confirmed the collections that
-//! can affect them, and no older change waits in one of those.
+//! Orders changes (design/operator.md). The changes of a namespace are served together, once lists have confirmed the collections
+//! that can affect them, and no older change waits in one of those collections.
 
 mod batch;
 mod early;
@@ -31,7 +31,7 @@ use super::view::View;
 /// The changes that wait.
 #[derive(Default)]
 pub struct Order {
-    /// By namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
+    /// The batches by namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
     batches: BTreeMap<String, Batch>,
     lingering: BTreeMap<String, LingeringGuards>,
     /// The deleted Secrets, CAs and grants that are still served, because lingering guards use them.
@@ -40,7 +40,7 @@ pub struct Order {
     pub is_serving: bool,
     /// When [`Self::release`] is due without an event or a list.
     pub deadline: Option<Instant>,
-    /// Whether the batches have changed since the last report on those that are stuck, and which were stuck then.
+    /// Whether the batches have changed since stuck batches were last reported, and which were stuck then.
     has_changed: bool,
     stuck: BTreeMap<String, BTreeSet<Kind>>,
 }
@@ -73,7 +73,7 @@ impl Order {
         .collect()
     }
 
-    /// Takes the change of an object from `before` to the latest state. It has a `version` if it has arrived in order.
+    /// Records the change of an object from `before` to the latest state. `version` is set if the change arrived in order.
     pub fn receive(&mut self, view: &mut View, before: &ObjectSet, name: ObjectRef, version: Option<u64>) {
         if early::is_unordered(view, &name) {
             view.serve_latest(&name);
@@ -93,7 +93,7 @@ impl Order {
         }
         let guards = self.lingering.entry(namespace.clone()).or_default();
         guards.note(before, &view.latest, &name);
-        // The operator may lose its permissions with a namespace, and could then never confirm the end.
+        // Expire a deleted namespace's guards now: the operator may lose its permissions there, and could never confirm the end.
         if name.0 == Kind::Namespace && latest.is_none() {
             guards.expire(Instant::now() + LINGER);
         }
@@ -120,7 +120,7 @@ impl Order {
         let changes =
             self.lingering.get_mut(namespace).map(LingeringGuards::take_changes).unwrap_or_default();
         let has_changes = !changes.is_empty();
-        // A loss before the cut must not be served without a lingering guard whose own changes come after the cut.
+        // Reopen the batch, or it could serve the loss of a guard without the lingering copy, whose change is after the cut.
         if let Some(batch) = self.batches.get_mut(namespace)
             && has_changes
             && version <= batch.cut
@@ -156,7 +156,7 @@ impl Order {
         self.handle_stuck(view, contents);
     }
 
-    /// Ends the lingering guards whose time is over. An end begins the lists of a batch anew, so it waits for those under way.
+    /// Removes expired lingering guards. A removal restarts the lists of a batch, so it waits for those under way.
     fn end_lingering(&mut self, view: &mut View, now: Instant) {
         for namespace in Vec::from_iter(self.lingering.keys().cloned()) {
             if self.batches.get(&namespace).is_some_and(|it| it.cut.is_some() && it.unreadable.is_empty()) {
@@ -170,7 +170,7 @@ impl Order {
         self.lingering.retain(|_, guards| !guards.is_empty());
     }
 
-    /// Stops serving the deleted Secrets, CAs and grants that no lingering guard uses, or that any other object does.
+    /// Stops serving the deleted Secrets, CAs and grants, except for those that lingering guards alone use.
     fn drop_deleted(&mut self, view: &mut View) {
         if self.deleted.is_empty() {
             return;
@@ -184,7 +184,7 @@ impl Order {
             referrers.map(|referrer| index.times(name, &referrer)).sum()
         };
         self.deleted.retain(|name| {
-            // A reference needs any of the grants in a namespace.
+            // A reference can use any grant of the namespace, so grants are counted together.
             let any = (Kind::ReferenceGrant, ObjectKey::new(&name.1.namespace, ""));
             let used = if name.0 == any.0 { &any } else { name };
             let all = uses(&view.index, used);
@@ -213,7 +213,7 @@ impl Order {
         let ready = all.filter(|it| !blocked.contains(it) && !entangled.contains(it));
         let ready = Vec::from_iter(ready.map(|position| namespaces[position].clone()));
         if ready.is_empty() {
-            // Each needs a change beyond the cut of another, so they get one cut.
+            // Each of these batches needs a change beyond the cut of another, so they get a common cut.
             let Some(cut) = entangled.iter().map(|it| batches[*it].newest()).max() else { return false };
             entangled.into_iter().for_each(|position| batches[position].cut_at(&view.latest, cut));
         }
@@ -225,7 +225,7 @@ impl Order {
         let Some(batch) = self.batches.remove(namespace) else { return };
         let latest = view.latest.clone();
         for name in batch.changes.keys() {
-            // The latest version may have a newer status.
+            // Prefer the latest version, which may have a newer status, unless it has a change after the cut.
             let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
             let may_serve_guard =
                 name.0.is_content() || [Kind::ClusterTrustBundle, Kind::ReferenceGrant].contains(&name.0);

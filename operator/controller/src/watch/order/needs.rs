@@ -68,7 +68,7 @@ pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope,
     let mut scopes = BTreeMap::new();
     for (collection, is_listed) in collections(view, next, name) {
         match &gateways {
-            // A namespace can have hundreds of Gateways.
+            // List only the route's own Gateways: a namespace can have hundreds.
             Some(gateways) if collection.kind == Kind::Gateway => {
                 scopes.extend(
                     gateways.iter().map(|gateway| (Scope::object(Kind::Gateway, gateway), is_listed)),
@@ -97,7 +97,7 @@ fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTree
     Some(gateways)
 }
 
-/// Returns whether a Gateway is known to be another controller's. The edit that makes it ours lists its routes and their guards.
+/// Returns whether a Gateway is known to be another controller's. If it becomes ours, its routes and guards are listed then.
 fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
     [&view.served.objects, &view.latest].iter().all(|objects| {
         let class = objects.gateways.get(gateway).map(|it| ObjectKey::new("", &it.spec.gateway_class_name));
@@ -118,14 +118,14 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         _ => subjects.push(name.clone()),
     }
     let mut all = BTreeSet::from_iter(subjects.iter().flat_map(|it| view.index.referrers(it)).cloned());
-    // What only a waiting object refers to must not go before that object's next edit arrives.
+    // Include waiting referrers: an object that only they use must not be removed before their next edit arrives.
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
     if all.is_empty() && !is_policy && !kind.is_route() && !PARENT_KINDS.contains(kind) {
         return BTreeMap::new();
     }
-    // Parents and classes only stand between the object and what uses it.
+    // Follow references through classes and ListenerSets, which only link the object to its real users.
     let is_data = kind.is_content() || *kind == Kind::EndpointSlice;
     close(&mut all, |it| {
         let is_link = matches!(it.kind, Kind::GatewayClass | Kind::IngressClass)
@@ -163,9 +163,9 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
             .referrers(&any_in(from))
             .take_while(|_| from.kind == Kind::Gateway && !kind.is_route());
         let siblings = siblings.filter(|it| match *kind {
-            // They add ports to the Service that parameters describe.
+            // ListenerSets add ports to the Service that parameters describe.
             Kind::GatewayClass | Kind::Parameters => it.kind == Kind::ListenerSet,
-            // They may have taken over the hosts of its Ingresses.
+            // Routes may have taken over the hosts of the class's Ingresses.
             Kind::IngressClass => old.is_some() && PEERS[0].contains(&it.kind),
             _ => false,
         });
@@ -174,7 +174,7 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     let aliased = resolved.iter().flat_map(|it| view.index.targets(it));
     let of_all = all.iter().chain(&resolved).chain(aliased).chain([&own]).flat_map(guards);
     all.extend(Vec::from_iter(of_all.filter(|guard| if is_policy { guard.kind == *kind } else { !is_data })));
-    // A grant opens the backends of its own namespace.
+    // A ReferenceGrant exposes the backends of its own namespace.
     all.extend(guards(&own.with(Kind::Service)).filter(|_| *kind == Kind::ReferenceGrant && new.is_some()));
     let peers = PEERS.into_iter().filter(|peers| old.is_some() && peers.contains(kind)).flatten();
     all.extend(peers.map(|peer| own.with(*peer)));
@@ -183,10 +183,10 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         (old.is_some() && PEERS[0].contains(kind)).then(|| Collection::of_cluster(Kind::IngressClass)),
     );
 
-    // A watch delivers its own changes in order. But an edit that names something missing may be outdated by now.
+    // The object's own watch is ordered, so it needs no list, unless the edit names something missing and may be outdated.
     all.remove(&own);
     all.extend((old.is_some() && !missing.is_empty()).then_some(own));
-    // A policy is equal to its served version if it was served early, and still needs its lists.
+    // Edits that only tune need fewer lists. Policies are excluded: one that was served early equals its served version.
     if !is_data
         && !is_policy
         && old.zip(new).is_some_and(|(old, new)| essence(*kind, &old) == essence(*kind, &new))
@@ -210,7 +210,7 @@ fn any_in(collection: &Collection) -> ObjectRef {
     (collection.kind, ObjectKey::new(&collection.namespace, ""))
 }
 
-/// Adds all that can be reached from a set.
+/// Extends a set by everything that can be reached from it through `neighbors`.
 pub fn close<T: Clone + Ord>(all: &mut BTreeSet<T>, mut neighbors: impl FnMut(&T) -> Vec<T>) {
     let mut open = Vec::from_iter(all.iter().cloned());
     while let Some(next) = open.pop() {
@@ -236,7 +236,7 @@ fn essence<'a>(kind: Kind, object: &'a AnyObject) -> impl PartialEq + use<'a> {
         match value {
             Value::Array(items) => items.iter_mut().for_each(remove_tuning),
             Value::Object(fields) => {
-                // A backend with the weight 0 has had no requests.
+                // A weight of 0 is kept: changing it decides whether the backend gets requests at all.
                 fields.retain(|name, value| !TUNING_FIELDS.contains(&name.as_str()) || *value == 0);
                 fields.values_mut().for_each(remove_tuning);
             }

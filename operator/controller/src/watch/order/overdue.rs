@@ -1,4 +1,4 @@
-//! Reports the changes that wait, and has the urgent ones of stuck batches served.
+//! Reports the changes that wait, and serves the urgent changes of stuck batches.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -25,7 +25,7 @@ pub struct Overdue {
     pub objects: ObjectSet,
     /// The served objects that keep an outdated version or policy, or that a waiting guard applies to.
     pub affected: BTreeSet<ObjectRef>,
-    /// The kinds that they wait for.
+    /// The kinds that the changes wait for.
     pub kinds: BTreeSet<Kind>,
 }
 
@@ -39,7 +39,7 @@ impl Order {
             .collect()
     }
 
-    /// Exports how many routes wait, and since when anything does. No tenant can raise the alert on that age.
+    /// Exports how many routes wait, and the oldest change's age. That skips isolated batches, so no tenant can raise the alert.
     pub fn export(&self, latest: &ObjectSet, telemetry: &Telemetry) {
         let routes = self
             .batches
@@ -98,7 +98,7 @@ impl Order {
                 self.deadline = Some(Instant::now());
             }
             serve_urgent(view, contents, batch, &new_hosts);
-            // Objects that came and went must not pile up.
+            // Drop objects that were created and deleted while the batch waited, so that they do not pile up.
             let exists = |it: &ObjectSet, name: &ObjectRef| {
                 it.get(name.0, &name.1).is_some() || it.invalid.contains_key(name)
             };

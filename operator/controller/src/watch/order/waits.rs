@@ -10,17 +10,17 @@ use super::batch::{Batch, Change};
 use super::needs::close;
 use crate::watch::references::Collection;
 
-/// The hosts of a route, an Ingress or their parent. The name of a parent or of its listener stands for all hosts of that.
+/// The hosts of a route, an Ingress or their parent. The name of a parent or of its listener stands for all of its hosts.
 #[derive(Clone, Default)]
 pub struct Hosts {
-    /// Those that it asks for.
+    /// The hosts that the object asks for.
     pub own: BTreeSet<String>,
-    /// The wildcards and parents whose routes would get its requests without it.
+    /// The wildcards and parents whose routes would get the object's requests if it were gone.
     pub wider: BTreeSet<String>,
 }
 
 impl Hosts {
-    /// Returns those of an object in all of these states.
+    /// Returns the hosts of an object in all of these states.
     pub fn of(states: &[&ObjectSet], (kind, key): &ObjectRef) -> Self {
         let (mut own, mut wider) = (BTreeSet::new(), BTreeSet::new());
         for objects in states {
@@ -53,9 +53,9 @@ impl Hosts {
 
 /// Which batches wait for which. A batch is known by its position.
 pub struct Waits {
-    /// For each batch, the confirmed ones that an older change in it can affect.
+    /// For each batch, the confirmed batches that wait for it, because one of its older changes can affect them.
     waiters: Vec<Vec<usize>>,
-    /// Those that wait for a change after the cut of another.
+    /// The batches that wait for a change after the cut of another batch.
     pub beyond_cut: BTreeSet<usize>,
 }
 

@@ -17,17 +17,17 @@ use crate::describe;
 use crate::describe::access::{Place, Protection};
 use crate::describe::unordered::comparable;
 
-/// What protects a place.
+/// The AccessPolicies that protect a rule or a listener.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize)]
 pub struct Access {
     /// The protection of the requests that are not exempt.
     pub protection: Protection,
-    /// The policies that cover it, in the order in which they are checked.
+    /// The policies that cover the place, in the order in which they are checked.
     pub policies: Vec<Covering>,
     /// The policy that is required or named, and is not in force.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unmet: Option<PolicyName>,
-    /// What that policy does to close the place, if it is not just absent.
+    /// Why the `unmet` policy closes the place, if it is not just absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<&'static str>,
 }
@@ -36,12 +36,12 @@ pub struct Access {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Covering {
-    /// Its name.
+    /// The name of the policy.
     pub policy: PolicyName,
-    /// The lower policy that takes its place.
+    /// The policy at a lower level that replaces this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replaced_by: Option<PolicyName>,
-    /// What it checks there.
+    /// What the policy checks at this place.
     #[serde(flatten)]
     pub checked: Arc<Checked>,
 }
@@ -50,21 +50,21 @@ pub struct Covering {
 #[derive(Debug, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Checked {
-    /// Whether it only counts and logs.
+    /// Whether the policy only counts and logs.
     pub is_audit: bool,
-    /// Its exemptions and checks for people, in order.
+    /// The policy's exemptions and checks as text, in order.
     pub checks: Vec<String>,
-    /// All of its settings, with secrets redacted.
+    /// All of the policy's settings, with secrets redacted.
     #[serde(skip)]
     pub value: Value,
-    /// Its methods of authentication, with the names of their Secrets.
+    /// The policy's methods of authentication, with the names of their Secrets.
     #[serde(skip)]
     accepted: Vec<String>,
 }
 
 impl PartialEq for Checked {
     fn eq(&self, other: &Self) -> bool {
-        // The checks describe these two, with lists in the order in which they were written.
+        // `checks` is not compared: it describes the other two fields, but keeps lists in their written order.
         self.value == other.value && self.accepted == other.accepted
     }
 }
@@ -168,7 +168,7 @@ impl Policies<'_> {
             let object =
                 guard.name.parse::<ObjectKey>().ok().and_then(|key| self.objects.access_policies.get(&key));
             let methods = object.and_then(|it| it.spec.authentication.as_ref()).map(|it| &it.any_of[..]);
-            // The number of keys is part of a Secret's content, and the client ID can be.
+            // Hide the number of keys, which is part of a Secret's content, and the client ID, which can be.
             for (index, method) in policy.authentication.iter_mut().enumerate() {
                 let Method::Oidc(login) = &mut method.method else { continue };
                 login.session.keys.truncate(1);

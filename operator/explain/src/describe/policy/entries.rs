@@ -29,7 +29,7 @@ pub struct Entry {
     /// The name of the rule, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_name: Option<String>,
-    /// What applies to it.
+    /// What applies to the rule.
     #[serde(flatten)]
     pub applied: Applied,
 }
@@ -56,7 +56,7 @@ pub struct Applied {
 pub struct BackendEntry {
     /// The backend.
     pub backend: BackendKey,
-    /// Its settings.
+    /// The settings of the backend.
     pub settings: Vec<Setting>,
 }
 
@@ -83,7 +83,7 @@ impl Applied {
     }
 }
 
-/// Drops the protection that does not come from policies: it is not shown, so it must not tell listeners apart.
+/// Drops protection that does not come from policies. It is not shown, so it must not split listeners into separate entries.
 fn if_covered(access: Access) -> Access {
     if access.is_empty() { Access::default() } else { access }
 }
@@ -146,7 +146,7 @@ impl Policies<'_> {
         BTreeSet::from_iter(keys).into_iter().map(entry).filter(|it| !it.settings.is_empty()).collect()
     }
 
-    /// Returns one entry for each group of listeners on which the same applies.
+    /// Returns one entry for each group of listeners on which the same settings and policies apply.
     fn grouped<'l>(
         &self,
         listeners: impl Iterator<Item = &'l ListenerName>,

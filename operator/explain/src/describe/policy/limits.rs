@@ -16,7 +16,7 @@ use crate::describe;
 pub struct CoveringLimit {
     attached: AttachedLimits,
     settings: Arc<RateLimitPolicy>,
-    /// Its place in `settings.limits`.
+    /// The index of the limit in `settings.limits`.
     index: usize,
 }
 
@@ -43,17 +43,17 @@ impl CoveringLimit {
         &self.settings.limits[self.index]
     }
 
-    /// Returns its policy.
+    /// Returns the policy of the limit.
     pub fn settings(&self) -> &RateLimitPolicy {
         &self.settings
     }
 
-    /// Returns the name of its policy.
+    /// Returns the name of the limit's policy.
     pub(crate) fn policy(&self) -> &PolicyName {
         &self.attached.policy
     }
 
-    /// Returns whether its policy refuses no request.
+    /// Returns whether the limit's policy only audits, and refuses no request.
     pub fn audits(&self) -> bool {
         self.settings.audits
     }
@@ -63,8 +63,8 @@ impl CoveringLimit {
         format!("{} ({})", self.attached.policy, self.attached.target)
     }
 
-    /// Returns whether clients cannot tell it from another one. The names of the policy and of the target do not matter for that, but
-    /// the level of the target does: it decides which requests share a counter.
+    /// Returns whether clients cannot tell this limit from another one. The names of the policy and of the target do not matter
+    /// for that, but the level of the target does: it decides which requests share a counter.
     pub(crate) fn has_effect_of(&self, other: &Self) -> bool {
         let [own, others] = [self, other].map(|covering| {
             let target = &covering.attached.target;
@@ -99,7 +99,7 @@ impl CoveringLimit {
         format!("{} {key}{replica}{}", limit.quota, if self.settings.audits { " (audit)" } else { "" })
     }
 
-    /// Returns which requests it leaves out, and how it differs from the usual way of counting.
+    /// Returns which requests the limit leaves out, and how it differs from the usual way of counting.
     pub fn details(&self) -> Vec<String> {
         let Limit { matches, exempt_addresses, .. } = self.limit();
         let mut lines =
@@ -126,7 +126,7 @@ impl CoveringLimit {
         lines
     }
 
-    /// Returns the service that counts it. Requests in progress are always counted by the data planes.
+    /// Returns the service that counts the limit. Requests in progress are always counted by the data planes.
     fn service(&self) -> Option<&postern_config::LimitService> {
         self.settings.service.as_ref().filter(|_| matches!(self.limit().quota, Quota::Rate { .. }))
     }

@@ -30,19 +30,19 @@ pub(crate) use self::value::size;
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Setting {
-    /// The name of its field in the API.
+    /// The name of the setting's field in the API.
     pub name: &'static str,
-    /// Its value.
+    /// The value of the setting.
     #[serde(flatten)]
     pub described: Arc<Described>,
-    /// The policy that decides it; absent for a field of the rule itself.
+    /// The policy that decides the setting; absent for a field of the rule itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyName>,
     /// What that policy is attached to.
     pub level: Level,
-    /// Whether that policy locks it against policies at lower levels.
+    /// Whether that policy locks the setting against policies at lower levels.
     pub is_enforced: bool,
-    /// The other policies that apply here and set it, without effect.
+    /// The other policies that apply here and have this setting, but are overridden.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub overrides: BTreeSet<PolicyName>,
 }
@@ -73,7 +73,7 @@ impl Setting {
         if BACKEND_SETTINGS.contains(&self.name) { Kind::BackendPolicy } else { Kind::TrafficPolicy }
     }
 
-    /// Returns whether a policy decides it, or would without another one.
+    /// Returns whether a policy decides the setting, or is overridden in it.
     pub(crate) fn involves(&self, kind: Kind, policy: &str) -> bool {
         self.kind() == kind && (self.policy.as_deref() == Some(policy) || self.overrides.contains(policy))
     }
@@ -108,7 +108,7 @@ pub struct Policies<'a> {
     /// Its configuration.
     pub config: &'a Config,
     objects: &'a ObjectSet,
-    /// One policy can reach thousands of rules and hold whole pages, so that each of its settings is described once.
+    /// Caches each setting's description, since one policy can reach thousands of rules and hold whole error pages.
     described: RefCell<BTreeMap<(&'a str, TrafficField), Arc<Described>>>,
     backends: RefCell<BTreeMap<BackendKey, Vec<Setting>>>,
     /// The checks of each AccessPolicy, by whether they are for layer 4 and whether only addresses count.

@@ -183,7 +183,7 @@ fn error_response(response: &ErrorResponse) -> (Value, String) {
     )
 }
 
-/// A page would be repeated for each rule, so that its size and its digest stand for it.
+/// Describes an error page by its size and digest, since its text would be repeated for each rule.
 fn body(Body { content_type, text }: &Body) -> Value {
     let sum = digest(&SHA256, text.as_bytes());
     let sum: String = sum.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();

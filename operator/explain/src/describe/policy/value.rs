@@ -13,7 +13,7 @@ pub struct Described {
     pub value: Value,
     /// The value for people, in one or more parts.
     pub description: Vec<String>,
-    /// Whether it does the same as no setting at all, as a `requestBody.max` of 0 does.
+    /// Whether the value does the same as no setting at all, as a `requestBody.max` of 0 does.
     #[serde(skip)]
     pub is_neutral: bool,
 }

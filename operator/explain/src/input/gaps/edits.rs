@@ -1,4 +1,4 @@
-//! Tells whether the objects that differ between two versions have anything to do with a gap that both have.
+//! Tells whether the edits between two versions of the input touch a gap (an unread part) that both versions have.
 
 use std::collections::BTreeSet;
 
@@ -13,11 +13,11 @@ use crate::input::Input;
 /// The objects that differ.
 #[derive(Default)]
 pub(super) struct Edits {
-    /// Their names, hosts and targets.
+    /// The names, hosts and targets of the edited objects.
     subjects: Words,
-    /// The names that they refer to.
+    /// The names that the edited objects refer to.
     references: Words,
-    /// Whether one of them can apply to objects that were not loaded.
+    /// Whether an edited object can apply to objects that were not loaded.
     is_wide: bool,
 }
 

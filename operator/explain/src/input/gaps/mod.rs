@@ -1,4 +1,4 @@
-//! Decides whether an input is complete enough for a verdict. What is not known to be harmless is a gap, and all commands ask here.
+//! Decides whether an input is complete enough for a verdict. Any unread part that may matter is a gap. All commands use this.
 
 mod edits;
 pub mod parents;
@@ -18,46 +18,46 @@ use super::Input;
 /// A part of the input that was not read or not applied.
 #[derive(Clone, Debug)]
 pub struct Gap {
-    /// What it is. It quotes no content, which may be secret.
+    /// The description of the gap. It quotes no content, which may be secret.
     pub fact: String,
-    /// What would close it.
+    /// What would close the gap.
     pub hint: &'static str,
-    /// What it can do.
+    /// What the unread part can affect.
     pub reach: Reach,
-    /// A hash of its content, wherever that stands. `None` if two versions cannot be compared.
+    /// A hash of the unread content, independent of its location. `None` if two versions cannot be compared.
     pub digest: Option<u64>,
-    /// The setting whose value the `digest` is. It differs only between versions that both have this setting.
+    /// The setting whose value `digest` hashes. The gap counts as changed only between versions that both have this setting.
     pub setting: Option<String>,
     /// The Gateway or ListenerSet that was not read, or whose class was not.
     pub parent: Option<ObjectRef>,
-    /// The names of the objects that it changes, and of the targets of those.
+    /// The names of the objects that the gap changes, and of their targets.
     pub objects: Words,
-    /// The names and hosts that it or those objects mention.
+    /// The names and hosts that the gap or those objects mention.
     pub words: Words,
-    /// Whether it can also change the meaning of objects that it does not name.
+    /// Whether the gap can also change the meaning of objects that it does not name.
     pub is_wide: bool,
-    /// Whether it can change which pods a Service leads to, so that the templates in the files do not tell.
+    /// Whether the gap can change which pods a Service leads to, so that the templates in the files do not tell.
     pub changes_pods: bool,
-    /// The only hosts that it concerns. Empty if they are not known.
+    /// The only hosts that the gap concerns. Empty if they are not known.
     pub hosts: Vec<Hostname>,
 }
 
 /// What a gap can do.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Reach {
-    /// It changes objects that were loaded, as a patch does.
+    /// The gap changes objects that were loaded, as a patch does.
     Changes,
-    /// It adds Gateways, routes or policies, as a chart does.
+    /// The gap adds Gateways, routes or policies, as a chart does.
     Adds,
-    /// Nothing shows that it concerns a Gateway, or that it does not, as with an encrypted file.
+    /// Whether the gap concerns a Gateway is unknown, as with an encrypted file.
     Unknown,
-    /// It is the `parent` of routes, so that they are in no routing table.
+    /// The gap is the unread `parent` of routes, which are therefore in no routing table.
     Parent,
-    /// It is the class of the Gateway in `parent`, which matters only if another version names another class.
+    /// The gap is the class of the Gateway in `parent`, which matters only if another version names another class.
     Class,
-    /// It sets what only a comparison shows, such as one more label in a selector.
+    /// The gap sets what only a comparison shows, such as one more label in a selector.
     Details,
-    /// The files may be deployed otherwise than they were read. Only a proof has to rule that out.
+    /// The files may be deployed differently from how they were read. Only a proof has to rule that out.
     Doubt,
 }
 
@@ -72,15 +72,15 @@ pub enum Question<'a> {
     Openings,
     /// All possible requests.
     Proof {
-        /// Their only host.
+        /// The only host of the requests, if they have one.
         host: Option<&'a Hostname>,
-        /// Whether they are those of one Gateway of the input.
+        /// Whether the requests are limited to one Gateway of the input.
         is_of_gateway: bool,
     },
 }
 
 impl Gap {
-    /// Returns a gap of which nothing more is known.
+    /// Creates a gap without details on what it affects.
     pub fn new(reach: Reach, fact: impl Into<String>, hint: &'static str) -> Self {
         let (digest, setting, parent, objects, words, hosts) = Default::default();
         Self {

@@ -30,7 +30,7 @@ fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
     })
 }
 
-/// Returns the gaps of a cluster whose user may not read everything. A parent that is missing although it may be read is none.
+/// Returns the gaps of a cluster whose user may not read everything. A parent that is missing although it may be read is no gap.
 pub fn of_cluster(objects: &ObjectSet, may_read: impl Fn(Kind, &str) -> bool) -> Vec<Gap> {
     let mut gaps =
         find(objects, "cannot be read", "get permission to list it, or use files that have its manifest");

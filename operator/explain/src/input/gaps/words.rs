@@ -48,7 +48,7 @@ pub fn of_references<'r>(references: impl IntoIterator<Item = &'r Reference>) ->
     references.into_iter().map(|it| it.key.name.clone()).collect()
 }
 
-/// Returns the word for a namespace, which no other object has as its name.
+/// Returns the word that stands for a namespace. Its slash keeps it distinct from the names of other objects.
 pub fn of_namespace(name: &str) -> String {
     format!("{name}/")
 }

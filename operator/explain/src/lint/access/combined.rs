@@ -10,20 +10,20 @@ use crate::describe::first_few;
 use crate::lint::conditions::Reported;
 use crate::lint::{FindingKind, Linted};
 
-/// What other policies do to one.
+/// How other policies interfere with one policy.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
 enum Clash<'c> {
-    /// They write this header after its rules have read it.
+    /// The other policies write this header after this policy's rules have read it.
     LateWriter(&'c str),
-    /// They would write this header for its rules, but it replaces them.
+    /// The other policies would write this header for this policy's rules, but this policy replaces them.
     ReplacedWriter(&'c str),
-    /// They only audit, and so write this header after its rules have read it.
+    /// The other policies only audit, and so write this header after this policy's rules have read it.
     AuditingWriter(&'c str),
-    /// They write this header before it denies any value of it, which may have been meant for the client's own.
+    /// The other policies write this header before this policy denies any value of it, which may be meant for the client's own.
     DeniedWriter(&'c str),
-    /// They are at its level, and replace this credential. A rule can be meant for either value.
+    /// The other policies are at the same level, and replace this credential. A rule can be meant for either value.
     ReplacedCredential(&'c str),
-    /// They replace its login, and identify nobody.
+    /// The other policies replace this policy's login, and identify nobody.
     LiftedLogin,
 }
 
@@ -82,7 +82,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     }))
 }
 
-/// Returns the writers whose values the rules of a policy do not get.
+/// Returns the policies that write a header whose value the rules of `reader` do not get.
 fn of_headers<'c>(place: &Place<'c>, reader: &Guard<'c>) -> Vec<(Clash<'c>, &'c str)> {
     let mut found = Vec::new();
     let checked = || place.guards.iter().flatten().filter(|guard| guard.replaced_by.is_none());
@@ -128,7 +128,7 @@ fn share_level(place: &Place<'_>, one: &Guard<'_>, other: &Guard<'_>) -> bool {
     levels.any(|level| level.contains(one.name) && level.contains(other.name))
 }
 
-/// Returns the policy that lifts a login as a side effect. One without any check can have no other purpose.
+/// Returns the policy that removes a login as a side effect. A policy without any check is skipped: it must be meant to.
 fn of_login<'c>(place: &Place<'c>, login: &Guard<'c>) -> Option<(Clash<'c>, &'c str)> {
     let other = place.enforced().find(|guard| Some(guard.name) == login.replaced_by)?;
     let has_check = other.policy.addresses.is_some() || !other.policy.checks_only_addresses();
@@ -142,7 +142,7 @@ fn identifies(policy: &AccessPolicy) -> bool {
     !policy.authentication.is_empty() || policy.external.as_ref().is_some_and(is_login)
 }
 
-/// Returns whether a service may be a login. One that can write no header, and gets requests as they are, is taken for a firewall.
+/// Returns whether a service may be a login. It is taken for a firewall if it gets requests as they are and can write no header.
 pub(super) fn is_login(service: &ExternalCheck) -> bool {
     let ExternalCheck::Service(service) = service else { return true };
     service.written_request_headers().is_none_or(|names| !names.is_empty())

@@ -12,7 +12,7 @@ use crate::lint::{Finding, FindingKind, Linted};
 
 const CLIENT_CRL: &str = "postern.dev/client-crl";
 
-/// Returns a warning for each. A Gateway has none once it spells out its setting.
+/// Returns a warning for each such default. A Gateway gets none once it sets the field explicitly.
 pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
     let (mut warnings, mut removals) = (Vec::new(), BTreeSet::new());
     for (gateway, plan) in &linted.input.translation.plans {
@@ -79,7 +79,8 @@ fn changed_service(linted: &Linted, gateway: &ObjectKey, plan: &Plan) -> Option<
     ))
 }
 
-/// The stand-in for a ConfigMap that was not read always has lists, so the fact must also be true without them.
+/// Finds listeners that check revocation lists by default. The message must also be true without such lists, because the stand-in
+/// for an unread ConfigMap always has them.
 fn revocation(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option<Reliance> {
     let listeners = &linted.input.snapshot.objects.gateways.get(gateway)?.spec.listeners;
     let silent = listeners.iter().filter(|listener| {

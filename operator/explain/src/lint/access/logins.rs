@@ -19,7 +19,7 @@ use crate::lint::{FindingKind, Linted, is_converted};
 
 /// A label that no real host has, in place of a wildcard.
 const ANY_LABEL: &str = "qzjx";
-/// Stands for the list of hosts in a fact.
+/// The placeholder for the list of hosts in a message.
 const HOSTS: &str = "\0";
 const COVER_PATH: &str = "choose a path that a protected rule matches, or add a match for it to such a rule";
 const OWN_PREFIX: &str = "set `forwardAuth.ownPathPrefix` to the folder of the service's pages, such as `/oauth2`. If they \
@@ -225,7 +225,7 @@ impl Start<'_> {
                 format!("needs credentials for AccessPolicy {}, which data planes lack", asking.policy);
             return policy.trusted_addresses.is_empty().then_some((fact, true));
         }
-        // A user can pass a password or the login of another provider on the way.
+        // On the way, a user can still enter a password or log in at another provider.
         let is_circular = host_of(&login_page(policy.login()?)) == landing.request.host;
         let fact = format!(
             "needs the login of AccessPolicy {} itself, so browsers are redirected without end",
@@ -276,7 +276,7 @@ impl Start<'_> {
                     is_telling.then(|| problem(&page, (what, is_certain && is_sure)))
                 })
             };
-            // Only the provider knows its pages. Where even its configuration needs a login, nothing of it is exempt.
+            // Only the provider knows its pages. A guess is certain only if even the discovery document needs a login.
             let is_sure = !is_guessed || open(&discovery, true).is_some();
             open(&page, is_sure)
         });
@@ -337,8 +337,8 @@ impl Start<'_> {
         })
     }
 
-    /// Returns whether an application's rule for all paths takes a page that is meant for the service: one in the folder in which
-    /// the service is `asked`, or one that another rule would send there. An application may also have its own sign-in page.
+    /// Returns whether an application's catch-all rule takes a page that is meant for the service: one in the folder in which the
+    /// service is `asked`, or one that another rule would send there. An application may also have its own sign-in page.
     fn is_for_service(&self, site: &Site<'_>, landing: &Landing, asked: &str) -> bool {
         let Some((rule, service)) = site.rule(&landing.run).zip(self.policy.external.as_ref()) else {
             return false;

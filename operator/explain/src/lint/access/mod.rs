@@ -32,7 +32,7 @@ const USE_HTTPS: &str = "attach the routes to an HTTPS listener and only redirec
 pub(super) fn check(linted: &Linted) -> Reported {
     let (mut policies, mut unmet) = (BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
     let [mut cleartext, mut layer4, mut other_cas] = [(); 3].map(|()| BTreeMap::<_, BTreeSet<_>>::new());
-    // The policies with a cleartext listener that no trusted proxy can have ended TLS for.
+    // The policies on a cleartext listener with no trusted proxy in front that could have terminated TLS.
     let mut exposed = BTreeSet::new();
     for (gateway, plan) in &linted.input.translation.plans {
         let has_proxies = pod_settings(plan).is_ok_and(|settings| !settings.trusted_proxies.is_empty());
@@ -164,7 +164,7 @@ fn too_wide(Exemption { hostnames, request: exemption }: &Exemption) -> Option<(
                 let fact = "any client can send these headers or query parameters, and then skips the policy on every path";
                 return Some((fact.into(), "add a `path`, or give those clients an API key"));
             }
-            // It is meant for whole hosts.
+            // An exemption with hostnames is meant for those whole hosts.
             if !hostnames.is_empty() {
                 return None;
             }

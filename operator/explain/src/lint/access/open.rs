@@ -27,17 +27,17 @@ pub struct Opening {
     pub conditions: Option<String>,
     /// The checks that remain.
     pub protection: Protection,
-    /// The policy and its exemption, if only the requests that match it are meant.
+    /// The policy and its exemption, if only the exempt requests are open.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub exemption: Option<String>,
-    /// Whether it only sends cleartext requests to HTTPS.
+    /// Whether the rule only sends cleartext requests to HTTPS.
     pub is_redirect_to_https: bool,
     /// The policies that would ask a service, and let requests pass while it fails.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failing_open: Vec<String>,
 }
 
-/// Lists the openings of the routes whose namespace, or that of whose Gateway, is shown.
+/// Lists the openings of the routes whose own namespace or whose Gateway's namespace is shown.
 pub fn list(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Opening> {
     let mut openings = Vec::new();
     for (gateway, plan) in &input.translation.plans {
@@ -133,7 +133,7 @@ fn own_prefixes(gateway: &ObjectKey, config: &Config, shows: &impl Fn(&str) -> b
     openings
 }
 
-/// Returns the protection of a match if it needs no credentials, and that of each exemption that weakens it that far.
+/// Returns the ways to pass a match without credentials: its usual protection, and each exemption that removes the login.
 fn ways_in(place: &Place<'_>, wanted: Option<&Requests>) -> Vec<(Protection, Option<String>)> {
     let usual = place.protection(|_| false);
     let mut ways = Vec::from_iter((usual < Protection::Login).then_some((usual, None)));

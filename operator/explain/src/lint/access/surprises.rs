@@ -89,7 +89,7 @@ fn exempt_wider_routes(linted: &Linted, name: &str, policy: &AccessPolicy) -> Op
     (!reached.is_empty()).then_some(((FindingKind::ExemptHost, "spec.exempt", fact, hint), false))
 }
 
-/// Names a route that is written for a host, apart from one letter, if no route is served for exactly that host.
+/// Names a route whose hostname differs from `host` by at most one letter, if no route is served for exactly that host.
 fn lost_route(linted: &Linted, host: &str) -> Option<String> {
     let served = linted.input.translation.plans.values().flat_map(|plan| plan.config.routes.values());
     let mut named = served.flat_map(|route| &route.attachments).flat_map(|attachment| &attachment.hostnames);

@@ -31,7 +31,7 @@ pub(super) struct Site<'i> {
     pub gateway: &'i ObjectKey,
     pub config: &'i Config,
     table: Arc<RouteTable<()>>,
-    /// The exact hostnames of its listeners and routes. A wildcard does not tell whether a host resolves to it.
+    /// The exact hostnames of the Gateway's listeners and routes. A wildcard does not tell whether a host resolves to it.
     named: BTreeSet<&'i str>,
 }
 
@@ -39,7 +39,7 @@ pub(super) struct Site<'i> {
 pub(super) struct Landing {
     pub request: ExplainRequest,
     pub run: Explanation,
-    /// Whether filters redirect it without end.
+    /// Whether filters redirect the request without end.
     pub is_endless: bool,
 }
 
@@ -100,7 +100,7 @@ impl<'i> Site<'i> {
         Some(Landing { request, run, is_endless: false })
     }
 
-    /// Does the same, and follows the redirects of filters. Returns `None` if they lead to a host that the Gateway does not name.
+    /// Runs a request and follows the redirects of filters. Returns `None` if they lead to a host that the Gateway does not name.
     pub(super) fn follow(&self, url: &str, visitor: Visitor, usual_port: Option<u16>) -> Option<Landing> {
         let mut landing = self.ask(url, visitor, usual_port)?;
         for _ in 0..REDIRECTS_OF_BROWSERS {

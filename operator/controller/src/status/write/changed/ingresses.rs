@@ -1,4 +1,4 @@
-//! Finds changed Ingresses. They have no conditions, so what is not served of one is published as Events.
+//! Finds changed Ingresses. They have no conditions, so their parts that are not served are reported as Events.
 
 use postern_translate::kinds::{Kind, ObjectRef};
 use std::time::Duration;
@@ -10,10 +10,10 @@ use crate::object::regarding;
 use crate::status::events::Notice;
 use crate::translate::DesiredState;
 
-/// How long warnings wait for which there was no room.
+/// The pause before retrying warnings that exceeded the limit on Events.
 const RETRY: Duration = Duration::from_secs(10);
 
-/// Returns the Ingresses that differ between two states, themselves or in what is served of them.
+/// Returns the Ingresses whose object or translation result differs between two states.
 pub(super) fn changed<'a>(
     last: &'a DesiredState,
     desired: &'a DesiredState,
@@ -24,7 +24,7 @@ pub(super) fn changed<'a>(
 }
 
 impl StatusWriter {
-    /// Publishes the warnings that the last state did not have. Those without room are kept for later, since no status has them.
+    /// Publishes the warnings that the last state did not have. Rate-limited ones are retried, since no status has them.
     pub(super) fn publish_warnings(&mut self, last: &DesiredState, desired: &DesiredState, name: &ObjectRef) {
         let waiting = self.unpublished.remove(name).unwrap_or_default();
         let (Some(outcome), Some(ingress), Some(resource)) = (

@@ -15,7 +15,7 @@ use super::compare::COUNT_INTERVAL;
 use crate::translate::DesiredState;
 
 impl StatusWriter {
-    /// Queues what has changed since the last state, and what it is time to compare again.
+    /// Queues the objects that have changed since the last state, and those that are due for another comparison.
     pub(super) fn queue_changed(&mut self, desired: Arc<DesiredState>) {
         self.log_failures();
         let (last, now) = (self.last.take().unwrap_or_default(), Instant::now());
@@ -72,7 +72,7 @@ fn listener_sets<'a>(
     let (objects, statuses) = (&desired.cluster.objects, &desired.translation.statuses.listener_sets);
     let mut keys = Vec::from_iter(last.cluster.objects.listener_sets.changed_keys(&objects.listener_sets));
     keys.extend(last.translation.statuses.listener_sets.changed_keys(statuses));
-    // Without a status of ours, it depends on whether its Gateway exists if the last one has to be taken back.
+    // A ListenerSet without a desired status may need our conditions reset, depending on whether its Gateway exists.
     if last.cluster.objects.gateways.changes(&objects.gateways).any(|it| it.old.is_none() || it.new.is_none())
     {
         keys.extend(objects.listener_sets.keys().filter(|key| !statuses.contains_key(*key)));

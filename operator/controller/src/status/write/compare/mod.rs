@@ -23,7 +23,7 @@ use crate::object::regarding;
 use crate::status::merge::Merge;
 use crate::translate::DesiredState;
 
-/// The shortest time between two writes of an object that change nothing but the numbers of what is attached.
+/// The shortest time between two writes of an object that change only its counts of attached routes or ListenerSets.
 pub(super) const COUNT_INTERVAL: Duration = Duration::from_millis(300);
 /// Time for data planes to follow an edit before the status says that they have not.
 const DATA_PLANE_GRACE: Duration = Duration::from_secs(1);
@@ -33,7 +33,7 @@ struct Target<'a, S> {
     kind: Kind,
     key: &'a ObjectKey,
     metadata: &'a ObjectMeta,
-    /// As the watch returned it last.
+    /// The status as the watch returned it last.
     status: Option<&'a S>,
 }
 
@@ -125,7 +125,7 @@ impl StatusWriter {
         if metadata.uid.is_none() && metadata.resource_version.is_none() {
             return None;
         }
-        // One without an effect on our Gateways loses our entries.
+        // A policy without an effect on our Gateways loses our entries.
         let wanted =
             desired.translation.statuses.descendants.get(&(kind, key.clone())).cloned().unwrap_or_default();
         self.update(desired, Target { kind, key, metadata, status }, wanted)
