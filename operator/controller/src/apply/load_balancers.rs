@@ -1,7 +1,7 @@
 //! Staggers changes to LoadBalancer Services that many Gateways get at once, from their class or a new release.
 //!
-//! A load balancer may drop traffic for minutes after a change, and does not report when it has recovered. A Service therefore
-//! changes in its turn, which lasts for a fixed time, which no tenant can extend. A Service that waits is not written at all.
+//! A load balancer may drop traffic for minutes after a change, and does not report when it has recovered. Services therefore
+//! take turns to change. A turn lasts for a fixed time, which no tenant can extend. A Service that waits is not written at all.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

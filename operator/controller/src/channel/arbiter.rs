@@ -1,7 +1,6 @@
 //! Elects one data plane for each refresh of a login session, and keeps its sealed result for the others (design/access.md).
 //!
-//! Every replica arbitrates, leader or not. The Gateways of a namespace have one ledger, since they can share a policy's
-//! sessions.
+//! Every replica does this, leader or not. A namespace's Gateways have one ledger, since they can share a policy's sessions.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};

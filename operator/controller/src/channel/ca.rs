@@ -107,7 +107,7 @@ impl Authority {
         let is_signed_by_it = next.leaf.until <= signer.until && next.leaf.is_signed_by(signer);
         let is_from_the_future = next.leaf.since > now + CLOCK_SKEW.as_secs();
         if next.leaf.is_due(now) || is_from_the_future || next.names != names || !is_signed_by_it {
-            // This replica's clock may be wrong, so the new certificate ends no earlier than the one that it replaces.
+            // This replica's clock may be the wrong one, so the new certificate ends no earlier than the one that it replaces.
             next.leaf = new_leaf(signer, names, now, next.leaf.until)?;
             next.names = names.to_vec();
         }

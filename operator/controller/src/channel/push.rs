@@ -206,7 +206,7 @@ struct Service {
     /// Counts the connection against the limits, from its first authenticated stream until it is closed. Counting streams instead
     /// would let a tenant keep any number of connections whose streams have ended.
     admitted: Mutex<Option<Admitted>>,
-    /// The Gateway and the lifetime of the latest subscription, which authenticates the connection's other streams locally.
+    /// The Gateway and the lifetime of the latest subscription. It authenticates the other streams without the API server.
     subscription: Mutex<Option<(ObjectKey, Lifetime)>>,
     /// Closes the connection.
     close: Arc<Notify>,

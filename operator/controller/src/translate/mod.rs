@@ -27,8 +27,7 @@ use crate::translate::lingering::LingeringRoutes;
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
-/// An object with a new status needs no translation, but its earlier version stays in memory until the next. This many such
-/// versions force a translation.
+/// An object with a new status needs no translation, but its old version stays in memory until the next. This many force one.
 const MAX_OUTDATED_VERSIONS: u64 = 500;
 
 /// The desired state, with the state of the cluster that it was translated from.
@@ -261,7 +260,7 @@ mod tests {
         let (_acknowledged_to, acknowledged) = watch::channel(Acknowledgements::default());
         let (_errors_to, workload_errors) = watch::channel(WorkloadErrors::default());
         let inputs = Inputs { settings: Settings::default(), cluster: state, acknowledged, workload_errors };
-        // By the clock of the test, translations take no time. After this one, changes of its namespace wait for a second.
+        // By the test's clock, translations take no time. After the one charged here, changes of its namespace wait for a second.
         let mut cpu_share = CpuShare::default();
         let stormy = BTreeSet::from(["stormy".to_owned()]);
         cpu_share.spend(&stormy, Duration::from_millis(200), time::Instant::now());

@@ -37,7 +37,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(20);
 /// Pause after a failure.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the start is put off while the API server does not let us confirm what discovery says. A starting API server refuses
-/// for some seconds what it permits later; after this time, the operator's role must lack the permission.
+/// for some seconds what it permits later; after this time, the permission is taken to be missing.
 const START_DELAY: Duration = Duration::from_secs(15);
 
 /// Returns the kinds to look for. The kinds for Ingresses are included only if Ingresses are served.

@@ -93,7 +93,7 @@ pub enum Parsed {
 }
 
 impl Parsed {
-    /// Returns its namespace and name.
+    /// Returns the object's namespace and name.
     pub fn key(&self) -> ObjectKey {
         match self {
             Self::Input(object) => object.key(),
@@ -102,7 +102,7 @@ impl Parsed {
         }
     }
 
-    /// Returns its resource version, or 0 if it is outside of the order of changes.
+    /// Returns the object's resource version, or 0 if its changes are not ordered.
     pub fn version(&self) -> u64 {
         match self {
             Self::Input(object) => version_number(object.metadata().resource_version.as_deref()),
@@ -166,7 +166,7 @@ struct Reflector {
     config: watcher::Config,
     events: BoxStream<'static, watcher::Result<watcher::Event<DynamicObject>>>,
     liveness: Liveness,
-    /// Whether the watch watches only a part of the kind.
+    /// Whether the watch covers only a part of the kind.
     is_scoped: bool,
     keeps_annotations: bool,
     /// Failures in a row, how many of the last were refusals, and when the first happened.

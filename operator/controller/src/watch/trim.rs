@@ -73,7 +73,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             keep(data, &["data"]);
             data.get_mut("data").into_iter().for_each(|data| keep(data, &[CA_KEY]));
         }
-        // Nobody reads their status, which changes every few seconds.
+        // The operator does not read the status of these kinds, which changes every few seconds.
         Managed("HorizontalPodAutoscaler" | "PodDisruptionBudget") => keep(data, &["spec"]),
         Managed(_) | Foreign(_) => {}
         Input(kind) => {

@@ -59,7 +59,7 @@ impl View {
         namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
     }
 
-    /// Returns the refused kinds that freeze a namespace (design/operator.md). For other kinds, their referrers fail closed.
+    /// Returns the refused kinds that freeze a namespace (design/operator.md). Without any other kind, its referrers fail closed.
     pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<Kind> {
         let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
         let freezes =

@@ -216,7 +216,7 @@ fn found(request: &ExplainRequest, explained: &Explained, shares: &[&Share]) -> 
     ]
 }
 
-/// Says what happens to a request, for parts that its answer does not have.
+/// Describes what happens to a request, for an expected part that its answer does not have.
 fn outcome(explained: &Explained) -> String {
     match (&explained.refused, &explained.answer) {
         (Some(because), _) => format!("none, {because}"),

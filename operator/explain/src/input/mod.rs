@@ -163,8 +163,7 @@ impl Input {
         used
     }
 
-    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, which can take the namespace's
-    /// requests.
+    /// Leaves out the Gateways that a namespace does not use. The others keep all routes, since any may take its requests.
     pub fn select(&mut self, namespace: &str) {
         let used = BTreeSet::from_iter(self.gateways_of(Some(namespace)).into_iter().cloned());
         self.translation.plans.retain(|gateway, _| used.contains(gateway));

@@ -163,7 +163,7 @@ pub struct Winner {
     /// The winner's advantage over the next candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub beats_the_next_on: Option<String>,
-    /// The origin of the winning rule, if drop-in mode has generated it.
+    /// The origin of the winning rule, if the drop-in switch has generated it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub generated_for: Option<String>,
 }

@@ -69,8 +69,7 @@ impl Relay {
         Arc::new(Self { leads, current, namespaces: Mutex::default() })
     }
 
-    /// Serves the stream of a data plane of this Gateway. A data plane that cannot share counts here still gets the replica
-    /// count.
+    /// Serves the stream of a data plane of this Gateway. If counts cannot be shared here, it still gets the replica count.
     pub fn serve(
         self: &Arc<Self>,
         gateway: ObjectKey,

@@ -1,6 +1,6 @@
 //! The `tracing` subscriber of traces, which turns spans into those of OpenTelemetry and queues them for export.
 //!
-//! It is separate from the subscriber of the log, so that the log filter cannot switch traces off and log lines get no span fields.
+//! This subscriber is separate from the log's, so that the log filter cannot switch traces off and log lines get no span fields.
 
 use std::time::{Duration, SystemTime};
 

@@ -1,8 +1,7 @@
 //! The byte budget of each namespace for the Secrets and ConfigMaps that are referred to.
 //!
-//! The budget admits the oldest objects, up to the first that does not fit. That depends on the objects alone and not on the
-//! order of events, so all replicas agree. If all namespaces together ask for more than the total, the largest are cut to an
-//! equal share.
+//! The oldest objects are admitted, up to the first that does not fit. That depends on the objects alone and not on the order of
+//! events, so all replicas agree. If all namespaces together ask for more than the total, the largest are cut to an equal share.
 
 use std::collections::BTreeMap;
 

@@ -105,7 +105,7 @@ impl Setting {
 pub struct Policies<'a> {
     /// The Gateway.
     pub gateway: &'a ObjectKey,
-    /// Its configuration.
+    /// The configuration of the Gateway.
     pub config: &'a Config,
     objects: &'a ObjectSet,
     /// Caches each setting's description, since one policy can reach thousands of rules and hold whole error pages.
