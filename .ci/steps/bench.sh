@@ -31,14 +31,14 @@ overload() (
 # Times the page of `postern ui` with 5,000 routes.
 page-times() (
   programs
-  timed ', target [0-9]+ ms$' operator/tests/page/run "$POSTERN_PROGRAMS/postern" benchmark
+  timed ', target [0-9]+ ms$' operator/cli/tests/page/run "$POSTERN_PROGRAMS/postern" benchmark
 )
 
 # Times the replay of one and of ten million lines with 5,000 routes. The limits are for the program that is shipped.
 replay-times() (
   source charts/release/common.sh
   charts/release/compile "$host" "$released/$host"
-  benchmark=(operator/tests/replay/run "$released/$host/postern" benchmark 1000000 5000)
+  benchmark=(operator/cli/tests/replay/run "$released/$host/postern" benchmark 1000000 5000)
   "${benchmark[@]}" && exit
   # The benchmark has one message for time and memory. Without a limit on time, it fails only for memory or a wrong verdict.
   "${benchmark[@]}" inf
@@ -48,7 +48,7 @@ replay-times() (
 # Measures a proof of `postern test` over 5,000 routes. The benchmark ends at the first time that is above 5 seconds.
 proofs() (
   programs
-  timed ': ([5-9]|[0-9]{2,})(\.[0-9]+)? CPU seconds$' operator/tests/cli/every/benchmark "$POSTERN_PROGRAMS/postern"
+  timed ': ([5-9]|[0-9]{2,})(\.[0-9]+)? CPU seconds$' operator/cli/tests/cli/every/benchmark "$POSTERN_PROGRAMS/postern"
 )
 
 # Measures the CPU time of the operator and of `postern serve` for 4,000 Ingresses.

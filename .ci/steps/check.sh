@@ -8,7 +8,7 @@ format() (
   cargo fmt --all --check
 )
 
-# Checks what the compiler's lints do not cover. Pages are held by the tests in operator/tests.
+# Checks what the compiler's lints do not cover. Pages are held by the tests in operator/cli/tests.
 hygiene() (
   found=0
   # forbid WHY GREP_ARGUMENT..: only the exit code 1 means that git has searched and found nothing.
@@ -62,7 +62,7 @@ build() (
   files "$out/programs" >"$out/programs.files"
   [ -s "$out/programs.files" ] || { echo "cargo's messages name no dependency" >&2 && exit 1; }
   if comm -13 "$out/tests.files" "$out/programs.files" | grep .; then
-    echo "tests turn on features of the crates above that the programs do not: see the end of operator/Cargo.toml" >&2
+    echo "tests turn on features of the crates above that the programs do not: see the end of operator/cli/Cargo.toml" >&2
     exit 1
   fi
 
@@ -70,7 +70,7 @@ build() (
   compiles_nothing() {
     "${@:2}" 2>"$out/messages" || { cat "$out/messages" >&2 && exit 1; }
     if grep Compiling "$out/messages"; then
-      echo "$1 needs the crates above with other features than all programs together: see the end of operator/Cargo.toml" >&2
+      echo "$1 needs the crates above with other features than all programs together: see the end of operator/cli/Cargo.toml" >&2
       exit 1
     fi
   }

@@ -107,7 +107,7 @@ suites() (
 # Builds the site of the manual, checks its links, and searches it in Chromium.
 site() (
   programs
-  operator/tests/page/run "$POSTERN_PROGRAMS/postern" manual
+  operator/cli/tests/page/run "$POSTERN_PROGRAMS/postern" manual
 )
 
 # Checks the licenses, sources and known vulnerabilities of all dependencies.

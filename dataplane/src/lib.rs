@@ -13,7 +13,7 @@ mod backend;
 mod cache;
 mod codec;
 mod control;
-pub mod explain;
+pub mod dry_run;
 mod filters;
 #[cfg(any(test, feature = "fuzz"))]
 pub mod fuzz;

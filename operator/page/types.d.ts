@@ -1,4 +1,4 @@
-// The JSON of the server, as far as the page reads it. `operator/src/cmd/ui` produces it, mostly with the code of `-o json`.
+// The JSON of the server, as far as the page reads it. `operator/cli/src/cmd/ui` produces it, mostly with the code of `-o json`.
 
 export type Severity = "error" | "warning" | "note";
 export type Protection = "open" | "restricted" | "external" | "login" | "closed";

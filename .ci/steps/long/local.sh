@@ -37,7 +37,7 @@ upload() { linted cargo t --locked --test sockets upload_of_5_gib -- --ignored; 
 # Drives the page of `postern ui` in Chromium.
 page() (
   programs
-  operator/tests/page/run "$POSTERN_PROGRAMS/postern"
+  operator/cli/tests/page/run "$POSTERN_PROGRAMS/postern"
 )
 
 # Builds and checks a release of the programs that are compiled already, for this machine's architecture.

@@ -23,7 +23,7 @@ supervisors() (
   need runc
   need gtlsclient ngtcp2-client
   programs
-  operator/tests/external/server/run "$POSTERN_PROGRAMS/postern" test_supervisors
+  operator/cli/tests/external/server/run "$POSTERN_PROGRAMS/postern" test_supervisors
 )
 
 # Limits the operator's peak memory with 40,000 routes under the chart's default limits, also across a restart.

@@ -10,7 +10,7 @@ page-cluster() { on_node page page_of_cluster; }
 
 page_of_cluster() {
   e2e/run --keep explain
-  operator/tests/page/run "$POSTERN_PROGRAMS/postern" cluster
+  operator/cli/tests/page/run "$POSTERN_PROGRAMS/postern" cluster
 }
 
 # Installs each values file of docs/platforms, and sends a request through it.

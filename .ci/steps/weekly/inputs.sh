@@ -10,7 +10,7 @@ seeds() {
 }
 
 # Applies every mistake to manifests that use all protecting fields. `cargo t` tries only a share of them.
-mistakes() { linted cargo t --locked --bin postern --test cli all_mistakes -- --ignored --nocapture; }
+mistakes() { linted cargo t --locked --test mistakes --test cli all_mistakes -- --ignored --nocapture; }
 
 # Repeats the tests over sockets, and the comparison of `route` with `serve`, over HTTP/3. `cargo t` repeats a share. Hostile
 # clients get the time to reach the limit on handshakes. The step `applications` has the real clients.

@@ -14,7 +14,7 @@ autobahn() (
 # Lets `serve --acme` order and renew certificates at Pebble: under load, with failures, and with kills during writes.
 acme() (
   programs
-  operator/tests/acme/run "$POSTERN_PROGRAMS/postern"
+  operator/cli/tests/acme/run "$POSTERN_PROGRAMS/postern"
 )
 
 # Runs the guide's recipe for ModSecurity with the Core Rule Set, and uploads 1 GiB through it.
@@ -32,13 +32,13 @@ cache-suite() (
 # Replays the logs of nginx, Traefik and Postern under 20 changes, and compares each verdict with the responses of `serve`.
 replay() (
   programs
-  operator/tests/replay/run "$POSTERN_PROGRAMS/postern"
+  operator/cli/tests/replay/run "$POSTERN_PROGRAMS/postern"
 )
 
 # Sends requests for 500 random sets of Ingresses to nginx, to their conversion, and to the Ingresses served as they are.
 ingress-nginx() (
   programs
-  operator/tests/external/ingress_nginx/run "$POSTERN_PROGRAMS/postern" --sets 500
+  operator/cli/tests/external/ingress_nginx/run "$POSTERN_PROGRAMS/postern" --sets 500
 )
 
 # Compares the requests that Postern and HAProxy lose when an endpoint fails. Both act on timers, so nothing runs beside it.

@@ -11,7 +11,7 @@ from pathlib import Path
 from common import HERE, ROOT, documents, postern
 from jsonschema import Draft7Validator
 
-RELEASED = ROOT / "operator/tests/repository/released"
+RELEASED = ROOT / "operator/cli/tests/repository/released"
 
 
 class Schemas(unittest.TestCase):

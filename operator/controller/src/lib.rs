@@ -9,13 +9,13 @@ mod client;
 mod leader;
 mod object;
 mod operator;
-mod pending;
 mod queue;
 mod status;
 mod sync;
 mod telemetry;
 mod time_share;
 mod translate;
+mod unauthenticated;
 mod watch;
 
 pub use client::{client, decodable, kubeconfig};

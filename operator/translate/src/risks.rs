@@ -25,7 +25,7 @@ macro_rules! listed_kinds {
 
 listed_kinds! {
     /// The kinds of risks. A risk that could admit a request is either repaired or closes its target, unless the user has asked
-    /// for it, or the Gateway API or the drop-in requires it. `operator/tests/cli/access/verdicts` has the verdict on each.
+    /// for it, or the Gateway API or the drop-in requires it. `operator/cli/tests/cli/access/verdicts` has the verdict on each.
     RiskKind {
         /// A rule takes the requests of a protected rule, or reaches its backend.
         Bypass,

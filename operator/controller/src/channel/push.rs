@@ -35,11 +35,11 @@ use crate::channel::limits::Limits;
 use crate::channel::relay::{Outgoing, Relay};
 use crate::channel::report_rate::ReportRateLimit;
 use crate::channel::tracker::{Peer, Tracker};
-use crate::pending::{Pending, PendingConnections, accept_within};
 use crate::sync::lock;
 use crate::telemetry::Telemetry;
 use crate::translate::DesiredState;
 use crate::translate::observe::Acknowledgements;
+use crate::unauthenticated::{Pending, PendingConnections, accept_within};
 
 /// Time limits for the TLS handshake, for a data plane's first report, and for its acknowledgement of an update.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);

@@ -11,7 +11,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 
 use super::Telemetry;
-use crate::pending::{PendingConnections, accept_within};
+use crate::unauthenticated::{PendingConnections, accept_within};
 
 /// Maximum number of connections. Anybody in the cluster can open some and hold them, and would use up the file descriptors.
 const MAX_CONNECTIONS: usize = 64;

@@ -24,7 +24,7 @@ use postern_config::{
     ProxyProtocol, Retry, RetryBudget, RouteKind, RouteMatch, RouteName, RouteRule, RuleAction,
     SessionPersistence, Target, Timeouts, ValueMatch,
 };
-use postern_dataplane::explain::BackendRequest;
+use postern_dataplane::dry_run::BackendRequest;
 use serde::Serialize;
 
 pub use self::balancing::Preferred;

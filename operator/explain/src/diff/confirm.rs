@@ -2,7 +2,7 @@
 //! the steps before routing.
 
 use postern_config::ObjectKey;
-use postern_dataplane::explain::{Assumption, Step};
+use postern_dataplane::dry_run::{Assumption, Step};
 
 use super::view::{Example, GatewayView};
 use crate::describe::sample::Sample;

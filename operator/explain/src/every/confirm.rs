@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use http::HeaderName;
 use postern_compare::SampleRequest;
 use postern_config::{Guard, RouteName, Scheme, Transport};
-use postern_dataplane::explain::{Assumption, Explainer, Explanation, Question, Step, Verdict};
+use postern_dataplane::dry_run::{Assumption, Explainer, Explanation, Question, Step, Verdict};
 use postern_translate::HiddenClients;
 use serde::Serialize;
 use serde_json::{Map, Value};

@@ -6,7 +6,7 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 use postern_config::{BackendKey, Hostname, ObjectKey, PathMatch, RouteMatch};
-use postern_dataplane::explain::normalized_path;
+use postern_dataplane::dry_run::normalized_path;
 use serde::Deserialize;
 
 use crate::describe::access::Protection;

@@ -9,7 +9,7 @@ use std::net::IpAddr;
 
 use http::HeaderName;
 use postern_config::ObjectKey;
-use postern_dataplane::explain::{BackendRequest, Verdict};
+use postern_dataplane::dry_run::{BackendRequest, Verdict};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 

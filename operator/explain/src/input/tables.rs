@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use postern_config::routing::RouteTable;
 use postern_config::{BackendKey, Config, ObjectKey};
-use postern_dataplane::explain::Explainer;
+use postern_dataplane::dry_run::Explainer;
 use postern_dataplane::{Options, Settings};
 use postern_translate::Plan;
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use postern_compare::Obscured;
 use postern_config::RouteName;
 use postern_config::routing::{Candidate, ListenerTable, RouteTable};
-use postern_dataplane::explain::is_always_removed;
+use postern_dataplane::dry_run::is_always_removed;
 
 use super::{Audited, Finding, FindingKind, Linted};
 use crate::describe::{self, sample};

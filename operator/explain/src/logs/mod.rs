@@ -15,7 +15,7 @@ mod template;
 mod values;
 mod wrappers;
 
-pub use postern_dataplane::explain::replay::{Line, Logged, Proxy, Record, Text, Unreadable};
+pub use postern_dataplane::dry_run::replay::{Line, Logged, Proxy, Record, Text, Unreadable};
 
 pub use self::parser::Parser;
 pub use self::reader::Reader;

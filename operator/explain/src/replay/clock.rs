@@ -4,7 +4,7 @@ use std::hash::BuildHasher as _;
 use std::time::{Duration, Instant};
 
 use foldhash::quality::FixedState;
-use postern_dataplane::explain::replay::{LoggedArrival, Moment};
+use postern_dataplane::dry_run::replay::{LoggedArrival, Moment};
 
 use crate::logs::Record;
 

@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock};
 use http::HeaderMap;
 use postern_config::routing::{Candidate, Request, RouteTable, path};
 use postern_config::{BackendKey, Config, ObjectKey, Protocol, RouteName, RouteRule, Scheme};
-use postern_dataplane::explain::Explainer;
-use postern_dataplane::explain::replay::{Attempt, Decision, Evidence, Field, Moment, Outcome};
+use postern_dataplane::dry_run::Explainer;
+use postern_dataplane::dry_run::replay::{Attempt, Decision, Evidence, Field, Moment, Outcome};
 use postern_translate::Plan;
 
 use super::names::plain;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use postern_config::{BackendKey, BackendKind, ObjectKey};
-use postern_dataplane::explain::replay::{Outcome, RuleRef};
+use postern_dataplane::dry_run::replay::{Outcome, RuleRef};
 
 use super::examples::{Place, Shown};
 use super::gateways::Run;

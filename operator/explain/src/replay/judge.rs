@@ -1,6 +1,6 @@
 //! Judges one way in which a request can have arrived. The log decides, and the old manifests fill in what the log lacks.
 
-use postern_dataplane::explain::replay::{Field, Outcome};
+use postern_dataplane::dry_run::replay::{Field, Outcome};
 
 use super::gateways::{GATEWAY, Run};
 use super::names::plain;

@@ -6,7 +6,7 @@ use std::hash::Hash;
 use std::sync::Arc;
 
 use foldhash::fast::RandomState;
-use postern_dataplane::explain::replay::{Outcome, RuleRef};
+use postern_dataplane::dry_run::replay::{Outcome, RuleRef};
 
 use super::gateways::{Run, Selected};
 use crate::diff::pair::{Certificates, Differences, Taker, refuse_alike};

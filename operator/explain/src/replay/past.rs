@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use postern_dataplane::explain::replay::{Field, Outcome};
+use postern_dataplane::dry_run::replay::{Field, Outcome};
 use smol_str::SmolStr;
 
 use super::names::{Names, of_istio, plain};

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
 
 use postern_config::Hostname;
-use postern_dataplane::explain::replay::Moment;
+use postern_dataplane::dry_run::replay::Moment;
 
 use super::groups::rule;
 use super::ways::{Given, Versions, Way};

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use foldhash::fast::RandomState;
 use postern_config::{ObjectKey, RouteName};
-use postern_dataplane::explain::replay::RuleRef;
+use postern_dataplane::dry_run::replay::RuleRef;
 use serde::Serialize;
 
 use super::examples::{Place, Shown};

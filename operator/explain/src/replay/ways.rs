@@ -1,7 +1,7 @@
 //! Tries each way in which a logged request can have arrived, since many logs lack the host or the scheme.
 
 use postern_config::{RouteName, RouteRule, Scheme, routing};
-use postern_dataplane::explain::replay::{Attempt, Evidence, Field, Moment, Outcome, RuleRef};
+use postern_dataplane::dry_run::replay::{Attempt, Evidence, Field, Moment, Outcome, RuleRef};
 use smol_str::SmolStr;
 
 use super::gateways::{self, Gateway, Run};

@@ -3,7 +3,7 @@
 use http::header::CONTENT_LENGTH;
 use postern_config::routing::PortTable;
 use postern_config::{RouteRule, TrafficField};
-use postern_dataplane::explain::{Reply, Step};
+use postern_dataplane::dry_run::{Reply, Step};
 
 use super::request::ExplainRequest;
 use super::view::Explained;

@@ -1,6 +1,6 @@
 //! Describes how a request uses the response cache.
 
-use postern_dataplane::explain::CacheUse;
+use postern_dataplane::dry_run::CacheUse;
 use serde::Serialize;
 
 /// The key of a request, and the terms on which its response is stored.

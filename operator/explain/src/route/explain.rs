@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use postern_config::routing::{self, ExplainedCandidate, PortTable};
 use postern_config::{Config, ObjectKey, Port, Scheme};
-use postern_dataplane::explain::{Explainer, Explanation, Question, Rewritten, Step};
+use postern_dataplane::dry_run::{Explainer, Explanation, Question, Rewritten, Step};
 
 use super::answer::{self, Reached};
 use super::guards::Judged;

@@ -1,6 +1,6 @@
 //! The verdicts that AccessPolicies have reached in a run of the pipeline.
 
-use postern_dataplane::explain::{Judgment, Verdict};
+use postern_dataplane::dry_run::{Judgment, Verdict};
 use serde::Serialize;
 
 use crate::describe::Answer;

@@ -14,7 +14,7 @@ mod view;
 
 use postern_config::routing::{Candidate, ListenerTable, PortTable};
 use postern_config::{Config, ObjectKey, Port};
-use postern_dataplane::explain::Explainer;
+use postern_dataplane::dry_run::Explainer;
 
 pub use self::cache::CacheView;
 pub use self::connection::ExplainConnection;

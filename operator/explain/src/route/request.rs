@@ -7,7 +7,7 @@ use std::str::FromStr;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, header};
 use postern_config::Scheme;
 use postern_config::routing::{self, Request};
-use postern_dataplane::explain::{Identity, Question, normalized_path};
+use postern_dataplane::dry_run::{Identity, Question, normalized_path};
 use serde_json::{Map, Value};
 
 use crate::authority;

@@ -1,7 +1,7 @@
 //! Adds the settings of policies to an explanation.
 
 use postern_config::{RouteName, RouteRule, TrafficField};
-use postern_dataplane::explain::Explanation;
+use postern_dataplane::dry_run::Explanation;
 
 use super::view::{Explained, Replaced};
 use crate::describe::Share;

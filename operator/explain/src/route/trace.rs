@@ -1,6 +1,6 @@
 //! The steps that a request has passed in the data plane's pipeline, and what was assumed on the way.
 
-use postern_dataplane::explain::{Assumption, BackendRequest, ClientSide, Explanation, StepTrace};
+use postern_dataplane::dry_run::{Assumption, BackendRequest, ClientSide, Explanation, StepTrace};
 use serde::Serialize;
 
 /// The way of a request through the pipeline.

@@ -29,7 +29,7 @@ fn defaults_that_the_api_server_writes_change_nothing() {
 /// The fixture of the command line's tests, too.
 #[test]
 fn the_shop_translates_to_its_output() {
-    let input = Path::new("../tests/fixtures/shop.yaml");
+    let input = Path::new("../cli/tests/fixtures/shop.yaml");
     assert_eq!(difference(input, &folder().join("shop.out.yaml")), None);
 }
 

@@ -3,10 +3,10 @@
 //!
 //! The size does not predict that time: for each status, the API server validates the whole object again, on an unknown CPU.
 
-use postern_translate::kinds::ObjectRef;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use postern_translate::kinds::ObjectRef;
 use tokio::time::Instant;
 
 use crate::time_share::TimeShare;

@@ -7,7 +7,7 @@ use postern_config::{
     AccessPolicy, ExternalCheck, KeySource, Listener, Method, ObjectKey, Oidc, PathMatch, RequestAttribute,
     RouteRule,
 };
-use postern_dataplane::explain::Verdict;
+use postern_dataplane::dry_run::Verdict;
 use postern_translate::kinds::Kind;
 
 use super::visits::{Landing, Site, Visitor, host_of, resolve, scheme};

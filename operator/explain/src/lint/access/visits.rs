@@ -6,7 +6,7 @@ use std::sync::Arc;
 use http::{HeaderValue, Method, header};
 use postern_config::routing::RouteTable;
 use postern_config::{Config, Hostname, Listener, ObjectKey, RouteRule, Scheme};
-use postern_dataplane::explain::{Explanation, Verdict};
+use postern_dataplane::dry_run::{Explanation, Verdict};
 
 use crate::input::Input;
 use crate::route::ExplainRequest;

@@ -1,8 +1,8 @@
 //! Finds changed Ingresses. They have no conditions, so their parts that are not served are reported as Events.
 
-use postern_translate::kinds::{Kind, ObjectRef};
 use std::time::Duration;
 
+use postern_translate::kinds::{Kind, ObjectRef};
 use tokio::time::Instant;
 
 use super::StatusWriter;

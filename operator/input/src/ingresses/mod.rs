@@ -1,0 +1,181 @@
+//! Serves and explains Ingresses as the operator does with `--ingress`.
+
+pub mod arguments;
+mod classes;
+pub mod container;
+mod controllers;
+mod doubts;
+pub mod exposure;
+pub mod installation;
+pub mod namespaces;
+mod supply;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
+use postern_config::ObjectKey;
+use postern_output::notice::Notice;
+use postern_translate::kinds::{ObjectRef, ObjectSet};
+use postern_translate::manifest::Loaded;
+use postern_translate::snapshot::{self, ClassSettings, Settings, Snapshot};
+use postern_translate::{Translation, Translator};
+
+use self::controllers::Controllers;
+use self::doubts::Doubts;
+use crate::operator_flags::ingress::WITH_INGRESSES;
+use crate::operator_flags::{self, Annotations};
+
+/// The options that say whether and how Ingresses are read.
+#[derive(clap::Args, Clone, Debug, Default)]
+pub struct IngressOptions {
+    /// Also read Ingresses: those of Postern, of ingress-nginx, and of classes that are missing. A Gateway is supplied for them
+    /// unless an IngressClass of Postern names one
+    #[arg(long, default_value_if("ingress_drop_in", "true", "true"))]
+    pub ingress: bool,
+    #[command(flatten)]
+    annotations: Annotations,
+    /// Gateway for the Ingresses whose class names none. It is supplied if it is missing. The default is default/ingress
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = operator_flags::object, requires = WITH_INGRESSES)]
+    ingress_gateway: Option<ObjectKey>,
+    /// Secret in the files with the certificate of the supplied Gateway. The default is a self-signed certificate
+    #[arg(long, value_name = "NAMESPACE/NAME", value_parser = operator_flags::object, requires = WITH_INGRESSES)]
+    ingress_default_certificate: Option<ObjectKey>,
+    /// The Gateways of a version without Ingresses, with which these are compared.
+    #[arg(skip)]
+    counterparts: Vec<ObjectKey>,
+    /// The Gateways that `--assume-gateways` has added to those of the files.
+    #[arg(skip)]
+    assumed_gateways: BTreeSet<ObjectKey>,
+    /// The settings that other options of the command stand for.
+    #[arg(skip)]
+    implied: ClassSettings,
+    /// The installations of ingress-nginx in the manifests.
+    #[arg(skip)]
+    controllers: Controllers,
+    /// If the classes are exactly those of a planned installation, the namespaces that its Gateways admit, unless those are all.
+    #[arg(skip)]
+    planned: Option<BTreeMap<ObjectKey, LabelSelector>>,
+}
+
+/// The result of [`IngressOptions::apply`].
+#[derive(Default)]
+pub struct Supplied {
+    /// The added objects that have a status, by kind and name.
+    pub objects: Vec<ObjectRef>,
+    /// What was not added because the files likely have a mistake. Always empty for a cluster.
+    pub warnings: Vec<Notice>,
+}
+
+impl IngressOptions {
+    /// Returns the options for one of several versions of the objects. A version with Gateways and no Ingresses is assumed to be
+    /// the result of `from-ingress`, and the supplied Gateways get the names of its Gateways.
+    pub fn among<'a>(&self, versions: impl Iterator<Item = &'a ObjectSet>) -> Self {
+        let converted = versions.filter(|objects| objects.ingresses.is_empty());
+        Self { counterparts: converted.flat_map(|it| it.gateways.keys().cloned()).collect(), ..self.clone() }
+    }
+
+    /// Returns the options for objects to which `--assume-gateways` has added these Gateways.
+    pub fn assuming(&self, assumed_gateways: BTreeSet<ObjectKey>) -> Self {
+        Self { assumed_gateways, ..self.clone() }
+    }
+
+    /// Returns the options for a cluster, whose Secrets are not read.
+    pub fn for_cluster(&self) -> Self {
+        Self { ingress_default_certificate: None, ..self.clone() }
+    }
+
+    /// Returns whether Postern stands in for ingress-nginx.
+    pub fn is_drop_in(&self) -> bool {
+        self.annotations.ingress_drop_in
+    }
+
+    /// Returns the options with Ingresses and their annotations turned on, and with `implied` for unset settings.
+    pub fn with_annotations(&self, mut implied: ClassSettings) -> Self {
+        let mut options = self.clone();
+        (options.ingress, options.annotations.ingress_annotations) = (true, true);
+        options.ingress_gateway = implied.gateway.take().or(options.ingress_gateway);
+        options.ingress_default_certificate =
+            implied.default_certificate.take().or(options.ingress_default_certificate);
+        Self { implied, ..options }
+    }
+
+    /// Returns the options with `--ingress-drop-in` turned on, unless they already turn Ingresses on.
+    pub fn or_drop_in(&self) -> Self {
+        if self.ingress {
+            return self.clone();
+        }
+        let mut options = self.with_annotations(ClassSettings::default());
+        options.annotations.ingress_drop_in = true;
+        options
+    }
+
+    /// Returns the options of an operator with `--ingress-drop-in`, these classes and the same waivers. `admitted` has the
+    /// namespaces of each Gateway that does not admit all.
+    pub fn planning(
+        &self,
+        classes: Vec<(String, ClassSettings)>,
+        admitted: BTreeMap<ObjectKey, LabelSelector>,
+    ) -> Self {
+        let annotations = self.annotations.only_for(classes);
+        Self { ingress: true, annotations, planned: Some(admitted), ..Self::default() }
+    }
+
+    /// With `--ingress-drop-in`, takes note of the installations of ingress-nginx in manifests. Returns a line about them, unless the
+    /// options name a ConfigMap.
+    pub fn follow(&mut self, loaded: &Loaded) -> Option<Notice> {
+        let given = self.given().filter(|given| given.is_drop_in && self.planned.is_none())?;
+        Some(self.controllers.follow(loaded)).filter(|_| given.config_maps().is_empty())
+    }
+
+    /// Returns the settings for annotations that the command line has.
+    fn given(&self) -> Option<snapshot::Annotations> {
+        let given = self
+            .annotations
+            .translation(self.ingress_gateway.as_ref(), self.ingress_default_certificate.as_ref())?;
+        Some(snapshot::Annotations { common: given.common.clone().or(&self.implied), ..given })
+    }
+
+    /// Returns whether the command line names a Gateway.
+    fn names(&self, gateway: &ObjectKey) -> bool {
+        let is_named = |class: &ClassSettings| class.gateway.as_ref() == Some(gateway);
+        self.ingress_gateway.as_ref() == Some(gateway)
+            || self.given().is_some_and(|given| given.all().any(is_named))
+    }
+
+    /// Turns Ingresses on if the options say so, and adds the classes and Gateways that they lack. Without `--ingress-annotations`,
+    /// the settings for annotations stay as they are.
+    pub fn apply(&self, settings: &mut Settings, objects: &mut ObjectSet) -> Supplied {
+        if !self.ingress {
+            return Supplied::default();
+        }
+        settings.hosts.ingresses = true;
+        // `--ingress-drop-in` without further options must not replace the fuller settings of the cluster's operator.
+        let bare = snapshot::Annotations { is_drop_in: self.is_drop_in(), ..Default::default() };
+        let given = self.given().filter(|given| !(settings.is_drop_in() && *given == bare));
+        settings.annotations = given.or(settings.annotations.take());
+        let mut doubts = Doubts::new(self, settings, objects);
+        let mut gateways = classes::complete(self, settings, &mut doubts, objects);
+        let warnings = doubts.withhold(&mut gateways);
+        let added = supply::gateways(self, &gateways, settings, objects);
+        Supplied { objects: added, warnings }
+    }
+}
+
+/// Translates a snapshot, and adds the objects that its Ingresses are converted into, so that their settings can be explained.
+pub fn translate(snapshot: &mut Snapshot) -> Translation {
+    translate_with(&mut Translator::default(), snapshot)
+}
+
+/// Works like [`translate`], with a translator that may know an earlier snapshot.
+pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> Translation {
+    let translation = translator.translate(snapshot);
+    translator.add_converted(snapshot);
+    translation
+}
+
+/// Removes the objects that Ingresses were converted into.
+pub fn remove_converted(objects: &mut ObjectSet) {
+    for (kind, key) in objects.names().into_iter().filter(|(_, key)| key.is_converted()) {
+        objects.remove(kind, &key);
+    }
+}

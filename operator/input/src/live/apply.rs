@@ -1,0 +1,30 @@
+//! Says what `kubectl apply` makes of the objects of a cluster.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::api::DynamicObject;
+use postern_translate::kinds::AnyObject;
+use serde_json::Value;
+
+use crate::conditions::stamp;
+
+/// Returns an object as it is after its manifest has been applied over the `present` object. The result keeps the present
+/// creation time, which decides conflicts between routes, and the present status, which says what the cluster permits.
+pub fn applied(manifest: &AnyObject, present: Option<&AnyObject>) -> DynamicObject {
+    let mut object = dynamic(manifest);
+    let Some(mut present) = present.map(dynamic) else {
+        object.metadata.creation_timestamp = Some(Time(stamp::now()));
+        object.data["status"] = Value::Null;
+        return object;
+    };
+    let (labels, annotations) = (object.metadata.labels, object.metadata.annotations);
+    object.metadata = present.metadata;
+    object.metadata.labels.get_or_insert_default().extend(labels.into_iter().flatten());
+    object.metadata.annotations.get_or_insert_default().extend(annotations.into_iter().flatten());
+    object.data["status"] = present.data["status"].take();
+    object
+}
+
+fn dynamic(object: &AnyObject) -> DynamicObject {
+    let value = serde_json::to_value(object).expect("objects are made of what JSON has");
+    serde_json::from_value(value).expect("all objects have metadata")
+}
