@@ -3,8 +3,8 @@
 use postern_translate::listed_kinds;
 
 listed_kinds! {
-    /// What a finding is about. `operator/cli/tests/cli/access/verdicts` has the verdict on each kind: whether it can admit a request,
-    /// and if so, what refuses that request or why it is served.
+    /// What a finding is about. `operator/cli/tests/cli/access/verdicts` has the verdict on each kind: whether it can admit a
+    /// request, and if so, what refuses that request or why it is served.
     FindingKind {
         /// A risk that translation has found.
         Risk,
