@@ -13,11 +13,11 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 /// Time until the Lease of a holder that does not renew it expires.
 const LEASE_DURATION: Duration = Duration::from_secs(15);
-/// Time that the holder goes on after its last renewal. Less than [`LEASE_DURATION`], so that two never write.
+/// Time that the Lease's holder keeps leading after its last renewal. Less than [`LEASE_DURATION`], so that two never write.
 const RENEW_DEADLINE: Duration = Duration::from_secs(10);
 /// Interval at which the holder renews the Lease, and others try to acquire it.
 const RETRY_PERIOD: Duration = Duration::from_secs(2);
-/// Time limit for each request. As in client-go, it is half of [`RENEW_DEADLINE`], so that one that hangs leaves time for another.
+/// Time limit for each Lease request. As in client-go, it is half of [`RENEW_DEADLINE`], so that a hung one can be retried.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A candidate for a Lease.
@@ -115,7 +115,7 @@ impl Election {
         self.renewed.is_some_and(|renewed| now < renewed + RENEW_DEADLINE)
     }
 
-    /// Writes the Lease if it is ours or free. `renewed` tells the result.
+    /// Writes the Lease if it is ours or free. The field `renewed` then says whether we hold it.
     async fn attempt(&mut self) -> kube::Result<()> {
         if let Some(lease) = self.written.take() {
             match self.write(lease.clone()).await {
@@ -193,7 +193,7 @@ impl Election {
     async fn release(&self) {
         let clear = async {
             match self.clear_holder().await {
-                // Our last renewal was still under way.
+                // A conflict means that our last renewal was still under way, so try again.
                 Err(kube::Error::Api(status)) if status.code == 409 => self.clear_holder().await,
                 result => result,
             }

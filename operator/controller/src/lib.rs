@@ -1,7 +1,7 @@
 //! The controller: watches a cluster, translates its objects, and writes workloads, statuses and Events back.
 //!
-//! [`Operator::start`] runs all of it. A change passes through `watch` and `translate`, and then through `apply` (workloads),
-//! `channel` (configuration of data planes) and `status` at the same time.
+//! [`Operator::start`] starts the controller. A change passes through `watch` and `translate`, and then through `apply`
+//! (workloads), `channel` (configuration of data planes) and `status` at the same time.
 
 mod apply;
 pub mod channel;

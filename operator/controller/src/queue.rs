@@ -28,7 +28,7 @@ pub struct FairQueue<T> {
     next_turn: u64,
 }
 
-/// A place in the queue of a namespace.
+/// A position in the queue of a namespace. Gateways and ListenerSets come before all other objects.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 enum Turn {
     /// The status of a Gateway or a ListenerSet counts routes, and must not wait behind thousands of them.
@@ -77,7 +77,7 @@ impl<T> FairQueue<T> {
         self.namespaces.retain(|_, namespace| namespace.busy > 0);
     }
 
-    /// Takes work of the next namespace in turn, unless enough is under way. [`Self::finish`] has to follow.
+    /// Takes work of the next namespace (round robin), unless too much is under way. [`Self::finish`] has to follow.
     pub fn pop(&mut self) -> Option<(ObjectRef, T)> {
         if self.busy.len() >= MAX_BUSY {
             return None;
@@ -102,7 +102,7 @@ impl<T> FairQueue<T> {
         }
     }
 
-    /// Finishes the object that was popped last, which needed no work. Its namespace keeps the turn.
+    /// Finishes the object that was popped last, which needed no work. The next `pop` begins with the same namespace.
     pub fn skip(&mut self, name: &ObjectRef) {
         self.finish(name);
         self.next_namespace = Included(name.1.namespace.clone());

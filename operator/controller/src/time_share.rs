@@ -36,7 +36,7 @@ impl TimeShare {
         self.bucket.wait(now.into_std())
     }
 
-    /// Returns how much of the burst is still used up at `now`. At zero, the share equals a new one and can be dropped.
+    /// Returns how much of the burst is still used up at `now`. At zero, this limiter equals a new one and can be dropped.
     pub fn used(&mut self, now: Instant) -> Duration {
         self.bucket.refill(now.into_std());
         Duration::from_nanos(tokens(self.burst).saturating_sub_signed(self.bucket.tokens()))

@@ -77,7 +77,7 @@ impl State {
 impl Pending {
     /// Returns once the connection is evicted.
     pub async fn evicted(&mut self) {
-        // Nothing is ever sent.
+        // Nothing is ever sent: eviction drops the sender.
         let _ = (&mut self.stays).await;
     }
 }

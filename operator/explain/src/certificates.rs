@@ -14,7 +14,7 @@ use x509_parser::prelude::{FromDer, GeneralName, X509Certificate};
 use crate::describe::sample;
 use crate::input::Input;
 
-/// The name of the Secret that is supplied for Ingresses, and of the ReferenceGrant for another one.
+/// The name of the placeholder Secret for the default certificate of Ingresses, and of the ReferenceGrant for a configured one.
 pub const SUPPLIED_CERTIFICATE: &str = "ingress-default-certificate";
 
 /// The certificates of all listeners, or why one cannot be seen.
@@ -29,7 +29,7 @@ pub struct Leaf {
 }
 
 impl Certificates {
-    /// Returns the certificates of files.
+    /// Returns the certificates of all listeners, from the Secrets in manifest files.
     pub fn of(input: &Input) -> Self {
         let plans = input.translation.plans.values();
         let certificates = plans

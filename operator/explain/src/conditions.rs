@@ -52,7 +52,7 @@ pub fn findings(
     findings.chain(of_ingresses(statuses, true)).collect()
 }
 
-/// Returns the warnings about Ingresses that are problems, or the others.
+/// Returns the warnings about Ingresses: those that count as problems if `is_problem`, and otherwise the remaining ones.
 fn of_ingresses(statuses: &Statuses, is_problem: bool) -> impl Iterator<Item = Finding> {
     statuses.ingresses.iter().flat_map(move |(key, outcome)| {
         outcome.warnings.iter().filter(move |it| it.is_problem() == is_problem).map(move |warning| Finding {
@@ -97,7 +97,7 @@ pub fn causes(
             of.conditions.iter().filter(|it| is_unhealthy(it) && is_cause(&of, it)).map(|it| (of, it)),
         );
     }
-    // Each route repeats a broken guard that it inherits. One is enough, and none if the guard itself is among the causes.
+    // Each route repeats a broken policy that it inherits. One is enough, and none if the policy itself is among the causes.
     let guards = all.iter().filter(|(of, _)| GUARD_KINDS.contains(&of.kind));
     let guards =
         BTreeSet::from_iter(guards.map(|(of, _)| format!("{} `{}/{}`", of.kind, of.namespace, of.name)));

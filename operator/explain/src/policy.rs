@@ -17,8 +17,8 @@ pub fn entries(input: &Input, gateway: Option<&ObjectKey>) -> Result<Vec<Entry>,
     Ok(entries)
 }
 
-/// Keeps what a policy or an HTTPFilter, named `namespace/name`, has a part in. Joins the entries of a rule whose listeners differed
-/// only in other settings.
+/// Keeps what a policy or an HTTPFilter, named `namespace/name`, has a part in. Joins the entries of a rule whose listeners
+/// differed only in other settings.
 pub fn affected_by(mut entries: Vec<Entry>, kind: Kind, name: &str) -> Vec<Entry> {
     entries.iter_mut().for_each(|entry| narrow(kind, name, &mut entry.applied));
     entries.retain(|entry| !entry.applied.is_empty());

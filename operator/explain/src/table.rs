@@ -37,7 +37,7 @@ pub struct Table {
 pub struct Entry {
     /// The hostname; `*` for all hosts.
     pub hostname: String,
-    /// The conditions.
+    /// The conditions of the match.
     pub matches: RouteMatch,
     /// The route.
     pub route: RouteName,
@@ -81,7 +81,7 @@ pub struct ConnectionEntry {
     pub route: RouteName,
     /// The route's backendRefs.
     pub backends: Vec<Share>,
-    /// The policies, as in [`Entry`].
+    /// The policies that protect the route, or decide a setting of its backends, as `KIND/NAMESPACE/NAME`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub policies: BTreeSet<String>,
     /// The protection of connections that are not exempt; absent if no AccessPolicy covers the route.

@@ -68,8 +68,8 @@ impl Applier {
 
 /// Returns `managedFields` that take all fields from the tool that restored an object; `None` if our apply is still listed.
 ///
-/// Whoever creates an object manages all of its fields, and an apply removes no field that somebody else manages as well: the port of
-/// a removed listener would stay open. The list cannot be empty, or the API server would give all fields to a placeholder.
+/// The creator of an object manages all of its fields, and an apply removes no field that another manager shares: the port of a
+/// removed listener would stay open. The list cannot be empty, or the API server would give all fields to a placeholder.
 fn released_fields(metadata: &ObjectMeta, api_version: &str) -> Option<Value> {
     let entries = || metadata.managed_fields.iter().flatten();
     if entries().any(|it| it.manager.as_deref() == Some(MANAGER) && it.operation.as_deref() == Some("Apply"))

@@ -1,4 +1,4 @@
-//! Default PodDisruptionBudgets, for Gateways whose parameters configure none. Nobody asked for them, so they must do no harm:
+//! Default PodDisruptionBudgets, for Gateways whose parameters configure none. No user asked for them, so they must do no harm:
 //!
 //! - The API server refuses to evict a pod that two budgets select, so ours gives way to any other.
 //! - A budget blocks a drain for as long as an evicted pod cannot be replaced, so ours is deleted when that takes too long. It is
@@ -28,14 +28,14 @@ const MAX_SHORTAGE: Duration = Duration::from_secs(600);
 /// Decides which Gateways have a default budget.
 #[derive(Default)]
 pub struct Budgets {
-    /// The Deployments that have fewer ready pods than they should.
+    /// The Deployments that have fewer ready pods than they should, each with a time limit.
     pub shortages: Stopwatches,
     /// The Deployments that may have a default budget.
     allowed: BTreeSet<ObjectKey>,
 }
 
 impl Budgets {
-    /// Updates the decisions for a new desired state. Returns the default budgets that have to be deleted.
+    /// Decides for a new desired state which Gateways get a default PodDisruptionBudget. Returns those that have to be deleted.
     pub fn follow(&mut self, desired: &DesiredState) -> BTreeSet<ObjectKey> {
         let cluster = &desired.cluster;
         let deployments =
@@ -59,7 +59,7 @@ impl Budgets {
         defaults.map(|(key, _)| key).filter(|key| !self.allowed.contains(key)).cloned().collect()
     }
 
-    /// Returns whether the default budget of a workload is to be applied, according to the last [`Self::follow`].
+    /// Returns whether the default PodDisruptionBudget of a workload is to be applied, according to the last [`Self::follow`].
     pub fn allows(&self, cluster: &ClusterState, workload: &Workload) -> bool {
         let Some(key) = workload.default_budget.as_ref().map(|budget| key(&budget.metadata)) else {
             return false;
@@ -68,7 +68,7 @@ impl Budgets {
             Some(present) => has(present, CONTROLLER_ANNOTATION),
             None => !self.shortages.contains(&key),
         };
-        // Without a list of the other budgets, ours might collide with one.
+        // Without a list of all PodDisruptionBudgets, the default one might select the same pods as a user's.
         let knows_others = !cluster.forbidden_kinds.contains(KIND) && !cluster.failing_kinds.contains(KIND);
         may_apply && knows_others && self.allowed.contains(&key)
     }

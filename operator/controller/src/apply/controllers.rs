@@ -15,7 +15,7 @@ use postern_translate::kinds::{Kind, ObjectRef};
 
 use super::Applier;
 
-/// The inputs of the controllers, by kind of owner.
+/// The store and the trigger channel of the kube-runtime `Controller` for each kind of owner.
 pub struct Controllers(BTreeMap<Kind, Feed>);
 
 struct Feed {
@@ -25,7 +25,7 @@ struct Feed {
 }
 
 impl Controllers {
-    /// Returns the feeds, and the future that runs the controllers.
+    /// Returns the handles that trigger the kube-runtime controllers, and the future that runs the controllers.
     pub fn start(applier: &Arc<Applier>) -> (Self, impl Future<Output = ()> + use<>) {
         let (mut feeds, mut running) = (BTreeMap::new(), Vec::new());
         for kind in [Kind::Gateway, Kind::XBackend, Kind::GatewayClass] {
@@ -55,7 +55,7 @@ impl Controllers {
         (Self(feeds), join_all(running).map(drop))
     }
 
-    /// Schedules a reconciliation of an owner. It starts as soon as no other is running for that owner.
+    /// Schedules a reconciliation of a Gateway, XBackend or GatewayClass. It starts as soon as none is running for that object.
     pub fn trigger(&mut self, (kind, key): &ObjectRef) {
         let Some(feed) = self.0.get_mut(kind) else { return };
         let object = feed.name(key);
@@ -64,7 +64,7 @@ impl Controllers {
         let _ = feed.triggers.unbounded_send(object);
     }
 
-    /// Ends the retries of an owner.
+    /// Stops retrying the reconciliation of a Gateway, XBackend or GatewayClass.
     pub fn forget(&mut self, (kind, key): &ObjectRef) {
         let Some(feed) = self.0.get_mut(kind) else { return };
         feed.store.apply_watcher_event(&Event::Delete(feed.name(key)));

@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use crate::watch::ManagedObject;
 
-/// The names of the fields that Kubernetes treats as one value, which an apply replaces as a whole. `ipFamilies` is left out: the API
-/// server appends the second family to it.
+/// The names of the fields that Kubernetes treats as one value, which an apply replaces as a whole. `ipFamilies` is left out: the
+/// API server appends the second family to it.
 const ATOMIC: [&str; 22] = [
     "add",
     "args",
@@ -137,7 +137,7 @@ mod tests {
 
     use super::*;
 
-    /// Returns the paths that differ.
+    /// Returns the paths of the desired fields that have another value in `present`.
     fn fields(present: &Value, desired: &Value) -> Vec<String> {
         let mut drift = Vec::new();
         compare(Some(present), desired, "spec", &mut drift);

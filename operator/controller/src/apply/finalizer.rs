@@ -1,4 +1,4 @@
-//! Keeps GatewayClasses from being deleted while Gateways use them, by the finalizer that the specification has for it.
+//! Keeps GatewayClasses from being deleted while Gateways use them, by the finalizer that the Gateway API has for it.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +14,8 @@ use super::{Applier, TIMEOUT};
 use crate::object::MANAGER;
 use crate::watch::ClusterState;
 
-/// "Whenever one or more Gateways are using a GatewayClass, implementations SHOULD add the [..] finalizer on the associated
-/// GatewayClass."
+/// The Gateway API says: "Whenever one or more Gateways are using a GatewayClass, implementations SHOULD add the [..] finalizer
+/// on the associated GatewayClass."
 const FINALIZER: &str = "gateway-exists-finalizer.gateway.networking.k8s.io";
 
 impl Applier {
@@ -46,7 +46,7 @@ impl Applier {
         let (name, base) = (("GatewayClass", key.clone()), class.metadata.resource_version.clone());
         let last = self.last_apply(&name);
         let last = last.as_ref();
-        // The state is part of the record, so that Gateways which come and go do not look like another writer undoing our patch.
+        // Record whether the class is used, so that Gateways which come and go do not look like another writer undoing our patch.
         let state = if is_used { "used" } else { "unused" };
         if last.is_some_and(|last| last.must_wait(base.as_ref(), state)) {
             return false;

@@ -71,7 +71,7 @@ impl Applier {
         }
         let mut pod = present.pod_spec();
         container(&mut pod).into_iter().for_each(|container| container["image"] = json!(image));
-        // The image may be in another registry.
+        // The new image may be in another registry than the old one, and need other pull secrets.
         let mut secrets = pod["imagePullSecrets"].as_array().cloned().unwrap_or_default();
         for secret in self.infrastructure.image_pull_secrets.iter().map(|name| json!({ "name": name })) {
             if !secrets.contains(&secret) {

@@ -22,14 +22,14 @@ use crate::object::annotation;
 use crate::translate::DesiredState;
 use crate::watch::ClusterState;
 
-/// How long a changed Service keeps its turn.
+/// How long a changed LoadBalancer Service counts against the limit on concurrent changes of load balancers.
 const TURN: Duration = Duration::from_secs(2 * 60);
 
-/// The leader's state of the load balancers, by Gateway. A new leader begins with all turns free.
+/// The leader's record of which LoadBalancer Services are changing or waiting, by Gateway. A new leader begins with none.
 #[derive(Default)]
 pub struct LoadBalancers {
     known: BTreeMap<ObjectKey, Known>,
-    /// When each turn ends.
+    /// When the recent change of each Gateway's Service stops counting against the limit on concurrent changes.
     turns: BTreeMap<ObjectKey, Instant>,
 }
 
@@ -37,7 +37,7 @@ struct Known {
     own: OwnInputs,
     /// The workload whose Service may be written.
     permitted: Option<Arc<Workload>>,
-    /// Whether the Service is permitted because of an edit of the Gateway itself.
+    /// Whether the Service may be written because of an edit of the Gateway itself.
     has_own_edit: bool,
     waiting_since: Option<Instant>,
 }
@@ -52,7 +52,7 @@ struct OwnInputs {
     ports: BTreeSet<Port>,
 }
 
-/// A Service that needs a turn.
+/// A LoadBalancer Service whose change counts against the limit on concurrent changes, and may have to wait.
 struct Due<'a> {
     gateway: &'a ObjectKey,
     service: ObjectKey,
@@ -60,13 +60,13 @@ struct Due<'a> {
     since: Instant,
     /// Whether the pods get their new revision now. The Service cannot wait then: pods may need it, as for the PROXY protocol.
     goes_with_pods: bool,
-    /// Whether the pods wait for their new revision. The Service then gets no turn, since it may depend on that revision.
+    /// Whether the pods wait for their new revision. The Service then has to wait too, since it may depend on that revision.
     waits_for_pods: bool,
 }
 
 impl LoadBalancers {
-    /// Hands out up to `limit` turns, and returns the Services that have to wait. The namespace with the fewest turns is next, and
-    /// then the Service that has waited longest.
+    /// Lets up to `limit` LoadBalancer Services change at a time, and returns those that have to wait. The namespace with the
+    /// fewest changing Services is next, and then the Service that has waited longest.
     pub fn follow(&mut self, desired: &DesiredState, rollouts: &Queue, limit: usize) -> BTreeSet<ObjectKey> {
         let (now, plans) = (Instant::now(), &desired.translation.plans);
         self.known.retain(|gateway, _| plans.contains_key(gateway));
@@ -94,12 +94,12 @@ impl LoadBalancers {
         due.into_iter().map(|it| it.service).collect()
     }
 
-    /// Returns when the next turn ends.
+    /// Returns when the next changed Service stops counting against the limit, so that a waiting one may change.
     pub fn next_turn(&self) -> Option<Instant> {
         self.turns.values().copied().min()
     }
 
-    /// Returns the Service of a Gateway if it needs a turn, and otherwise marks it as permitted to be written.
+    /// Returns the Service of a Gateway if its change has to queue with those of other Gateways, and otherwise permits the write.
     fn due<'a>(
         &mut self,
         cluster: &ClusterState,
@@ -124,7 +124,7 @@ impl LoadBalancers {
             .as_ref()
             .is_some_and(|it| Arc::ptr_eq(it, workload) || it.service == workload.service);
         let waits_for_pods = rollouts.turn(&key(workload.pods().1)) != Turn::Now;
-        // The pods can lose their turn before they have used it, and the Service must not go ahead of them then.
+        // The pods can lose their place in the rollout before they are updated, and the Service must not go ahead of them then.
         let has_turn = (is_permitted || self.turns.contains_key(name)) && !waits_for_pods;
         known.has_own_edit = is_own_edit || known.has_own_edit && is_permitted;
         if known.has_own_edit || has_turn || !needs_turn(cluster, gateway, service) {

@@ -1,7 +1,7 @@
 //! Applies workloads: server-side apply of objects that drifted, by the leader only. Objects of others are never touched.
 //!
 //! [`orders`] decides what concerns several Gateways, such as whose rollout is next. A kube-runtime `Controller` then runs
-//! [`reconcile`] for each owner whose inputs have changed, and repeats it until nothing is left to do.
+//! [`reconcile`] for each Gateway, XBackend or class whose inputs have changed, and repeats it until nothing is left to do.
 
 mod adopt;
 mod budgets;
@@ -47,7 +47,7 @@ use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
 use crate::watch::{MANAGED_KINDS, ManagedKind};
 
-/// Time limit for one object; the next reconciliation tries again.
+/// Time limit for writing one object; the next reconciliation tries again.
 const TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Creates, updates and prunes the objects of workloads.
@@ -61,7 +61,7 @@ pub struct Applier {
     errors: watch::Sender<WorkloadErrors>,
     state: Mutex<State>,
     slots: Slots,
-    /// Tells the planner that a reconciliation may have freed a turn.
+    /// Wakes the `Planner` after a reconciliation that may let the rollout of another Gateway begin.
     has_progressed: Notify,
 }
 
@@ -70,9 +70,9 @@ pub struct Applier {
 struct State {
     orders: Option<Arc<Orders>>,
     records: BTreeMap<ManagedRef, ApplyRecord>,
-    /// The Deployments and DaemonSets that are getting a new revision right now. They keep their turns.
+    /// The Deployments and DaemonSets that are getting a new revision right now. They count as running rollouts.
     writing: BTreeSet<ManagedRef>,
-    /// The retry state of each owner that has unfinished work.
+    /// The retry state of each Gateway, XBackend or GatewayClass whose reconciliation is unfinished.
     attempts: BTreeMap<ObjectRef, Attempts>,
 }
 
@@ -98,7 +98,7 @@ impl Applier {
         }
     }
 
-    /// Applies after every change while this replica leads. `ca` is the bundle that data planes trust.
+    /// Applies workloads after every change while this replica leads. `ca` is the CA bundle that data planes trust.
     pub async fn run(
         self,
         mut desired: watch::Receiver<Option<Arc<DesiredState>>>,

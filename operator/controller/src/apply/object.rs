@@ -39,7 +39,7 @@ pub struct DesiredObject {
 }
 
 impl DesiredObject {
-    /// Returns whether an object was made for the same owner, and not for one that had the same name before.
+    /// Returns whether the `present` object has this object's owner, and not an earlier Gateway or XBackend of the same name.
     fn has_owner_of(&self, present: &ObjectMeta) -> bool {
         present.owner_references.iter().flatten().any(|owner| owner.uid == self.owner.uid)
     }
@@ -56,30 +56,30 @@ impl DesiredObject {
         self.kind == "Service" && label_of(present, CLASS_LABEL).is_some_and(|before| Some(before) != class)
     }
 
-    /// Returns whether the watch shows the object with the same owner.
+    /// Returns whether the watch shows an object of this name that has the desired owner.
     pub(super) fn exists(&self, cluster: &ClusterState) -> bool {
         cluster.managed.get(&(self.kind, self.key.clone())).is_some_and(|it| self.has_owner_of(&it.metadata))
     }
 
-    /// Returns whether the last apply of an object had the same fields, whatever others have changed since.
+    /// Returns whether the last apply of an object had exactly the desired fields, whatever others have changed since.
     pub(super) fn was_applied_to(&self, present: &ObjectMeta) -> bool {
         annotation(present, APPLIED_HASH) == Some(&self.hash)
     }
 
-    /// Leaves out a liveness probe that would collide with the one in the cluster.
+    /// Leaves out our liveness probe where the object in the cluster has one of another type, since the two would collide.
     pub(super) fn keep_foreign_probe(&mut self, cluster: &ClusterState) {
         if let Some(present) = cluster.managed.get(&(self.kind, self.key.clone())) {
             probe::yield_to_present(&mut self.value, &present.pod_spec());
         }
     }
 
-    /// Returns whether an apply would be useless: nothing has drifted, or the API server rewrote these fields last time too.
+    /// Returns whether an apply would be useless: nothing has drifted, or the API server rewrote those fields last time too.
     fn tolerates(&self, drifted: &[Drift], last: Option<&ApplyRecord>) -> bool {
         drifted.is_empty() || last.is_some_and(|record| record.explains(&self.hash, drifted))
     }
 }
 
-/// The result for an object.
+/// The result of applying one object.
 pub enum Outcome {
     /// Nothing to do: the object is as desired, the cluster does not serve the kind now, or its owner is being deleted.
     InSync,
@@ -91,13 +91,13 @@ pub enum Outcome {
 
 /// Why an object is not as desired.
 pub enum ApplyError {
-    /// The object exists and belongs to somebody else.
+    /// The object exists and does not belong to this Gateway or XBackend.
     Foreign,
     /// The object would run pods as a ServiceAccount that is not known to be ours.
     NoAccount,
     /// The API server rejects the object.
     Rejected(String),
-    /// A retry may succeed.
+    /// The write has failed for a reason that may pass, so a retry may succeed.
     Transient,
 }
 
@@ -187,7 +187,7 @@ impl Applier {
         if let Some(uid) = uid {
             value["metadata"]["uid"] = uid.into();
         }
-        // After an update to the same state, the number of replicas has been handed over already.
+        // If the last apply had the same fields, it has already handed `spec.replicas` over to another field manager.
         let is_repair = present.is_some() && record.is_some_and(|it| it.has_updated_to(&desired.hash));
         if desired.kind == "Deployment" && !is_repair {
             let prepared = replicas::prepare(&api, present.map(AsRef::as_ref), &mut value).await;
@@ -264,7 +264,7 @@ pub fn ca_bundle(metadata: &ObjectMeta, bundle: &str) -> DesiredObject {
     desired_object("ConfigMap", "v1", json!(ConfigMap { metadata, data, ..ConfigMap::default() }))
 }
 
-/// Returns an object to apply.
+/// Builds an object to apply from its JSON, and annotates it with the hash of its fields.
 pub fn desired_object(kind: &'static str, api_version: &str, mut value: Value) -> DesiredObject {
     value["apiVersion"] = api_version.into();
     value["kind"] = kind.into();
@@ -278,8 +278,8 @@ pub fn desired_object(kind: &'static str, api_version: &str, mut value: Value) -
     DesiredObject { kind, key, is_dry_run: false, hash, owner, value }
 }
 
-/// Returns whether a Service would get or lose its cluster IP, or get another one, which the API server allows for new Services only.
-/// A restored Service has another address than the one that its Gateway asks for.
+/// Returns whether a Service would get or lose its cluster IP, or get another one, which the API server allows for new Services
+/// only. A restored Service has another address than the one that its Gateway asks for.
 fn changes_cluster_ip(present: &Value, desired: &Value) -> bool {
     let is_headless = |object: &Value| object["spec"]["clusterIP"] == "None";
     let addresses = present["spec"]["clusterIP"].as_str().zip(desired["spec"]["clusterIP"].as_str());

@@ -17,24 +17,24 @@ use crate::object::{ManagedRef, gateway_api_owner};
 use crate::sync::lock;
 use crate::translate::DesiredState;
 
-/// The inputs of all reconciliations.
+/// The inputs that the reconciliations of all Gateways, XBackends and GatewayClasses share.
 pub struct Orders {
-    /// The state to apply.
+    /// The translated workloads to apply, with the state of the cluster that they come from.
     pub desired: Arc<DesiredState>,
     /// The CA bundle that data planes trust.
     pub ca: Option<String>,
-    /// The order for each owner that has to be reconciled.
+    /// What to do for each Gateway, XBackend and GatewayClass that has to be reconciled.
     pub by_owner: Arc<BTreeMap<ObjectRef, Order>>,
 }
 
-/// What the reconciliation of one owner may do.
+/// What the reconciliation of one Gateway, XBackend or GatewayClass may do.
 #[derive(Default, PartialEq)]
 pub struct Order {
     /// Whether the Deployment or DaemonSet may be written.
     pub turn: Turn,
     /// The Deployment or DaemonSet, if it gets a new revision now.
     pub rollout: Option<ManagedRef>,
-    /// The Service whose load balancer waits for a turn.
+    /// The LoadBalancer Service that must not be written yet, because its change waits for those of other Gateways.
     pub waiting_service: Option<ObjectKey>,
     pub has_default_budget: bool,
     pub orphans: Vec<Orphan>,
@@ -42,7 +42,7 @@ pub struct Order {
     pub finalizer: Option<bool>,
 }
 
-/// The state that the leader keeps from one round of decisions to the next.
+/// Decides which Gateways may roll out, change their load balancer or have a default PodDisruptionBudget. Runs on the leader.
 #[derive(Default)]
 pub struct Planner {
     budgets: Budgets,
@@ -53,8 +53,8 @@ pub struct Planner {
 }
 
 impl Planner {
-    /// Publishes the orders for a state, and triggers the owners that they concern. Unless `is_forced`, the decisions are only
-    /// made again if a workload or a managed object has changed.
+    /// Publishes what each Gateway, XBackend and GatewayClass may do, and triggers the reconciliations that are affected. Unless
+    /// `is_forced`, that is only decided again if a workload or a managed object has changed.
     pub fn follow(
         &mut self,
         applier: &Applier,
@@ -79,7 +79,7 @@ impl Planner {
         let changed = before.as_ref().and_then(|before| changed_owners(before, &orders));
         for (owner, order) in orders.by_owner.iter() {
             let last = before.as_ref().and_then(|before| before.by_owner.get(owner));
-            // After a rejection, the dry run waits for the backoff. If it passed at once, the two would alternate without a pause.
+            // After a rejection, the dry run waits for the backoff. Otherwise dry run and apply could alternate without a pause.
             let is_rejected = last.is_some_and(|last| (last.turn, order.turn) == (Turn::Now, Turn::DryRun));
             if last != Some(order) && !is_rejected
                 || changed.as_ref().is_none_or(|changed| changed.contains(owner))
@@ -101,7 +101,7 @@ impl Planner {
         state.orders = Some(orders);
     }
 
-    /// Returns the next time at which a decision can change without any event.
+    /// Returns when a decision about rollouts, load balancers or disruption budgets can next change without any event.
     pub fn next_deadline(&self) -> Option<Instant> {
         let all = [
             self.budgets.shortages.next_deadline(),
@@ -163,7 +163,7 @@ impl Planner {
         orders
     }
 
-    /// Exports how many Gateways wait for a turn, and logs once which Deployment blocks them.
+    /// Exports how many Gateways wait for their rollout, and logs once which Deployment blocks them.
     fn report(&mut self, applier: &Applier, rollouts: &Queue, waiting_services: &BTreeSet<ObjectKey>) {
         // The pods and the Service of a Gateway have the same name.
         let waiting = i64::try_from(rollouts.waiting.union(waiting_services).count()).unwrap_or(i64::MAX);
@@ -182,7 +182,7 @@ impl Planner {
     }
 }
 
-/// Returns the owners that have changed, themselves or in their plans or objects; `None` if the change concerns all.
+/// Returns the Gateways and XBackends whose object, translation or generated objects have changed; `None` if all are affected.
 fn changed_owners(before: &Orders, after: &Orders) -> Option<BTreeSet<ObjectRef>> {
     let (old, new) = (&before.desired, &after.desired);
     if before.ca != after.ca || !has_same_kinds(old, new) {

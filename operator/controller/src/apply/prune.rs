@@ -1,9 +1,9 @@
-//! Prunes objects of Gateways that are gone or have another class, and Services of XBackends that no route needs. Kubernetes would
-//! collect those of missing owners by their references as well, but may take half a minute for it while the Gateway API is new to
-//! the cluster.
+//! Prunes objects of Gateways that are gone or have another class, and Services of XBackends that no route needs. Kubernetes
+//! would collect those of missing owners by their references as well, but may take half a minute for it while the Gateway API is
+//! new to the cluster.
 //!
-//! Every deletion needs proof. An object that the watch does not show may be missing for a moment, unreadable, or deleted by
-//! mistake, and deleting a workload loses the Gateway's address.
+//! Every deletion needs positive evidence. An object that the watch does not show may be missing for a moment, unreadable, or
+//! deleted by mistake, and deleting a workload loses the Gateway's address.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +34,7 @@ pub struct Orphan {
 enum Cause {
     /// The owner of the object no longer needs it.
     Unneeded,
-    /// The object has no owner reference. It was made for this owner, which does not need it.
+    /// The object has no owner reference. It was made for the given Gateway, which does not need it.
     Leftover(OwnerReference),
     /// The watch does not show the Gateway or XBackend that owns the object. That is no proof: the kind may be missing for a
     /// moment, or the watch may lag.
@@ -42,7 +42,7 @@ enum Cause {
 }
 
 impl Applier {
-    /// Returns what may have to be deleted, each with its owner.
+    /// Returns the generated objects that may have to be deleted, each with the Gateway or XBackend that it was made for.
     pub(super) fn orphans(
         &self,
         desired: &DesiredState,
@@ -63,9 +63,9 @@ impl Applier {
         all.collect()
     }
 
-    /// Deletes the orphans of one owner. Returns whether nothing is left to do.
+    /// Deletes the generated objects that one Gateway or XBackend has left behind. Returns whether nothing is left to do.
     pub(super) async fn prune(&self, cluster: &ClusterState, orphans: &[Orphan]) -> bool {
-        // Proofs are kept by uid: anybody may write owner references, and what is proven of one owner says nothing about another.
+        // Whether an owner is gone is cached by uid: anybody may write owner references, so two owners may have the same name.
         let (mut is_done, mut proofs) = (true, BTreeMap::new());
         for orphan in orphans {
             if let Cause::OwnerMissing(owner) = &orphan.cause {
@@ -182,7 +182,7 @@ impl Applier {
     ) -> bool {
         let found = cluster.resources.get(kind).zip(cluster.managed.get(name));
         let Some((resource, object)) = found else { return true };
-        // The admission policy lets us delete only what has an owner.
+        // The operator's admission policy lets it delete only objects that have an owner.
         if let Cause::Leftover(owner) = cause
             && !matches!(self.adopt(cluster, name, owner).await, Ok(true))
         {
@@ -240,7 +240,7 @@ fn judge_pod_selector(
     }
     let wanted = desired.translation.pod_selectors.get(&x_backend);
     let is_needed = wanted.is_some_and(|service| service.metadata.name.as_ref() == Some(&key.name));
-    // While the cluster does not serve Gateways, nobody knows what they forward to.
+    // While the cluster does not serve Gateways, nobody knows which XBackends their routes need.
     let is_known = desired.cluster.resources.contains_key(Kind::Gateway.as_str());
     (!is_needed && is_known).then_some(Cause::Unneeded)
 }

@@ -26,7 +26,7 @@ use crate::watch::ClusterState;
 #[error("some objects are not known to be as desired")]
 pub struct Unfinished;
 
-/// The reconciliations of an owner since all of its objects were as desired.
+/// The retry state of a Gateway, XBackend or GatewayClass since all of its objects were last as desired.
 #[derive(Default)]
 pub struct Attempts {
     retries: u32,
@@ -37,11 +37,11 @@ pub struct Attempts {
     budget_error: Option<String>,
 }
 
-/// The objects of one owner, each with the result of its apply.
+/// The objects of one Gateway or XBackend, each with the result of its apply.
 pub type Results = Vec<(ManagedRef, Result<Outcome, ApplyError>)>;
 
 impl Applier {
-    /// Reconciles an owner according to its newest [`Order`].
+    /// Reconciles a Gateway, XBackend or GatewayClass according to its newest [`Order`].
     pub(super) async fn reconcile(self: Arc<Self>, owner: ObjectRef) -> Result<Action, Unfinished> {
         let _slot = self.slots.take(&owner.1.namespace).await;
         let orders = {
@@ -57,7 +57,7 @@ impl Applier {
         else {
             return Ok(Action::await_change());
         };
-        // Boxed, because every Gateway can be waiting for a slot.
+        // The future is boxed to save memory, because every Gateway can be waiting for its reconciliation at once.
         let is_done = Box::pin(self.follow(&owner, orders, order)).await;
         let mut state = lock(&self.state);
         if order.rollout.as_ref().is_some_and(|pods| state.writing.remove(pods)) {
@@ -74,7 +74,7 @@ impl Applier {
     pub(super) fn retry(&self, owner: ObjectRef) -> Action {
         let (now, mut state) = (Instant::now(), lock(&self.state));
         let attempts = state.attempts.entry(owner).or_default();
-        // A reconciliation that a change has started does not lengthen the delay, or a busy Gateway would reach the maximum at once.
+        // A reconciliation that a change has started does not lengthen the delay, or a busy Gateway would soon reach the maximum.
         if attempts.retry_at.is_some_and(|at| at <= now) {
             attempts.retries = attempts.retries.saturating_add(1);
         }
@@ -85,7 +85,7 @@ impl Applier {
         Action::requeue(at - now)
     }
 
-    /// Carries out the order for an owner. Returns whether nothing is left to do.
+    /// Applies and prunes the objects of an owner, or sets its finalizer, as `order` says. Returns whether nothing is left to do.
     async fn follow(&self, owner: &ObjectRef, orders: &Orders, order: &Order) -> bool {
         let cluster = &*orders.desired.cluster;
         if let Some(is_used) = order.finalizer {
@@ -111,7 +111,7 @@ impl Applier {
         is_pruned && is_applied
     }
 
-    /// Returns the objects of an owner that do not wait for a turn.
+    /// Returns the objects of a Gateway or XBackend to apply now, without those that wait for the rollouts of other Gateways.
     fn due_objects(
         &self,
         (kind, key): &ObjectRef,
@@ -130,7 +130,7 @@ impl Applier {
         };
         let mut objects = objects(workload, ca.as_deref());
         objects.retain(|it| it.kind != "Service" || order.waiting_service.as_ref() != Some(&it.key));
-        // An adoption replaces no pods, so it does not wait for a turn.
+        // An adoption replaces no pods, so it does not wait for the rollouts of other Gateways.
         objects.retain(|it| {
             !POD_KINDS.contains(&it.kind) || order.turn != Turn::Waiting || it.is_orphan(cluster)
         });
@@ -226,7 +226,7 @@ impl Applier {
                     "{kind} `{object}` exists and does not belong to this {}: delete or rename it",
                     owner.0
                 )),
-                // Copy the ServiceAccount's error: a Deployment with an error takes no rollout turn from others.
+                // Copy the ServiceAccount's error: a Deployment with an error does not count against the limit on rollouts.
                 Err(ApplyError::NoAccount) => found.get(&("ServiceAccount", object.clone())).cloned(),
                 Err(ApplyError::Rejected(why)) => {
                     Some(format!("the API server rejects {kind} `{object}`: {why}"))

@@ -1,5 +1,5 @@
-//! What the last apply of an object tells about its drift: whether the watch only lags, whether an admission webhook rewrites what
-//! we apply, and whether another writer keeps undoing it.
+//! What the last apply of an object tells about its drift: whether the watch only lags, whether an admission webhook rewrites
+//! what we apply, and whether another writer keeps undoing it.
 
 use std::time::Duration;
 
@@ -23,20 +23,20 @@ const MEMORY: Duration = Duration::from_secs(600);
 pub struct ApplyRecord {
     /// The `resourceVersion` that the apply changed; `None` if it created the object.
     base: Option<String>,
-    /// The desired state, as a hash.
+    /// The hash of the desired fields that were applied.
     hash: String,
     at: Instant,
-    /// The fields that the apply repaired.
+    /// The fields that had drifted, and that the apply set back.
     repaired: Vec<String>,
     /// How many earlier applies had the same desired state.
     repetitions: u32,
-    /// The fields that the API server stored with other values than ours.
+    /// The fields that the API server stored with other values than the applied ones.
     rewritten: Vec<Drift>,
 }
 
 impl ApplyRecord {
-    /// Records an apply of the state `hash` to the version `base`. `before` is the record of the apply before it, `drift` is what it
-    /// repaired, and `rewritten` is what still differs in the API server's response.
+    /// Records an apply of the state `hash` to the version `base`. `before` is the record of the apply before it, `drift` is what
+    /// it repaired, and `rewritten` is what still differs in the API server's response.
     pub fn new(
         before: Option<&Self>,
         base: Option<String>,
@@ -90,7 +90,7 @@ impl ApplyRecord {
         self.repetitions >= MAX_IMMEDIATE && !self.is_outdated()
     }
 
-    /// Returns the fields that were repaired, for logs.
+    /// Returns the drifted fields that the apply set back, for logs.
     pub fn repaired(&self) -> String {
         self.repaired.join(", ")
     }

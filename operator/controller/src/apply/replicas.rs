@@ -42,8 +42,8 @@ pub(super) async fn prepare(
     }
 }
 
-/// Lets another field manager hold the number of replicas. The API server removes a field with the last manager that has set it, and
-/// one pod would be left.
+/// Lets another field manager hold the number of replicas. The API server removes a field with the last manager that has set it,
+/// and one pod would be left.
 async fn hand_over(api: &Api<DynamicObject>, present: &ManagedObject) -> kube::Result<()> {
     let replicas = &present.data["spec"]["replicas"];
     // Without the field, Kubernetes defaults to one replica.

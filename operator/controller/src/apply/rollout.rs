@@ -21,11 +21,11 @@ use crate::translate::DesiredState;
 use crate::translate::observe::WorkloadErrors;
 use crate::watch::ManagedObject;
 
-/// The annotation of a Deployment that was complete when it got its revision: if its rollout fails, the revision is to blame. An
-/// apply that changes the pods for another reason resets the annotation.
+/// The annotation of a Deployment that was complete when it got its new pod template (revision): if its rollout fails, the
+/// revision is to blame. An apply that changes the pods for another reason resets the annotation.
 const WATCHED: &str = "postern.dev/watched";
-/// How long a rollout may keep its turn. Whoever edits a Deployment can postpone the deadline of Kubernetes without limit, and a
-/// DaemonSet has none.
+/// How long a rollout may count as running before it is overdue. A user who edits a Deployment can postpone the deadline of
+/// Kubernetes without limit, and a DaemonSet has none.
 const MAX_TURN: Duration = Duration::from_secs(15 * 60);
 /// The least number of namespaces in which a revision has to fail before it is stopped for everybody.
 const MIN_FAILURES: usize = 2;
@@ -33,9 +33,9 @@ const MIN_FAILURES: usize = 2;
 /// Which Deployments may get a new revision.
 #[derive(Debug, Default, PartialEq)]
 pub struct Queue {
-    /// The Deployments whose turn has not come. They are not applied at all.
+    /// The Deployments whose rollout has to wait for others. They are not applied at all.
     pub waiting: BTreeSet<ObjectKey>,
-    /// The Deployments whose new revision was rejected. They hold no turn, are retried as dry runs, and requeue when one passes.
+    /// The Deployments whose new revision was rejected. They block no rollout, get dry runs, and queue again if one passes.
     pub dry_runs: BTreeSet<ObjectKey>,
     /// A Deployment whose rollout has failed or is overdue, and keeps others waiting.
     pub failed: Option<ObjectKey>,
@@ -46,9 +46,9 @@ pub struct Queue {
 pub enum Turn {
     #[default]
     Now,
-    /// See [`Queue::waiting`].
+    /// The rollout waits for those of other Gateways: see [`Queue::waiting`].
     Waiting,
-    /// See [`Queue::dry_runs`].
+    /// The new revision was rejected, and is only validated again: see [`Queue::dry_runs`].
     DryRun,
 }
 
@@ -56,7 +56,7 @@ pub enum Turn {
 pub struct Pods<'a> {
     pub name: ManagedRef,
     present: &'a ManagedObject,
-    /// The desired revision. For a Gateway that is not accepted, the image serves as the revision.
+    /// The desired revision of the pods. For a Gateway that is not accepted, the image serves as the revision.
     revision: Option<&'a str>,
     is_accepted: bool,
     pub has_revision: bool,
@@ -104,8 +104,8 @@ pub struct Turns {
 }
 
 impl Turns {
-    /// Returns how many unfinished Deployments do not count against the limit. Of the Deployments that lack pods again after
-    /// their rollout, only one for each namespace counts, or a team could hold all turns by scaling.
+    /// Returns how many unfinished Deployments do not count against the limit on concurrent rollouts. Of those that lack pods
+    /// again after their rollout, only one for each namespace counts, or a team could block all rollouts by scaling.
     fn excess<'a>(&self, under_way: impl Iterator<Item = &'a ObjectKey>) -> usize {
         let mut namespaces = BTreeSet::new();
         let relapsed =
@@ -123,7 +123,7 @@ enum Progress {
     Failed,
 }
 
-/// A Deployment that does not have its revision yet.
+/// A Deployment that does not have the desired revision of its pods yet.
 struct Due<'a> {
     key: ObjectKey,
     revision: Option<&'a str>,
@@ -131,7 +131,7 @@ struct Due<'a> {
     is_complete: bool,
 }
 
-/// What the rollouts so far have shown about a revision.
+/// What the rollouts so far have shown about whether a revision of the data plane's pods works.
 #[derive(Default)]
 struct Evidence {
     /// Whether the pods of any Deployment are available with the revision.
@@ -145,7 +145,7 @@ struct Evidence {
 #[derive(Default)]
 struct Begun<'a> {
     revisions: BTreeMap<Option<&'a str>, Evidence>,
-    /// How many turns each namespace holds.
+    /// How many of the limited concurrent rollouts each namespace occupies.
     turns: BTreeMap<String, usize>,
     /// The namespaces in which no further rollout begins, each with the Deployment that is the cause.
     stopped: BTreeMap<String, ObjectKey>,
@@ -155,7 +155,7 @@ impl Queue {
     /// Starts rollouts until `limit` of them are under way. The namespace with the fewest rollouts under way is next. Deployments
     /// that are not complete come last: their pods would prove nothing about the revision.
     ///
-    /// While one namespace holds all turns and `limit` is above one, the other namespaces share one extra turn.
+    /// While one namespace has all running rollouts and `limit` is above one, the other namespaces share one extra rollout.
     pub(super) fn new<'a>(
         all: impl Iterator<Item = &'a Pods<'a>>,
         State { records, writing, .. }: &State,
@@ -176,7 +176,7 @@ impl Queue {
             if !has_revision && rejected.contains(&name) {
                 dry_runs.insert(name.1);
             } else if present.data["spec"]["paused"] == true {
-                // A paused Deployment replaces no pods and has no deadline, so it needs no turn.
+                // A paused Deployment replaces no pods and has no deadline, so it does not count against the limit on rollouts.
                 paused.extend((!has_revision).then_some(Due {
                     key: name.1,
                     revision,
@@ -229,7 +229,7 @@ impl Queue {
         Self { failed, dry_runs, waiting: due.into_iter().map(|it| it.key).collect() }
     }
 
-    /// Returns the turn of a Deployment.
+    /// Returns whether a Deployment may be written now, has to wait, or gets only a dry run.
     pub fn turn(&self, key: &ObjectKey) -> Turn {
         if self.waiting.contains(key) {
             Turn::Waiting
@@ -242,7 +242,7 @@ impl Queue {
 }
 
 impl<'a> Begun<'a> {
-    /// Gives a Deployment a turn.
+    /// Counts the rollout of a Deployment as running, for its namespace and for its revision.
     fn add(&mut self, key: &ObjectKey, revision: Option<&'a str>) {
         *self.turns.entry(key.namespace.clone()).or_default() += 1;
         self.revisions.entry(revision).or_default().under_way += 1;
@@ -254,7 +254,7 @@ impl<'a> Begun<'a> {
         self.stopped.insert(key.namespace.clone(), key);
     }
 
-    /// Returns the index of the Deployment that gets the next turn, if any may.
+    /// Returns the index of the Deployment whose rollout begins next, if any may.
     fn next(&self, due: &[Due<'a>], limit: usize) -> Option<usize> {
         let allowed = due.iter().enumerate().filter(|(_, it)| self.obstacle(it, limit).is_none());
         let turns = |key: &ObjectKey| self.turns.get(&key.namespace).copied();
@@ -262,10 +262,10 @@ impl<'a> Begun<'a> {
         allowed.min_by_key(|(_, it)| (!it.is_complete, turns(&it.key), &it.key)).map(|(index, _)| index)
     }
 
-    /// Returns the Deployment whose rollout keeps this one from beginning.
+    /// Returns the Deployment whose rollout keeps that of `due` from beginning.
     ///
-    /// Until a revision works somewhere, its failures keep their turns. So a broken release reaches no more namespaces than the
-    /// first rollouts did.
+    /// Until a revision works somewhere, its failed rollouts count against `limit`. So a broken release reaches no more
+    /// namespaces than the first rollouts did.
     fn obstacle(&self, due: &Due<'a>, limit: usize) -> Option<&ObjectKey> {
         let is_used_up =
             |it: &&Evidence| !it.works && it.failures.len() + it.under_way >= limit.max(MIN_FAILURES);
@@ -332,7 +332,7 @@ pub fn mark(present: &ManagedObject, drift: &[Drift], desired: &mut Value) {
     }
 }
 
-/// Returns the annotations for a Deployment that gets only a new image. It needs a turn again for its next real revision.
+/// Returns the annotations for a Deployment that gets only a new image. It has to queue again for its next full revision.
 pub fn marks(present: &ManagedObject, image: &str) -> Value {
     json!({ REVISION_ANNOTATION: image, WATCHED: (Progress::of(present) == Progress::Complete).then_some("true") })
 }

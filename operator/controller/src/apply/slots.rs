@@ -8,7 +8,7 @@ use tokio::sync::Semaphore;
 use crate::queue::{MAX_BUSY, MAX_BUSY_IN_NAMESPACE};
 use crate::sync::lock;
 
-/// The slots for reconciliations. Semaphores are fair, and one namespace has only a few waiters at the global semaphore.
+/// The concurrency limits of reconciliations. Semaphores are fair, and a namespace has only a few waiters at the global one.
 pub struct Slots {
     all: Semaphore,
     namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,
@@ -21,7 +21,7 @@ impl Default for Slots {
 }
 
 impl Slots {
-    /// Waits for a slot, which is taken until the result is dropped.
+    /// Waits until a reconciliation in this namespace may run. It counts against the limits until the result is dropped.
     pub async fn take(&self, namespace: &str) -> impl Sized + use<'_> {
         let own = self.of(namespace).acquire_owned().await;
         (own, self.all.acquire().await)

@@ -6,7 +6,7 @@ use std::time::Duration;
 use postern_config::ObjectKey;
 use tokio::time::Instant;
 
-/// A time limit for each Deployment that is in the state.
+/// A time limit for each Deployment that is in a timed state, such as a rollout or a shortage of pods.
 #[derive(Default)]
 pub struct Stopwatches {
     deadlines: BTreeMap<ObjectKey, Instant>,
@@ -15,7 +15,7 @@ pub struct Stopwatches {
 }
 
 impl Stopwatches {
-    /// Sets the Deployments that are in the state now. Those that have just entered it may stay for `limit`.
+    /// Starts timing the Deployments in `keys` that are not timed yet, with the time `limit`, and stops timing all others.
     pub fn follow(&mut self, keys: impl IntoIterator<Item = ObjectKey>, limit: Duration) {
         let (now, before) = (Instant::now(), std::mem::take(&mut self.deadlines));
         for key in keys {
@@ -25,12 +25,12 @@ impl Stopwatches {
         self.now = Some(now);
     }
 
-    /// Returns whether a Deployment is in the state.
+    /// Returns whether a Deployment is being timed.
     pub fn contains(&self, key: &ObjectKey) -> bool {
         self.deadlines.contains_key(key)
     }
 
-    /// Returns whether a Deployment has been in the state for longer than its limit.
+    /// Returns whether a Deployment has been timed for longer than its limit.
     pub fn is_overdue(&self, key: &ObjectKey) -> bool {
         self.deadlines.get(key).is_some_and(|deadline| Some(*deadline) <= self.now)
     }

@@ -49,7 +49,7 @@ pub enum Full {
         "the namespace has {0} connections to the operator, which is the limit: run fewer data planes in it"
     )]
     Namespace(usize),
-    /// The operator has as many connections as it may have, and this namespace has its share of them.
+    /// The operator has as many connections as it may have, and the connecting pod's namespace has its share of them.
     #[error(
         "the operator has reached its limit of {0} connections, and this namespace already has the most connections"
     )]

@@ -1,6 +1,6 @@
 //! Elects one data plane for each refresh of a login session, and keeps its sealed result for the others (design/access.md).
 //!
-//! Every replica does this, leader or not. A namespace's Gateways have one ledger, since they can share a policy's sessions.
+//! Every replica does this, leader or not. A namespace's Gateways share one ledger of elections, as they can share sessions.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
@@ -16,16 +16,16 @@ use tonic::{Status, Streaming};
 
 use crate::sync::lock;
 
-/// Maximum size of all ledgers in bytes. At the limit, the largest ledger loses entries.
+/// Maximum size in bytes of the login refresh records (ledgers) of all namespaces. At the limit, the largest loses entries.
 const MAX_TOTAL_SIZE: usize = 32 * 1024 * 1024;
-/// Maximum number of bytes of results that one stream carries in a second. Further bids wait.
+/// Maximum bytes of login refresh results that one data plane's stream carries in a second. Its further requests wait.
 const MAX_BYTES_PER_SECOND: u64 = 4 * 1024 * 1024;
-/// The minimum size in bytes that a bid counts as.
+/// The minimum size in bytes that a data plane's request (bid) to refresh a login session counts as.
 const LEAST_SIZE: usize = 1024;
-/// How often the ledgers that get no bids are rid of expired entries.
+/// How often expired login refreshes are removed from the records of namespaces whose data planes send no requests.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(60);
 
-/// The elections of all namespaces.
+/// Elects the data plane that refreshes each login session, for all namespaces.
 pub struct Arbiter {
     rank: u64,
     began: Instant,
@@ -35,7 +35,7 @@ pub struct Arbiter {
 #[derive(Default)]
 struct Ledgers {
     by_namespace: HashMap<String, Ledger>,
-    /// The sum of the sizes of all ledgers.
+    /// The size in bytes of the login refresh records of all namespaces.
     size: usize,
     next_sweep: Duration,
 }
@@ -46,7 +46,7 @@ impl Arbiter {
         Arc::new(Self { rank: fastrand::u64(..), began: Instant::now(), ledgers: Mutex::default() })
     }
 
-    /// Responds to the bids of a data plane of this Gateway, until either stream ends.
+    /// Responds to the requests (bids) of a Gateway's data plane to refresh login sessions, until either stream ends.
     pub async fn serve(
         self: Arc<Self>,
         gateway: ObjectKey,

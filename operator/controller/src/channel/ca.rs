@@ -37,10 +37,10 @@ const TRUST_DELAY: Duration = Duration::from_secs(3600);
 const LAST_HANDOVER: Duration = Duration::from_secs(30 * 86_400);
 /// Certificates are valid from this long before they are issued, since clocks differ.
 const CLOCK_SKEW: Duration = Duration::from_secs(300);
-/// How often the Secret is read once it exists, and how often until then.
+/// How often the Secret of the CA is read once it exists, and how often until then.
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
 const FIRST_POLL_INTERVAL: Duration = Duration::from_millis(500);
-/// The key in the Secret's data.
+/// The key in the Secret's data under which the CAs and the operator's certificate are stored.
 const DATA_KEY: &str = "authority.json";
 
 /// The CAs and the operator's certificate.
@@ -77,7 +77,7 @@ pub enum AuthorityError {
 }
 
 impl Authority {
-    /// Creates an authority and a certificate for these names of the operator.
+    /// Creates a CA and a certificate for these names of the operator.
     ///
     /// Fails if the system provides no random numbers.
     pub fn new(names: &[String], now: SystemTime) -> Result<Self, AuthorityError> {
@@ -86,7 +86,7 @@ impl Authority {
         Ok(Self { cas: vec![ca], leaf, names: names.to_vec() })
     }
 
-    /// Returns the authority after rotation, or `None` if nothing is due. `is_distributed` says whether all pods have its bundle.
+    /// Returns the rotated CAs and certificate; `None` if nothing is due. `is_distributed` says whether all pods have the CAs.
     pub(super) fn rotated(
         &self,
         names: &[String],
@@ -220,19 +220,19 @@ fn set_validity(parameters: &mut CertificateParams, since: u64, until: u64) {
     parameters.not_after = time(until);
 }
 
-/// Creates, rotates and publishes the authority stored in a Secret.
+/// Creates, rotates and publishes the channel's CA, which is stored in a Secret.
 pub struct CaRotator {
     secrets: Api<Secret>,
     name: String,
     names: Vec<String>,
     leads: watch::Receiver<bool>,
     desired: watch::Receiver<Option<Arc<DesiredState>>>,
-    /// The bundle that the ConfigMaps of all Gateways hold, and since when this replica has seen that.
+    /// The CA bundle that the ConfigMaps of all Gateways hold, and since when this replica has seen that.
     written: Option<(String, Instant)>,
 }
 
 impl CaRotator {
-    /// Stores the authority in the Secret `name` of `namespace`, for an operator with these DNS names.
+    /// Stores the channel's CA in the Secret `name` of `namespace`, for an operator with these DNS names.
     pub fn new(
         client: Client,
         namespace: &str,
@@ -251,7 +251,7 @@ impl CaRotator {
         }
     }
 
-    /// Polls the Secret until the runtime ends, and publishes what it holds. Rotates it while this replica leads.
+    /// Polls the CA's Secret until the runtime ends, and publishes what it holds. Rotates the CA while this replica leads.
     pub async fn run(
         mut self,
         tls: watch::Sender<Option<Arc<ServerConfig>>>,
@@ -285,7 +285,7 @@ impl CaRotator {
         }
     }
 
-    /// Returns whether the ConfigMaps of all Gateways have held a bundle for long enough that their pods have it.
+    /// Returns whether the ConfigMaps of all Gateways have held a CA bundle for long enough that their pods have it.
     fn is_distributed(&mut self, bundle: String) -> bool {
         let desired = self.desired.borrow().clone();
         let is_written = desired.is_some_and(|desired| {
@@ -297,7 +297,7 @@ impl CaRotator {
         self.written.as_ref().is_some_and(|(_, since)| since.elapsed() >= TRUST_DELAY)
     }
 
-    /// Returns the stored authority, which the leader creates or rotates if that is due.
+    /// Returns the stored CAs and certificate, which the leader creates or rotates if that is due.
     async fn load_or_rotate(&mut self) -> Result<Option<Authority>, AuthorityError> {
         let secret = self.secrets.get_opt(&self.name).await?;
         let stored = secret.as_ref().and_then(read);

@@ -18,7 +18,7 @@ use crate::channel::tracker::Tracker;
 use crate::translate::DesiredState;
 use crate::translate::observe::{Generations, listener_sets, parents};
 
-/// The name of the resource with the keys of session tickets.
+/// The name of the configuration resource that holds the keys of TLS session tickets.
 const TICKET_KEYS: &str = "listeners";
 
 /// Watches of the secrets that the keys of each Gateway are derived from.
@@ -32,13 +32,13 @@ pub struct KeySources {
 /// The configuration that the data planes of one Gateway should have.
 #[derive(Clone, Debug, Default)]
 pub struct DesiredConfig {
-    /// The configuration.
+    /// The configuration as it is sent, with its version.
     pub config: VersionedConfig,
-    /// The configuration as it was translated, without keys.
+    /// The configuration as it was translated, without the keys of sessions and TLS tickets.
     pub translated: Keyless,
     /// The listeners, as translated and as sent.
     pub listeners: SentListeners,
-    /// The digests of the previous configuration.
+    /// The digests of the resources in the previous configuration.
     pub before: Inventory,
     /// The update from the previous configuration to this one, computed when a data plane first needs it.
     pub update: OnceLock<Vec<Update>>,
@@ -63,11 +63,11 @@ impl DesiredConfig {
     }
 }
 
-/// The desired configuration of every Gateway; `None` before the cluster is known. Each has a channel of its own, so that a change
-/// wakes only the streams that it is for.
+/// The desired configuration of every Gateway; `None` before the cluster is known. Each has a channel of its own, so that a
+/// change wakes only the streams that it is for.
 pub type DesiredConfigs = Option<BTreeMap<ObjectKey, watch::Sender<Arc<DesiredConfig>>>>;
 
-/// Some Gateways, each with its configuration if it has one.
+/// Some Gateways, each with its desired configuration, or `None` if it no longer has one.
 pub type SomeConfigs = Vec<(ObjectKey, Option<Arc<DesiredConfig>>)>;
 
 /// Publishes the desired configuration of every Gateway until the operator ends.
@@ -179,7 +179,7 @@ impl Changed {
             let metadata = objects.gateways.get(key).map(|gateway| &gateway.metadata);
             let listeners = old.listeners.updated(&plan.config.listeners);
             let mut config = listeners.put_into(secrets.add_to(key, &translated));
-            // Check for certificates instead of TLS listeners: each of those has a certificate, and there may be thousands.
+            // Check for certificates instead of TLS listeners: each TLS listener has one, and there may be thousands.
             if !config.certificates.is_empty() && !seeds.is_empty() {
                 let keys = seeds.keys(key, metadata.and_then(|it| it.uid.as_deref()).unwrap_or_default());
                 config.to_mut().ticket_keys.insert(TICKET_KEYS.into(), Arc::new(keys));

@@ -23,9 +23,9 @@ pub struct Identity {
     pub gateway: ObjectKey,
     /// Whether clients can still reach the data plane after that Gateway is deleted.
     pub has_lasting_address: bool,
-    /// The name of its pod, for logs.
+    /// The name of the data plane's pod, for logs.
     pub pod: String,
-    /// When its token expires.
+    /// When the data plane's token expires.
     pub expires: Option<SystemTime>,
 }
 
@@ -49,13 +49,13 @@ pub struct TokenReviewer {
     current: watch::Receiver<Option<Arc<DesiredState>>>,
     /// Limits concurrent reviews, so that a flood of tokens does not reach the API server.
     permits: Semaphore,
-    /// Limits the reviews for streams that are due to end. With shared permits, a flood of tokens would keep those streams open.
+    /// Limits the TokenReviews for streams that are due to end. With shared permits, a flood of tokens would keep them open.
     ending_permits: Semaphore,
 }
 
-/// Maximum number of concurrent reviews.
+/// Maximum number of concurrent TokenReviews.
 const MAX_REVIEWS: usize = 16;
-/// Time limit for a review, including the wait for a permit.
+/// Time limit for a TokenReview, including the wait for a permit.
 const REVIEW_TIMEOUT: Duration = Duration::from_secs(10);
 /// The minimum time for which a token stays valid here after the API server accepted it, unless its whole lifetime is shorter.
 const LEAST_TIME_LEFT: Duration = Duration::from_secs(60);

@@ -11,10 +11,10 @@ use crate::channel::identity::TokenReviewer;
 
 /// Lifetime of a stream whose token does not say when it expires.
 const MAX_STREAM_LIFETIME: Duration = Duration::from_secs(3600);
-/// The pause after a review without a result. Its jitter spreads the reconnections after an outage.
+/// The pause after a TokenReview that the API server did not answer. Its jitter spreads the reconnections after an outage.
 const BACKOFF: Backoff = Backoff::new(Duration::from_secs(1), Duration::from_secs(30)).with_jitter(0.5..1.0);
 
-/// The lifetime of the streams of one subscription. Clones share it.
+/// How long a data plane's token keeps its streams open. Clones share the lifetime.
 #[derive(Clone)]
 pub struct Lifetime {
     /// The sender of this channel is dropped when the lifetime ends.
@@ -29,7 +29,7 @@ impl Lifetime {
             sleep(regular(expires)).await;
             // Keep streams open while reviews fail: the data plane could not resubscribe, and would lose its shared limit counts.
             let mut failures = 0;
-            // Boxed, because the future of a review takes kibibytes, which every stream would hold for its whole life.
+            // The future of a TokenReview is boxed because it takes kibibytes, which every stream would hold for its whole life.
             while !Box::pin(reviewer.gets_verdict(&token)).await {
                 sleep(BACKOFF.delay(failures)).await;
                 failures = failures.saturating_add(1);

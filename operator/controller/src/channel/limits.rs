@@ -1,10 +1,10 @@
 //! How many connections the channel accepts, derived from the file descriptors that the process may have.
 
-/// Descriptors that the channel leaves to the rest of the operator: up to 64 connections to the admin port, one watch of each
-/// kind, and the requests to the API server that are under way.
+/// File descriptors that the channel leaves to the rest of the operator: up to 64 connections to the admin port, one watch of
+/// each kind, and the requests to the API server that are under way.
 const RESERVE: usize = 256;
-/// Upper bounds, for the sake of memory. A namespace has room for a Gateway of 1,000 replicas that are all replaced at once,
-/// while the pods of the previous rollout are still terminating.
+/// Upper bounds on connections, which limit memory. A namespace has room for a Gateway of 1,000 replicas that are all replaced at
+/// once, while the pods of the previous rollout are still terminating.
 const MAX_PENDING: usize = 1024;
 const MAX_AUTHENTICATED: usize = 8192;
 const MAX_PER_NAMESPACE: usize = 4096;
@@ -12,18 +12,18 @@ const MAX_PER_NAMESPACE: usize = 4096;
 /// Maximum numbers of connections to the channel.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Limits {
-    /// Connections that have not authenticated yet.
+    /// The limit on connections that have not authenticated yet.
     pub pending: usize,
-    /// Connections of data planes.
+    /// The limit on authenticated connections of data planes.
     pub authenticated: usize,
-    /// Connections of the data planes of one namespace.
+    /// The limit on connections of the data planes of one namespace.
     pub per_namespace: usize,
 }
 
 impl Limits {
     /// Returns the limits of a process that may open `files` descriptors, and has `extra_watches` beyond one of each kind.
     pub fn for_files(files: usize, extra_watches: usize) -> Self {
-        // With a tiny limit, the channel still gets a share: nothing is served without it.
+        // Even with a tiny limit on files, the channel gets a share: no data plane is configured without it.
         let available = files.saturating_sub(RESERVE.saturating_add(extra_watches)).max(files / 8).max(2);
         let pending = (available / 4).clamp(1, MAX_PENDING);
         let authenticated = (available - pending).min(MAX_AUTHENTICATED);

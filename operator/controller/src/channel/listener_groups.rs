@@ -24,7 +24,7 @@ pub struct SentListeners {
 impl SentListeners {
     /// Returns the listeners for a new translation. Only listeners that have changed are processed.
     pub fn updated(&self, translated: &Listeners) -> Self {
-        // Most Gateways have no group to send separately, and then the two maps share everything.
+        // Most Gateways have no TLS group to send separately, and then `translated` and `sent` share everything.
         let was_plain = self.added.is_empty();
         let (mut sent, mut added) =
             (if was_plain { translated } else { &self.sent }.clone(), self.added.clone());
@@ -38,7 +38,7 @@ impl SentListeners {
         Self { translated: translated.clone(), sent, added }
     }
 
-    /// Replaces the listeners of `config` with the ones to send, and adds their separate groups.
+    /// Replaces the listeners of `config` with the ones to send, and adds the TLS groups that are sent separately.
     pub fn put_into<'a>(&self, config: Cow<'a, Config>) -> Cow<'a, Config> {
         if self.added.is_empty() {
             return config;
@@ -51,7 +51,7 @@ impl SentListeners {
     }
 }
 
-/// Returns the listener without the hybrid group, if it has that group and at least one other.
+/// Returns the listener without the TLS group X25519MLKEM768, if it has that group and at least one other.
 fn without_hybrid(listener: &Listener) -> Option<Arc<Listener>> {
     let groups = &listener.tls.groups;
     (groups.contains(&HYBRID) && groups.iter().any(|group| *group != HYBRID)).then(|| {

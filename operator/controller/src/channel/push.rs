@@ -57,9 +57,9 @@ const MAX_STREAMS: u32 = 4;
 pub struct Listener {
     /// The listening socket.
     pub socket: TcpListener,
-    /// How many connections are accepted from it.
+    /// How many connections are accepted from the socket.
     pub limits: Limits,
-    /// The state of this replica that data planes are told about.
+    /// The role of this operator replica and the age of its view of the cluster, which data planes are told.
     pub standing: Standing,
 }
 
@@ -208,7 +208,7 @@ struct Service {
     admitted: Mutex<Option<Admitted>>,
     /// The Gateway and the lifetime of the latest subscription. It authenticates the other streams without the API server.
     subscription: Mutex<Option<(ObjectKey, Lifetime)>>,
-    /// Closes the connection.
+    /// Closes the connection when it is notified.
     close: Arc<Notify>,
 }
 
@@ -342,7 +342,7 @@ struct Session {
     has_lasting_address: bool,
     peer: Peer,
     desired: watch::Receiver<DesiredConfigs>,
-    /// The configuration of its Gateway, once it has been read.
+    /// The configuration of the data plane's Gateway, once it has been read.
     own: Option<watch::Receiver<Arc<DesiredConfig>>>,
     standing: Standing,
     updates: mpsc::Sender<Result<Update, Status>>,
@@ -455,7 +455,7 @@ impl Session {
     }
 }
 
-/// Reads the first report: the resources that the data plane holds, and the report's last part. `None` if the stream ends first.
+/// Reads a data plane's first report: the resources that it holds, and the report's last part. `None` if the stream ends first.
 async fn hello(reports: &mut Streaming<Report>) -> Result<Option<(Inventory, Report)>, Status> {
     let mut parts = HeldResources::default();
     while let Some(report) = reports.message().await? {

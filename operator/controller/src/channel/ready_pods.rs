@@ -17,7 +17,7 @@ use crate::watch::ClusterState;
 const GRACE: Duration = Duration::from_secs(30);
 /// How long a new operator replica reports no pod as lagging. Its readiness probe and DNS caches hide it from pods at first.
 const FIRST_GRACE: Duration = Duration::from_secs(60);
-/// How many pods a message names.
+/// How many lagging pods the status of a Gateway names at most.
 const NAMED_PODS: usize = 5;
 
 /// The names of the ready pods of each Gateway, from the EndpointSlices of its Service.
@@ -77,14 +77,14 @@ fn of_slice(key: &ObjectKey, slice: &EndpointSlice) -> Option<(ObjectKey, Vec<St
 /// How far the ready pods of one Gateway have applied its configuration.
 #[derive(Debug, Default)]
 pub struct Progress {
-    /// The last version of each pod, and when it last had the desired one or advanced.
+    /// The last configuration version of each pod, and when the pod last had the desired version or advanced.
     pods: BTreeMap<String, (Option<Version>, Instant)>,
     /// The message that names the pods that lag, if any do.
     pub lagging: Option<String>,
 }
 
 impl Progress {
-    /// Takes a sample. `served` has the version of each connected pod. Returns whether the ready or lagging pods have changed.
+    /// Compares the `ready` pods with the versions of connected pods in `served`. Returns whether ready or lagging pods changed.
     pub fn sample(
         &mut self,
         ready: &BTreeSet<String>,

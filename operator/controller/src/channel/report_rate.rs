@@ -22,7 +22,7 @@ impl Default for ReportRateLimit {
 }
 
 impl ReportRateLimit {
-    /// Counts a report. Fails if it is one too many.
+    /// Counts a report of a data plane. Fails if it exceeds the limit for one second.
     pub fn count(&mut self) -> Result<(), Status> {
         if self.second.elapsed() >= Duration::from_secs(1) {
             *self = Self::default();

@@ -24,12 +24,12 @@ struct SessionSecret {
 #[derive(Clone, Debug, Default)]
 pub struct Keyless {
     config: Arc<Config>,
-    /// The number of its routes, backends and policies that need keys.
+    /// The number of routes, backends and policies in the configuration that need session keys.
     users: isize,
 }
 
 impl Keyless {
-    /// Wraps the next configuration, and updates the number of users from the difference.
+    /// Wraps the next configuration, and updates the count of its parts that need session keys from the difference.
     pub fn updated(&self, config: Arc<Config>) -> Self {
         Self { users: self.users + config.more_with_sessions_than(&self.config), config }
     }
@@ -52,7 +52,7 @@ impl SessionSecrets {
         let keys = self.0.iter().map(|secret| (secret.name.clone(), Arc::new(secret.key(gateway))));
         let mut config = Config { session_keys: keys.collect(), ..config.clone() };
         for (policy, login) in &keyless.config.domain_logins {
-            // Other Gateways know of the policy only to remove its cookies.
+            // Gateways that do not enforce the AccessPolicy know of it only to remove its cookies.
             if config.access_policies.contains_key(policy) {
                 let login = DomainLogin { keys: self.of_policy(policy), ..DomainLogin::clone(login) };
                 config.domain_logins.insert(policy.clone(), Arc::new(login));
@@ -61,7 +61,7 @@ impl SessionSecrets {
         Cow::Owned(config)
     }
 
-    /// Returns the keys that all Gateways of a login with a cookie domain have, the current one first.
+    /// Returns the session keys that all Gateways share for a login with a cookie domain, the current one first.
     fn of_policy(&self, policy: &str) -> Vec<SecretKey> {
         let mut secrets = Vec::from_iter(&self.0);
         secrets.sort_by_key(|secret| !secret.is_current);

@@ -13,12 +13,12 @@ use serde::{Deserialize, Serialize};
 
 use super::ca::seconds;
 
-/// How long a key encrypts tickets. It is distributed one period earlier, and decrypts for one period afterwards.
+/// How long a key encrypts TLS session tickets. It is distributed one period earlier, and decrypts for one period afterwards.
 const PERIOD: Duration = Duration::from_secs(6 * 3600);
-/// Maximum number of seeds: the previous one, the current one and the next.
+/// Maximum number of seeds for TLS ticket keys: the previous one, the current one and the next.
 const MAX_SEEDS: usize = 3;
 
-/// The seeds of the keys of all Gateways, oldest first.
+/// The random seeds from which the TLS ticket keys of all Gateways are derived, oldest first.
 #[derive(Clone, Default, Deserialize, Eq, PartialEq, Serialize)]
 pub struct TicketSeeds {
     seeds: Vec<Seed>,
@@ -66,7 +66,7 @@ impl TicketSeeds {
         self.seeds.is_empty()
     }
 
-    /// Returns the keys of a Gateway. A later Gateway of the same name has another `uid`, and may be that of another tenant.
+    /// Returns a Gateway's TLS ticket keys. A later Gateway of the same name has another `uid`, and may be another tenant's.
     pub(super) fn keys(&self, gateway: &ObjectKey, uid: &str) -> TicketKeys {
         let gateway = format!("{gateway}/{uid}");
         TicketKeys { keys: self.seeds.iter().map(|seed| seed.key(&gateway)).collect() }

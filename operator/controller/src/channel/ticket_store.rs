@@ -13,13 +13,13 @@ use tokio::sync::watch;
 
 use crate::channel::ticket_keys::TicketSeeds;
 
-/// How often the Secret is read once it has seeds, and how often until then.
+/// How often the Secret is read once it has the seeds of TLS ticket keys, and how often until then.
 const POLL_INTERVAL: Duration = Duration::from_secs(30);
 const FIRST_POLL_INTERVAL: Duration = Duration::from_secs(1);
-/// The key in the Secret's data.
+/// The key in the Secret's data under which the seeds of TLS ticket keys are stored.
 const DATA_KEY: &str = "tickets.json";
 
-/// Why the seeds are not up to date.
+/// Why the seeds of TLS ticket keys are not up to date.
 #[derive(Debug, thiserror::Error)]
 enum StoreError {
     #[error("the system provides no random numbers")]
@@ -28,7 +28,7 @@ enum StoreError {
     Api(#[from] kube::Error),
 }
 
-/// Creates, rotates and publishes the seeds in a Secret.
+/// Creates, rotates and publishes the seeds of TLS ticket keys, which are stored in a Secret.
 pub struct TicketStore {
     secrets: Api<Secret>,
     name: String,
@@ -36,7 +36,7 @@ pub struct TicketStore {
 }
 
 impl TicketStore {
-    /// Stores the seeds in the Secret `name` of `namespace`, once that exists.
+    /// Stores the seeds of TLS ticket keys in the Secret `name` of `namespace`, once that exists.
     pub fn new(client: Client, namespace: &str, name: &str, leads: watch::Receiver<bool>) -> Self {
         Self { secrets: Api::namespaced(client, namespace), name: name.into(), leads }
     }

@@ -35,13 +35,13 @@ type Gateways = BTreeMap<ObjectKey, GatewayTracker>;
 struct GatewayTracker {
     /// The data planes by number. A pod has one stream: an older one is left over from a broken connection.
     peers: BTreeMap<u64, TrackedPeer>,
-    /// The latest versions, newest last.
+    /// The latest versions of the Gateway's configuration, newest last.
     versions: VecDeque<KnownVersion>,
     /// The desired configuration.
     desired: VersionedConfig,
     /// How far the Gateway's ready pods have applied the configuration.
     progress: Progress,
-    /// Whether the Gateway is still ours.
+    /// Whether the Gateway still exists and belongs to this controller.
     exists: bool,
     next: u64,
 }
@@ -58,7 +58,7 @@ struct TrackedPeer {
     replaced: Arc<Notify>,
 }
 
-/// A version that is or was desired.
+/// A version of a Gateway's configuration that is or was desired.
 #[derive(Debug)]
 struct KnownVersion {
     version: Version,
@@ -81,8 +81,8 @@ pub struct Peer {
     replaced: Arc<Notify>,
 }
 
-/// Maximum number of remembered versions. A data plane with an older one counts as one with an unknown version, unless it has the
-/// generations of the oldest that is remembered.
+/// Maximum number of configuration versions that are remembered for a Gateway. A data plane with an older one counts as having an
+/// unknown version, unless it has the object generations of the oldest remembered one.
 const MAX_VERSIONS: usize = 64;
 /// How often the ready pods are compared with the connected ones.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
@@ -179,7 +179,7 @@ impl Tracker {
 
     /// Publishes what the data planes of a Gateway have acknowledged, if it changed.
     ///
-    /// The lock is held meanwhile, so that an older state never overwrites a newer one.
+    /// The caller holds the lock on `gateways`, so that an older state never overwrites a newer one.
     fn publish(&self, gateways: &Gateways, key: &ObjectKey) {
         let now = gateways.get(key).and_then(GatewayTracker::acknowledged);
         self.acknowledged.send_if_modified(|published| {
@@ -233,8 +233,8 @@ impl GatewayTracker {
         latest.is_some_and(|latest| place(version).is_none_or(|wanted| wanted <= latest))
     }
 
-    /// Forgets the oldest version. Where endpoints change fast, a data plane may be many versions behind, and still serve the present
-    /// generations of all objects.
+    /// Forgets the oldest version. Where endpoints change fast, a data plane may be many versions behind, and still serve the
+    /// present generations of all objects.
     fn forget_oldest(&mut self) {
         let Some(oldest) = self.versions.pop_front() else { return };
         let Some(next) = self.versions.front_mut() else { return };
@@ -262,7 +262,7 @@ impl GatewayTracker {
         }
     }
 
-    /// Returns what all of these data planes have acknowledged; `None` while none is connected or ready.
+    /// Returns what all data planes of the Gateway have acknowledged; `None` while none is connected or ready.
     fn acknowledged(&self) -> Option<Acknowledged> {
         let has_absent_pods = self.progress.has_absent_pods(self.serving_pods());
         if !has_absent_pods {
@@ -309,7 +309,7 @@ impl GatewayTracker {
         })
     }
 
-    /// Returns what data planes refuse, with their release, and what is too large to be sent to them.
+    /// Returns the resources that data planes refuse, with the reason and their release, and those that are too large to send.
     fn refused(&self) -> BTreeMap<ResourceKey, String> {
         let too_large = self.desired.too_large.iter().map(|key| (key.clone(), TOO_LARGE.to_owned()));
         let refused = self.serving().flat_map(|peer| {
@@ -340,7 +340,7 @@ impl GatewayTracker {
     }
 }
 
-/// Returns the keys of a listener, its certificates, the authorities that it trusts, and what its filters need.
+/// Returns the resource keys of a listener, its certificates, the CAs that it trusts, and what its filters need.
 fn listener_resources(config: &Config, name: &ListenerName, listener: &Listener) -> Vec<ResourceKey> {
     let (certificates, validation) = listener.protocol.termination().unwrap_or_default();
     let certificates = certificates.iter().cloned().map(ResourceKey::Certificate);
@@ -352,7 +352,7 @@ fn listener_resources(config: &Config, name: &ListenerName, listener: &Listener)
     keys
 }
 
-/// Returns the keys of a route or listener, its backends, and what TLS with them needs.
+/// Returns the resource keys of a route or listener, its backends, and what TLS with them needs.
 fn with_backends<'a>(
     config: &Config,
     parent: ResourceKey,

@@ -36,10 +36,10 @@ const POOL_IDLE_TIMEOUT: Duration = Duration::from_secs(25);
 /// buffer that its busiest moment needed.
 const MAX_READ_BUFFER: usize = 64 * 1024;
 
-/// Sends requests to the API server, with the credentials of a configuration.
+/// Sends requests to the API server, with the credentials of a kube `Config`.
 pub type Transport = BoxService<Request<Body>, Response<Incoming>, BoxError>;
 
-/// Creates the transport for a configuration.
+/// Creates the transport to the API server that a kube `Config` describes.
 ///
 /// Fails if the credentials, the certificates or the proxy's URL are not usable.
 pub fn transport(config: &Config) -> Result<Transport, BoxError> {
@@ -180,7 +180,7 @@ mod tests {
 
     #[tokio::test]
     async fn proxy_is_greeted_in_the_protocol_of_its_scheme() {
-        // The version of SOCKS, and the type of a TLS handshake record.
+        // The first byte is the version of SOCKS, or the type of a TLS handshake record.
         for (scheme, first_byte) in [("socks5", 5), ("https", 22)] {
             let ((proxy, address), (_server, server)) = (listen().await, listen().await);
             let mut stream = connection_to(&proxy, &config(&server, &format!("{scheme}://{address}"))).await;

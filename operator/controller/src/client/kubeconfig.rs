@@ -10,7 +10,7 @@ use tower::BoxError;
 
 use super::proxy;
 
-/// Returns the settings for a context, or for the current one.
+/// Returns the client settings for a kubeconfig context, or for the current context.
 ///
 /// Fails if the kubeconfig does not say how to reach a cluster, or if the proxy is not a usable URL.
 pub async fn config(kubeconfig: Kubeconfig, context: Option<&str>) -> Result<Config, BoxError> {
@@ -18,7 +18,7 @@ pub async fn config(kubeconfig: Kubeconfig, context: Option<&str>) -> Result<Con
     let loaded = Config::from_custom_kubeconfig(kubeconfig.clone(), &options).await;
     let chosen = choose(&kubeconfig, context);
     let mut config = match (loaded, chosen) {
-        // kube gives up on variables that kubectl accepts, such as a `NO_PROXY` that ends with a comma.
+        // kube gives up on proxy environment variables that kubectl accepts, such as a `NO_PROXY` that ends with a comma.
         (
             Err(KubeconfigError::ParseNoProxy(_) | KubeconfigError::ParseProxyUrl(_)),
             Some((context, cluster)),

@@ -24,7 +24,7 @@ const LIST_TIMEOUT: Duration = Duration::from_secs(65);
 /// How often a request is retried after a 429, 503 or 504. Without retries, one such response would restart a list of many pages.
 /// After that, the caller retries by itself.
 const MAX_RETRIES: u32 = 4;
-/// The pauses before these retries.
+/// The pauses before the retries of a request that got a 429, 503 or 504.
 const BACKOFF: Backoff =
     Backoff::new(Duration::from_millis(100), Duration::from_secs(1)).with_jitter(1.0..2.0);
 /// The longest `Retry-After` that is honored. A proxy in front of the API server may name minutes.
@@ -32,7 +32,7 @@ const MAX_RETRY_AFTER: Duration = Duration::from_secs(10);
 /// How late a write may be sent. A replica that has stopped leading has five seconds until another one may begin.
 const MAX_WRITE_DELAY: Duration = Duration::from_secs(4);
 
-/// Returns a client that sends its requests through `client`, and applies the rules to them.
+/// Returns a client that sends its requests through `client`, with deadlines, retries and the pauses of `Retry-After`.
 ///
 /// A 404 that does not name the missing object becomes a different error, so that no caller takes the object for deleted.
 pub fn limited(client: Client) -> Client {
@@ -43,8 +43,8 @@ pub fn limited(client: Client) -> Client {
 
 struct Limits {
     client: Client,
-    /// Until when reads (`false`) or writes (`true`) of a resource wait. The pause is not for all resources, because the API server
-    /// answers 429 for as long as its cache of a single one cannot be filled.
+    /// Until when reads (`false`) or writes (`true`) of a resource wait. The pause is not for all resources, because the API
+    /// server answers 429 for as long as its cache of a single one cannot be filled.
     paused: Mutex<BTreeMap<(String, bool), Instant>>,
 }
 

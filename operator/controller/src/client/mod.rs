@@ -59,7 +59,7 @@ where
     }
 
     fn call(&mut self, request: Request<In>) -> Self::Future {
-        // client-go's label for requests without a response.
+        // `<error>` is client-go's label for requests without a response.
         let labels = RequestLabels {
             code: "<error>".into(),
             host: self.host.clone(),

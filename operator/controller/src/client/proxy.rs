@@ -1,12 +1,13 @@
-//! Chooses the proxy for the API server as kubectl does. kube compares `NO_PROXY` with the address of the proxy, not of the server.
+//! Chooses the proxy for the API server as kubectl does. kube compares `NO_PROXY` with the address of the proxy, not of the
+//! server.
 
 use std::net::IpAddr;
 
 use http::Uri;
 use hyper_util::client::proxy::matcher::Matcher;
 
-/// Returns the proxy for a server. `configured` is the `proxy-url` of the kubeconfig, which applies whatever the environment says.
-/// `variable` reads the environment.
+/// Returns the proxy for a server. `configured` is the `proxy-url` of the kubeconfig, which applies whatever the environment
+/// says. `variable` reads the environment.
 ///
 /// Fails if the proxy is not a URL that can be used. The message does not repeat the URL, which may contain a password.
 pub fn choose(

@@ -18,18 +18,18 @@ pub struct Target {
 /// The verbs that requests are classified by.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Verb {
-    /// One object, or discovery.
+    /// A GET of one object, or of a discovery document.
     Get,
-    /// One page of a list.
+    /// A GET of one page of a list.
     List,
-    /// A stream of events.
+    /// A GET of a stream of events.
     Watch,
-    /// Everything but GET.
+    /// A request with any method but GET.
     Write,
 }
 
 impl Target {
-    /// Reads the target from a request's line.
+    /// Classifies a request by its method and URI.
     pub fn of(method: &Method, uri: &Uri) -> Self {
         let segments: Vec<&str> = uri.path().trim_matches('/').split('/').collect();
         let (version, rest) = match segments.as_slice() {

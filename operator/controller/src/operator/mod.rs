@@ -57,7 +57,7 @@ pub enum DataPlanes {
         names: Vec<String>,
         /// The namespace of the Secret that holds the CA, and the seeds of ticket keys.
         namespace: String,
-        /// The name of that Secret.
+        /// The name of the Secret that holds the CA.
         secret: String,
     },
     /// The caller simulates the data planes, so that a test needs no sockets and can pause the clock. Translation ends when the
@@ -147,7 +147,7 @@ impl Operator {
 }
 
 impl DataPlanes {
-    /// Returns the CA certificates for workloads, and the acknowledgements of data planes.
+    /// Starts serving data planes, unless they are simulated. Returns the CA bundle and the acknowledgements of data planes.
     fn start(
         self,
         limits: Limits,

@@ -6,7 +6,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use k8s_openapi::jiff::Timestamp;
 use postern_translate::api::{Condition, ConditionStatus};
 
-/// The condition of a served object while changes that concern it wait for a kind that cannot be read.
+/// The condition of an object whose changes are held back because the operator cannot read a kind that may affect them.
 pub const WAITING: &str = "postern.dev/Waiting";
 
 /// The condition types with negative polarity: healthy when `False`.

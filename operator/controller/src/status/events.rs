@@ -34,15 +34,15 @@ pub struct Notice {
     message: String,
 }
 
-/// Time limit for one Event.
+/// Time limit for publishing one Event.
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of queued Events; more are dropped while the API server is slow.
 const MAX_QUEUED: usize = 1_000;
-/// After so many Events, the earlier ones are forgotten, which bounds memory. A repetition then starts a new series.
+/// The number of Events after which earlier ones are forgotten, to bound memory. A repeated Event then starts a new series.
 const REMEMBERED: usize = 500;
-/// Maximum size of a note in bytes (events.k8s.io/v1).
+/// Maximum size of an Event's `note` in bytes (events.k8s.io/v1).
 const MAX_NOTE: usize = 1_000;
-/// A namespace gets so many Events at once, and then one in each interval. One edit of a Secret can concern thousands of listeners.
+/// A namespace gets `BURST` Events at once, and then one in each `INTERVAL`. One Secret can concern thousands of listeners.
 const BURST: u32 = 200;
 const INTERVAL: Duration = Duration::from_secs(1);
 

@@ -23,7 +23,7 @@ pub trait Merge: Clone + Default + PartialEq {
     /// Merges `self`, written by this controller at this time, into `present`.
     fn merged(&self, present: &Self, controller: &str, now: Timestamp) -> Self;
 
-    /// Returns what to tell the author of the object about the difference from `present`.
+    /// Returns the Events that tell the object's author about the difference from `present`.
     fn notices(&self, present: &Self) -> Vec<Notice>;
 
     /// Returns whether only numbers of attached objects differ from `present`, so that the write can wait.
@@ -144,7 +144,7 @@ impl Merge for IngressStatus {
         Vec::new()
     }
 
-    /// Removing our address cannot be rebased: another controller may have replaced it, and the status does not say whose it is.
+    /// A status that removes our address cannot be rebased: another controller may have replaced it, and addresses name no owner.
     fn can_be_rebased(&self) -> bool {
         addresses(self).next().is_some()
     }
@@ -226,7 +226,7 @@ fn merge_entries<E: StatusEntry>(
         let before = before.map_or(&[][..], |before| before.conditions());
         *entry.conditions_mut() = merge_conditions(entry.conditions(), before, now);
     }
-    // Entries keep their places: two controllers that disagree on the order would rewrite the status for ever.
+    // Entries keep their positions: two controllers that disagree on the order would rewrite the status for ever.
     let mut all = Vec::new();
     for before in present {
         if !is_ours(before) {
@@ -236,7 +236,7 @@ fn merge_entries<E: StatusEntry>(
         }
     }
     all.append(&mut ours);
-    // Our new entries come last: "If this slice is full, implementations MUST NOT add further entries."
+    // Our new entries come last. The Gateway API says: "If this slice is full, implementations MUST NOT add further entries."
     all.truncate(max);
     all
 }
@@ -257,7 +257,7 @@ fn newest_generation_of_entries<E: StatusEntry>(entries: &[E], controller: &str)
     ours.filter_map(|entry| newest_generation(entry.conditions())).max()
 }
 
-/// Merges our conditions into the present ones. Those of other controllers stay, all keep their places, and
+/// Merges our conditions into the present ones. Those of other controllers stay, all keep their positions, and
 /// `lastTransitionTime` changes only with the status of a condition.
 fn merge_conditions(desired: &[Condition], present: &[Condition], now: Timestamp) -> Vec<Condition> {
     let mut ours = desired.to_vec();

@@ -14,13 +14,13 @@ use crate::object::regarding;
 use crate::status::events::{Events, Notice};
 use crate::translate::DesiredState;
 
-/// How long a backend may be without endpoints, as while its first pod starts.
+/// How long a backend may be without endpoints before an Event reports it, as while its first pod starts.
 const GRACE: Duration = Duration::from_secs(30);
-/// The time between two searches for the routes of such backends.
+/// The time between two searches for routes whose backends have no endpoints.
 const INTERVAL: Duration = Duration::from_secs(10);
-/// When an Event is published again. The API server keeps it for an hour by default.
+/// The time after which a `NoEndpoints` Event is published again. The API server keeps it for an hour by default.
 const REPEAT: Duration = Duration::from_secs(50 * 60);
-/// The most Events for one namespace in each search, which leaves half of its rate to other Events.
+/// The most `NoEndpoints` Events for one namespace in each interval, which leaves half of its rate limit to other Events.
 const MAX_PER_NAMESPACE: usize = 5;
 
 /// Follows the backends of all Gateways until the desired state ends. Only the leader publishes.
@@ -51,14 +51,14 @@ struct Outages {
     plans: SharedMap<ObjectKey, Plan>,
     /// Since when backends have had no endpoints, by Gateway. No inner map is empty.
     since: BTreeMap<ObjectKey, BTreeMap<BackendKey, Instant>>,
-    /// When each object that is still affected got its last Event.
+    /// When each route or Ingress that still has a backend without endpoints got its last Event.
     published: BTreeMap<ObjectRef, Instant>,
 }
 
 impl Outages {
     /// Takes note of the backends that have changed.
     fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>) {
-        // A backend with a fault has a condition, and data planes resolve hostnames themselves.
+        // A condition reports an invalid backend already, and data planes resolve external hostnames themselves.
         let is_empty = |backend: &Arc<Backend>| {
             backend.endpoints.is_empty() && backend.fault.is_none() && backend.external_hostname.is_none()
         };

@@ -14,10 +14,10 @@ use crate::status::events::{Events, Notice};
 use crate::translate::DesiredState;
 use crate::translate::observe::Acknowledgements;
 
-/// The reason of these Events.
+/// The reason of the Events about configuration that a data plane refuses.
 const REASON: &str = "RefusedByDataPlane";
 
-/// Publishes each refusal once for as long as it lasts, until an input ends. Only the leader publishes.
+/// Publishes an Event once for each resource that data planes refuse, until an input channel closes. Only the leader publishes.
 pub async fn run(
     mut acknowledged: watch::Receiver<Acknowledgements>,
     desired: watch::Receiver<Option<Arc<DesiredState>>>,
@@ -46,7 +46,7 @@ pub async fn run(
     }
 }
 
-/// Returns the object that a resource was made from, whose author can fix it.
+/// Returns the Kubernetes object that a configuration resource was made from, whose author can fix it.
 fn origin(desired: &DesiredState, gateway: &ObjectKey, resource: &ResourceKey) -> Option<ObjectReference> {
     let objects = &desired.cluster.objects;
     let (kind, metadata) = match resource {

@@ -1,4 +1,4 @@
-//! Finds shadowed routes on the leader. It runs after configurations have been pushed, and uses a limited share of CPU time.
+//! Finds routes whose matches lose to other routes. This runs on the leader after each push, with a limited share of CPU time.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,14 +9,14 @@ use tokio::time::{Instant, sleep};
 
 use crate::translate::DesiredState;
 
-/// How long a change waits, so that its push and its status get the CPU first.
+/// How long the search for shadowed routes waits after a change, so that the change's push and status get the CPU first.
 const DELAY: Duration = Duration::from_millis(150);
-/// The time after which a pass stops starting on further hostnames.
+/// The time after which one round of the search for shadowed routes starts on no further hostname.
 const PASS: Duration = Duration::from_millis(100);
-/// The pause after a pass, as a multiple of its duration.
+/// The pause after one round of the search for shadowed routes, as a multiple of the round's duration.
 const PAUSE: u32 = 4;
 
-/// Follows the desired state until it ends. `results` is `None` until this replica leads and has looked at all routes.
+/// Searches for shadowed routes after each change. `results` is `None` until this replica leads and has looked at all routes.
 pub async fn run(
     mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
     mut leads: watch::Receiver<bool>,

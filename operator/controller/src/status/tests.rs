@@ -1,4 +1,4 @@
-//! Tests of what is reported while the served state is behind the cluster.
+//! Tests of the Events and conditions about changes that are held back because a kind cannot be read.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::translate::cpu_share::CpuShare;
 use crate::translate::{self, Inputs};
 use crate::watch::ClusterState;
 
-/// A leader that has read the shop once, and whose served state only the test changes.
+/// A leader that has read the test's objects once, and whose view of the cluster only the test changes.
 struct Leader {
     cluster: Cluster,
     served: watch::Sender<Option<Arc<ClusterState>>>,
@@ -53,7 +53,7 @@ impl Leader {
         Self { cluster, served }
     }
 
-    /// Changes the served state; returns the writes that follow.
+    /// Changes the leader's view of the cluster; returns the writes that follow.
     async fn serve(&self, change: impl FnOnce(&mut ClusterState)) -> Vec<String> {
         self.served.send_modify(|state| change(Arc::make_mut(state.as_mut().expect("it is listed"))));
         self.cluster.at_rest().await

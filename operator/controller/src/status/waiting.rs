@@ -16,15 +16,15 @@ use crate::object::regarding;
 use crate::status::events::{Events, Notice};
 use crate::translate::DesiredState;
 
-/// The reason of the Event and of the condition, whichever kind they wait for.
+/// The reason of the Event and the condition about held-back changes, whichever unreadable kind the changes wait for.
 pub(super) const REASON: &str = "WaitingForPolicies";
 /// The pause before retrying Events that exceeded the rate limit of their namespace.
 const RETRY_AFTER: Duration = Duration::from_secs(10);
 
-/// The uids and generations of the objects that have their Event.
+/// The uids and generations of the objects that already got an Event about their held-back changes.
 type Published = BTreeSet<(Option<String>, Option<i64>)>;
 
-/// Publishes one Event for each generation that waits or is affected, until translation ends. Only the leader publishes.
+/// Publishes one Event for each object generation that is held back or affected by that. Only the leader publishes.
 pub async fn run(
     mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
     mut leads: watch::Receiver<bool>,
@@ -53,7 +53,7 @@ pub async fn run(
     }
 }
 
-/// Publishes the Events that are missing; returns whether all of them could be queued.
+/// Publishes the missing Events about held-back changes; returns whether all of them could be queued.
 fn publish(
     state: &DesiredState,
     events: &Events,
@@ -72,7 +72,7 @@ fn publish(
     {
         for (kind, metadata) in ours(objects, state, annotations) {
             let Some(resource) = state.cluster.resources.get(kind.as_str()) else { continue };
-            // An object without a uid is not in the cluster. An object with a waiting edit is both waiting and affected.
+            // An object without a uid is not in the cluster. An object with a held-back edit is listed twice, so skip repeats.
             if metadata.uid.is_none() || !seen.insert(&metadata.uid) {
                 continue;
             }
@@ -89,7 +89,7 @@ fn publish(
     is_complete
 }
 
-/// Returns the message for a served object that is affected by changes that wait for these kinds.
+/// Returns the message for an object that is affected by changes that are held back until `kinds` can be read.
 pub(super) fn affected_message(kinds: &BTreeSet<Kind>) -> String {
     format!(
         "changes that concern this object are waiting, so its requests may be refused or served as before. {}",
@@ -105,7 +105,7 @@ fn cause(kinds: &BTreeSet<Kind>) -> String {
     )
 }
 
-/// Returns the objects that are meant for this controller, by kind.
+/// Returns the held-back objects that are meant for this controller, by kind.
 fn ours<'a>(
     waiting: &'a ObjectSet,
     state: &DesiredState,

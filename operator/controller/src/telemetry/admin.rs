@@ -15,7 +15,7 @@ use crate::unauthenticated::{PendingConnections, accept_within};
 
 /// Maximum number of connections. Anybody in the cluster can open some and hold them, and would use up the file descriptors.
 const MAX_CONNECTIONS: usize = 64;
-/// OpenMetrics 1.0.0, section "Content type".
+/// The media type of `/metrics`, from OpenMetrics 1.0.0, section "Content type".
 const OPENMETRICS: &str = "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
 /// Serves `/metrics`, `/healthz` and `/readyz` until the runtime ends. `is_ready` says whether all objects have been listed and

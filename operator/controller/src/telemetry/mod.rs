@@ -41,7 +41,7 @@ pub struct Telemetry {
     pub(crate) propagation: Histogram,
     /// Secrets and ConfigMaps that are being fetched.
     pub(crate) pending_fetches: Gauge,
-    /// Routes and Ingresses that wait for the watches of policies.
+    /// The number of routes and Ingresses whose changes are held back until the watches of policies are current.
     pub(crate) waiting_routes: Gauge,
     /// Connected data planes.
     pub(crate) data_planes: Gauge,
@@ -63,7 +63,7 @@ pub struct Telemetry {
     pub(crate) status_writes: Family<Write, Counter>,
     /// Workload objects that another writer keeps changing back.
     pub(crate) contended: Family<KindLabel, Gauge>,
-    /// Gateways that wait for others to be rolled out.
+    /// The number of Gateways whose rollout waits for those of other Gateways.
     pub(crate) waiting_rollouts: Gauge,
     /// 1 for each kind that the API server does not let us read.
     pub(crate) forbidden: Family<KindLabel, Gauge>,
@@ -294,7 +294,7 @@ mod tests {
     fn page_lists_every_metric_of_the_operator() {
         let telemetry = Telemetry::default();
         let (kind, result, state) = ("Gateway", "written", "accepted");
-        // A family is exported once it has a member.
+        // A metric family is exported only once it has a series.
         let labels = RequestLabels { code: "200".into(), host: "a".into(), method: "GET".into() };
         telemetry.requests.get_or_create(&labels).inc();
         telemetry.set_expiries(&[(ObjectKey::new("a", "b"), 1)].into());

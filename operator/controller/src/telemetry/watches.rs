@@ -14,9 +14,9 @@ use tokio::time::Instant;
 use super::KindLabel;
 use crate::sync::lock;
 
-/// The cap on how much a waiting change adds to the age that is reported to data planes: just above the 40 seconds after which
-/// they look for a fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a broken watch
-/// still stands out.
+/// The cap on how much a held-back change adds to the staleness that a replica reports to data planes: just above the 40 seconds
+/// after which they look for a fresher replica. Replicas that all wait thus report the same age, so that none is refused, and a
+/// broken watch still stands out.
 const MAX_REPORTED_WAIT: Duration = Duration::from_secs(45);
 
 #[derive(Debug, Default)]
@@ -33,7 +33,7 @@ pub struct WatchAges {
     /// The age in seconds of the oldest watch of each kind, as of the last [`Self::update`].
     pub(super) gauges: Family<KindLabel, Gauge>,
     pub(super) watches: Arc<Mutex<Members>>,
-    /// The age in seconds of the oldest waiting change, as of the last [`Self::update`].
+    /// The age in seconds of the oldest held-back change, as of the last [`Self::update`].
     pub(super) waiting_gauge: Gauge,
     pub(super) waiting_since: Arc<Mutex<Option<Instant>>>,
 }
@@ -52,7 +52,7 @@ impl WatchAges {
         age
     }
 
-    /// Records the arrival of the oldest change that is not served yet; `None` if no change waits.
+    /// Records the arrival of the oldest change that is held back from translation; `None` if no change waits.
     pub fn set_waiting_since(&self, arrival: Option<Instant>) {
         *lock(&self.waiting_since) = arrival;
     }
@@ -61,8 +61,8 @@ impl WatchAges {
         lock(&self.waiting_since).map_or(Duration::ZERO, |arrival| arrival.elapsed())
     }
 
-    /// Returns the age of the oldest watch that configurations depend on, or of the oldest waiting change if that is older. A task
-    /// updates it every second while it is read.
+    /// Returns the age of the oldest watch that configurations depend on, or of the oldest waiting change if that is older. A
+    /// task updates it every second while it is read.
     pub fn follow_oldest(&self) -> watch::Receiver<Duration> {
         let ((age_to, age), ages) = (watch::channel(Duration::ZERO), self.clone());
         tokio::spawn(async move {
@@ -103,7 +103,7 @@ impl WatchAges {
 }
 
 impl WatchAge {
-    /// Notes that the objects are current.
+    /// Notes that the objects of the watch are current.
     pub fn reset(&self) {
         *lock(&self.0.since) = Some(Instant::now());
         self.set_refused(false);
@@ -119,7 +119,7 @@ impl WatchAge {
         *lock(&self.0.since) = None;
     }
 
-    /// Returns when the objects were last known to be current.
+    /// Returns when the objects of the watch were last known to be current.
     pub fn since(&self) -> Option<Instant> {
         *lock(&self.0.since)
     }

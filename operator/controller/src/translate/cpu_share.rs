@@ -19,10 +19,10 @@ pub struct CpuShare {
 /// Translations of changes in one namespace may take this long without waiting, and a tenth of a core in the long run.
 const NAMESPACE_BURST: Duration = Duration::from_millis(100);
 const NAMESPACE_SHARE: u32 = 10;
-/// The same limits for all translations together: many namespaces may change in turns, as when a cluster is restored.
+/// The burst and the share of a core for all translations together: many namespaces may change in turn, as in a restore.
 const TOTAL_BURST: Duration = Duration::from_secs(1);
 const TOTAL_SHARE: u32 = 2;
-/// Maximum time that a change waits.
+/// Maximum time that a change waits for CPU time before it is translated.
 const MAX_WAIT: Duration = Duration::from_secs(1);
 
 impl Default for CpuShare {
@@ -72,8 +72,8 @@ mod tests {
         names.into_iter().map(|name| name.to_string()).collect()
     }
 
-    /// Translates as often as possible for ten seconds, each time changes in the namespaces that `changed` returns for the number of
-    /// the translation; returns how much time that takes.
+    /// Translates as often as possible for ten seconds, each time changes in the namespaces that `changed` returns for the number
+    /// of the translation; returns how much time that takes.
     fn storm(took: Duration, changed: impl Fn(u32) -> BTreeSet<String>) -> Duration {
         let (mut cpu_share, start) = (CpuShare::default(), Instant::now());
         let (mut now, mut count) = (start, 0);

@@ -6,7 +6,7 @@ use k8s_openapi::api::core::v1::Service;
 
 use crate::watch::ManagedObject;
 
-/// The longest message that is copied, in bytes. Each listener repeats it in its status.
+/// The longest failure message that is copied into a status, in bytes. Each listener repeats it in its status.
 const MAX_MESSAGE: usize = 1024;
 /// The reason of a load balancer that cannot have TCP and UDP ports together.
 const MIXED_PROTOCOLS: &str = "LoadBalancerMixedProtocolNotSupported";
@@ -15,7 +15,7 @@ const MIXED_PROTOCOLS: &str = "LoadBalancerMixedProtocolNotSupported";
 pub fn of_pods(deployment: &ManagedObject) -> Option<String> {
     let mut conditions = deployment.data["status"]["conditions"].as_array()?.iter();
     let failure = conditions.find(|it| it["type"] == "ReplicaFailure" && it["status"] == "True")?;
-    // The other reason is FailedDelete, which keeps no pod from serving.
+    // Ignore the reason FailedDelete, which keeps no pod from serving.
     let message = failure["message"].as_str().filter(|_| failure["reason"] != "FailedDelete")?;
     Some(shortened(message))
 }

@@ -12,24 +12,24 @@ use tokio::time::Instant;
 
 use crate::watch::{ClusterState, LINGER};
 
-/// How many versions of one route linger at a time.
+/// How many removed versions of one protected route are kept in force at a time.
 const MAX_VERSIONS: usize = 8;
 
-/// The lingering routes of all Gateways.
+/// The protected routes that Gateways have just lost, and that stay in force for a few seconds ("linger").
 #[derive(Default)]
 pub struct LingeringRoutes {
-    /// The plans of the last translation.
+    /// The configuration and the workload of each Gateway in the last translation.
     plans: SharedMap<ObjectKey, Plan>,
     by_gateway: BTreeMap<ObjectKey, Versions>,
-    /// The configurations of the Gateways that have lingering routes, including those routes.
+    /// The configurations of the Gateways that have just lost protected routes, with those routes added back.
     pub configs: SharedMap<ObjectKey, Arc<Config>>,
 }
 
-/// Lost routes by name and number, each with the time at which it stops lingering.
+/// Removed protected routes by name and number, each with the time until which it stays in force.
 type Versions = BTreeMap<(RouteName, usize), (LostRoute, Instant)>;
 
 impl LingeringRoutes {
-    /// Updates the lingering routes for a new translation and the current time. Returns when the next one expires.
+    /// Updates which removed protected routes stay in force, for a new translation and the time. Returns when the next expires.
     pub fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>, cluster: &ClusterState) -> Option<Instant> {
         let (before, now) = (std::mem::replace(&mut self.plans, plans.clone()), Instant::now());
         for change in before.changes(plans) {

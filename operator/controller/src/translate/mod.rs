@@ -27,7 +27,7 @@ use crate::translate::lingering::LingeringRoutes;
 use crate::translate::observe::{Acknowledgements, Reports, WorkloadErrors};
 use crate::watch::ClusterState;
 
-/// An object with a new status needs no translation, but its old version stays in memory until the next. This many force one.
+/// How many status-only updates of objects force a translation. They need none, but their old versions stay in memory until one.
 const MAX_OUTDATED_VERSIONS: u64 = 500;
 
 /// The desired state, with the state of the cluster that it was translated from.
@@ -37,7 +37,7 @@ pub struct DesiredState {
     pub cluster: Arc<ClusterState>,
     /// Configurations, workloads and statuses.
     pub translation: Arc<Translation>,
-    /// The configurations of the Gateways that have lingering routes, with those routes. Statuses know nothing of them.
+    /// The configurations of the Gateways that have just lost protected routes, with those routes added back. Statuses omit them.
     pub lingering: SharedMap<ObjectKey, Arc<Config>>,
 }
 
@@ -165,12 +165,12 @@ impl Inputs {
 /// The last translation, and what it was made from.
 #[derive(Default)]
 struct Last {
-    /// The revision of the objects.
+    /// The revision of the cluster's state that was translated.
     revision: u64,
     observed: Observed,
     obstacles: BTreeMap<ObjectKey, String>,
     objects: ObjectSet,
-    /// How many objects have been replaced since by versions that need no translation.
+    /// How many objects have been replaced since the translation by versions that need no translation.
     outdated_versions: u64,
     translator: Translator,
     suspects: Suspects,
@@ -225,14 +225,14 @@ impl Last {
     }
 }
 
-/// Returns the errors that are about XBackends.
+/// Returns the first error of applying each XBackend's Service, by XBackend.
 fn obstacles(errors: &WorkloadErrors) -> BTreeMap<ObjectKey, String> {
     let of_x_backends = errors.iter().filter(|((kind, _), _)| *kind == Kind::XBackend);
     let first = of_x_backends.filter_map(|((_, key), errors)| Some((key, errors.values().next()?)));
     first.map(|(key, error)| (key.clone(), error.clone())).collect()
 }
 
-/// Logs each note once for as long as it holds.
+/// Logs each note of the translation once for as long as it holds.
 fn log_notes(notes: &Notes, logged: &mut Notes) {
     for note in notes.since(logged) {
         tracing::info!(kind = note.kind.as_str(), object = %note.object, "{}", note.message);

@@ -20,7 +20,7 @@ const KINDS: [&str; 4] = ["Service", "Deployment", "DaemonSet", "ServiceAccount"
 pub fn workload_name(cluster: &ClusterState, key: &ObjectKey, gateway: &Gateway) -> ObjectKey {
     let class = gateway.spec.gateway_class_name.as_str();
     let usual = ObjectKey::new(key.namespace.as_str(), workload::name(&key.name, class));
-    // Ignore objects that another installation made, which are about to be deleted. Without the class, the controller is unknown.
+    // Ignore objects of another installation, which are about to be deleted. Without the GatewayClass, the controller is unknown.
     let class = cluster.objects.gateway_classes.get(&ObjectKey::new("", class));
     let controller = class.map(|class| &class.spec.controller_name);
     let is_owned = |metadata: &ObjectMeta| {
@@ -44,7 +44,7 @@ fn find(
         if cluster.managed.get(&(kind, usual.clone())).is_some_and(|it| is_its(&it.metadata)) {
             return Some(usual.clone());
         }
-        // The Services for single addresses have other names than their workload.
+        // The extra Services for a Gateway's individual addresses have other names than their workload.
         let found = cluster.managed_of(kind, Some(&gateway.namespace)).find(|(key, object)| {
             is_its(&object.metadata)
                 && label_of(&object.metadata, INSTANCE_LABEL) == Some(&*key.name)

@@ -30,20 +30,20 @@ pub struct Acknowledged {
     pub failed_listeners: BTreeMap<String, String>,
     /// Ports that could not be opened, with the reason. A failed HTTP/3 port does not fail its listener.
     pub failed_ports: BTreeMap<Port, String>,
-    /// Listeners of which a part was refused, with the reason.
+    /// Listeners of which a data plane has refused a part, with the reason.
     pub refused_listeners: BTreeMap<String, String>,
-    /// Routes of which a part or a backend was refused, with the reason.
+    /// Routes of which a data plane has refused a part or a backend, with the reason.
     pub refused_routes: BTreeMap<RouteName, String>,
-    /// Refused resources, with the reason.
+    /// The configuration resources that data planes have refused, with the reason.
     pub refused: BTreeMap<ResourceKey, String>,
-    /// Whether a ready pod is not connected. The generations say nothing about such a pod.
+    /// Whether a ready pod is not connected. The acknowledged generations say nothing about such a pod.
     pub has_absent_pods: bool,
     /// The message that names the ready pods that have lagged for a while.
     pub lagging_pods: Option<String>,
 }
 
-/// Returns whether a resource carries nothing but Postern's own policies. If data planes refuse it, they serve everything else as before,
-/// and only the statuses of those policies say so.
+/// Returns whether a resource carries nothing but Postern's own policies. If data planes refuse it, they serve everything else as
+/// before, and only the statuses of those policies say so.
 pub fn is_of_policies(resource: &ResourceKey) -> bool {
     use ResourceKey::{
         BackendSettings, ListenerLimits, ListenerPolicies, RateLimitPolicy, RouteLimits, RoutePolicies,
@@ -107,7 +107,7 @@ impl Reports {
         }
     }
 
-    /// Returns the Gateways whose reports may differ from those in `before`.
+    /// Returns the Gateways whose addresses, pods, acknowledgements or errors may differ from those in `before`.
     fn concerned_gateways(&self, before: &Self) -> BTreeSet<ObjectKey> {
         let (old, new) = (&before.cluster.objects, &self.cluster.objects);
         let mut keys = BTreeSet::from_iter(old.gateways.changed_keys(&new.gateways).cloned());
@@ -124,7 +124,7 @@ impl Reports {
         keys.extend(managed.filter_map(|it| gateway_of_orphan(&self.cluster, &it.metadata)).cloned());
         keys.extend(before.acknowledged.changed_keys(&self.acknowledged).cloned());
         if old.changed_descendants(new).next().is_some() {
-            // Recompute Gateways with absent pods: a recreated policy must not pass for its programmed predecessor.
+            // Recompute Gateways with unconnected pods: a recreated policy must not pass for its programmed predecessor.
             let incomplete = self.acknowledged.iter().filter(|(_, reported)| reported.has_absent_pods);
             keys.extend(incomplete.map(|(key, _)| key.clone()));
         }
@@ -222,8 +222,8 @@ pub fn listener_sets(
     by_gateway
 }
 
-/// Returns the generations of the policies that their statuses call programmed, by Gateway. `None` is for any other Gateway: the entry
-/// for a GatewayClass stands for all that have no entry of their own.
+/// Returns the generations of the policies that their statuses call programmed, by Gateway. `None` is for any other Gateway: the
+/// entry for a GatewayClass stands for all that have no entry of their own.
 fn programmed_policies(
     objects: &ObjectSet,
     controller: &str,

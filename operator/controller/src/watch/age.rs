@@ -29,7 +29,7 @@ pub struct Liveness {
     pub age: WatchAge,
     /// The watch request that is open, unless it has failed.
     opened: Arc<Mutex<Option<Opened>>>,
-    /// What the watch reads.
+    /// The kind and the namespaces that the watch reads.
     pub source: Arc<Source>,
 }
 
@@ -76,7 +76,7 @@ impl Liveness {
         Client::new(service, namespace)
     }
 
-    /// Notes that the open request has failed, so that its end proves nothing.
+    /// Notes that the open watch request has failed, so that its end does not show that the objects are current.
     pub fn failed(&self) {
         self.source.is_failing.store(true, Relaxed);
         *lock(&self.opened) = None;
@@ -85,7 +85,7 @@ impl Liveness {
     /// Updates the age after a watch request ends. If the API server ended it, it has delivered all changes. A request that ends
     /// at once, or by kube's limit on silence, has not.
     ///
-    /// Nor has a watch that waits for a version which an etcd restore has undone. It stays silent, and only a list reveals that.
+    /// A watch that waits for a version which an etcd restore has undone misses changes silently. Only a list reveals that.
     async fn ended(&self) {
         let regular = Duration::from_secs(1)..Duration::from_secs((WATCH_SECONDS + 5).into());
         let Some(opened) = lock(&self.opened).take() else { return };

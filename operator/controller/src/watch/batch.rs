@@ -14,8 +14,8 @@ const MIN_IDLE: Duration = Duration::from_micros(200);
 /// The minimum number of events between two pauses. On a starved CPU, even events in the socket seem to arrive slowly.
 const MIN_BATCH: usize = 8;
 
-/// Returns the same events, with a pause after a churn event that closely follows the previous one. It never pauses while events
-/// are backed up, so that it keeps up with any rate.
+/// Returns the same events, with a pause after an `is_churn` event (such as of endpoints) that closely follows the previous one.
+/// It never pauses while events are backed up, so that it keeps up with any rate.
 pub fn batched<T>(events: impl Stream<Item = T> + Unpin, is_churn: fn(&T) -> bool) -> impl Stream<Item = T> {
     stream::unfold((events, 0_usize, false), move |(mut events, mut batch, should_pause)| async move {
         if should_pause {

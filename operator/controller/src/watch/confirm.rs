@@ -1,5 +1,5 @@
-//! Checks what discovery leaves out. An API server that is starting answers 404 for kinds that it has, so discovery alone proves only
-//! that a kind exists, never that it is gone.
+//! Checks what discovery leaves out. An API server that is starting answers 404 for kinds that it has, so discovery alone proves
+//! only that a kind exists, never that it is gone.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +22,7 @@ pub type Resources = BTreeMap<WatchTarget, ApiResource>;
 enum Presence {
     Served(ApiResource),
     Gone,
-    /// The API server does not let us ask, or nobody can say.
+    /// The API server does not let us ask, or its response does not say whether the kind exists.
     Unknown,
 }
 
@@ -36,7 +36,7 @@ pub async fn complete(
     found: &mut Resources,
     known: Option<&Resources>,
 ) -> kube::Result<Vec<Kind>> {
-    // Every supported version of Kubernetes has the managed kinds.
+    // Every supported version of Kubernetes has the kinds that workloads consist of.
     for ManagedKind { group, version, kind, .. } in MANAGED_KINDS {
         let built_in = || ApiResource::from_gvk(&GroupVersionKind::gvk(group, version, kind));
         found.entry(WatchTarget::Managed(kind)).or_insert_with(built_in);
@@ -66,8 +66,8 @@ pub async fn complete(
     Ok(unconfirmed)
 }
 
-/// Stands in for the watch of a guard policy kind whose CRD is not installed. A route that comes right after its policy's CRD
-/// must wait for that policy.
+/// Replaces the watch of a policy kind that protects requests, while its CRD is not installed. A route that comes right after its
+/// policy's CRD must wait for that policy.
 #[derive(Clone)]
 pub struct MissingKind {
     pub client: Client,

@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep_until};
 pub struct Debounce {
     /// When the first pending change arrived.
     first: Option<Instant>,
-    /// When the last change arrived that is not churn.
+    /// When the last change arrived that is not constant background churn, such as of endpoints.
     last: Option<Instant>,
     last_flush: Option<Instant>,
 }
@@ -28,7 +28,7 @@ impl Debounce {
         self.last = Some(now);
     }
 
-    /// Records that the lists which changes were waiting for have ended. Those changes are flushed without further delay.
+    /// Records the end of the list requests that held-back changes waited for. Those changes are flushed without further delay.
     pub fn confirmed(&mut self, now: Instant) {
         self.changed(now);
         self.last_flush = None;

@@ -21,7 +21,7 @@ use super::foreign;
 use crate::telemetry::Telemetry;
 use crate::watch::{MANAGED_KINDS, ManagedKind, WatchTarget};
 
-/// What the cluster serves of all that we read.
+/// Which of the kinds that the operator reads the cluster serves, and in which versions.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Discovered {
     /// The resource of everything that is to be watched.
@@ -34,7 +34,7 @@ pub struct Discovered {
 
 /// Interval between two discoveries: a kind that is installed or removed goes unnoticed no longer.
 const POLL_INTERVAL: Duration = Duration::from_secs(20);
-/// Pause after a failure.
+/// Pause after a failed discovery.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the start is put off while the API server does not let us confirm what discovery says. A starting API server refuses
 /// for some seconds what it permits later; after this time, the permission is taken to be missing.
@@ -146,9 +146,9 @@ fn log_missing_kinds(kinds: impl Iterator<Item = Kind>, found: &Discovered, miss
 /// The result of one round of the operator's discovery.
 struct Polled {
     found: Discovered,
-    /// Whether something is missing that the API server did not let us ask about.
+    /// Whether discovery left out a kind, and the API server did not let us check that the kind is really missing.
     is_doubtful: bool,
-    /// The kinds that are in `found` only because they were there before.
+    /// The kinds that are in `found` only because an earlier round found them.
     kept: Vec<Kind>,
 }
 
@@ -170,7 +170,7 @@ async fn poll(client: &Client, has_ingresses: bool, known: Option<&Discovered>) 
     Ok(Polled { found, is_doubtful, kept: unconfirmed })
 }
 
-/// Finds what discovery lists at this moment, with Ingresses or without. Fails if the API server does not answer.
+/// Finds the kinds that discovery lists at this moment, with or without Ingresses. Fails if the API server does not answer.
 pub async fn discover(client: &Client, has_ingresses: bool) -> kube::Result<Discovered> {
     Ok(with_releases(client, resources(client, has_ingresses).await?).await?.0)
 }
@@ -223,7 +223,7 @@ async fn with_releases(client: &Client, resources: Resources) -> kube::Result<(D
     Ok((found, forbidden))
 }
 
-/// Returns the channel that a CRD names. Releases before v1.7 do not have all the fields that we write.
+/// Returns the Gateway API channel that a CRD names. Releases before v1.7 do not have all the fields that we write.
 fn channel_of(annotations: &BTreeMap<String, String>) -> Channel {
     let is_recent = minor_version(release_of(annotations)).is_some_and(|minor| minor >= 7);
     if value(annotations, "channel") == "experimental" && is_recent {
@@ -233,7 +233,7 @@ fn channel_of(annotations: &BTreeMap<String, String>) -> Channel {
     }
 }
 
-/// Returns the release that a CRD names, or nothing.
+/// Returns the Gateway API release that a CRD names, or an empty string.
 fn release_of(annotations: &BTreeMap<String, String>) -> &str {
     value(annotations, "bundle-version")
 }

@@ -132,7 +132,7 @@ impl Store {
         is_left_out
     }
 
-    /// Undoes [`Self::leave_out`] for a kind.
+    /// Clears the record and the metric that say that a kind cannot be read.
     pub(super) fn take_back(&mut self, target: WatchTarget) {
         self.telemetry.forbidden.remove(&KindLabel { kind: target.name() });
         self.view.served.forbidden_kinds.remove(target.name());

@@ -21,13 +21,13 @@ const MAX_SILENCE: Duration = Duration::from_secs(2);
 const SLOW_LIST: Duration = Duration::from_secs(15);
 /// The pause after a list that has failed, or that the watch has not caught up with.
 const BACKOFF: Backoff = Backoff::new(Duration::from_millis(500), Duration::from_secs(2));
-/// How many lists of one kind run at a time. If more are due and the whole cluster is watched, one list replaces them.
+/// How many list requests for one kind run at a time. If more are due and the whole cluster is watched, one list replaces them.
 const LISTS_PER_KIND: usize = 8;
 
-/// A logical time that orders arrivals of changes and lists. A real clock can show the same time for two of them.
+/// A logical time that orders watch events and list requests. A real clock can show the same time for two of them.
 pub type Tick = u64;
 
-/// What one list confirms: a collection, or one object in it.
+/// What one list request checks a watch against: the objects of a kind in a namespace or the cluster, or one of them.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Scope {
     pub collection: Collection,
@@ -51,23 +51,23 @@ impl From<Collection> for Scope {
     }
 }
 
-/// What is known of a scope as of some [`Tick`].
+/// Whether a watch has delivered all changes to a set of objects, as of some [`Tick`].
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Verdict {
-    /// The scope's watch has delivered all older changes.
+    /// The watch has delivered all changes from before the tick.
     Current,
     /// A list is under way, or the watch has yet to deliver the changes that a list has shown.
     Pending,
-    /// The lists of the scope fail, or its watch does not deliver.
+    /// The list requests fail, or the watch does not deliver the changes that they show.
     Unreadable,
 }
 
-/// What the watches have delivered, and the lists that it is compared with.
+/// The object versions that the watches have delivered, and the list requests that check whether the watches are current.
 #[derive(Default)]
 pub struct Lists {
-    /// The watches of the kinds that have been listed once. Nothing waits for any other kind, except the `missing`.
+    /// The watches of the kinds that have been listed once. Changes wait only for these kinds and for those in `missing`.
     pub sources: BTreeMap<Kind, Vec<Arc<Source>>>,
-    /// The guard kinds whose objects cannot be served yet, because the CRD is missing or the first list is not complete.
+    /// The protecting policy kinds whose objects are not known yet, because the CRD is missing or the first list is not complete.
     pub missing: BTreeMap<Kind, MissingKind>,
     delivered: BTreeMap<Collection, Versions>,
     checks: BTreeMap<Scope, Check>,
@@ -76,16 +76,16 @@ pub struct Lists {
     tick: Tick,
 }
 
-/// The comparison of one scope with its lists.
+/// The comparison of a watch with list requests, for one collection or object.
 #[derive(Default)]
 struct Check {
-    /// The latest tick that was asked about since [`Lists::start`].
+    /// The latest logical time for which a caller has asked, since [`Lists::start`], whether the watch is current.
     wanted: Option<Tick>,
     /// When the last list began, and when the last list began that the watch has caught up with.
     began: Tick,
     confirmed: Tick,
     phase: Phase,
-    /// When the phase ends or becomes overdue.
+    /// When the pause after a failure ends, or when the list or the watch's catching up becomes overdue.
     until: Option<Instant>,
     /// The versions of the events since the last list began, by name.
     events: BTreeMap<String, u64>,
@@ -102,7 +102,7 @@ enum Phase {
 }
 
 impl Lists {
-    /// Returns a tick that is later than all before.
+    /// Returns a logical time that is later than all that were returned before.
     pub fn tick(&mut self) -> Tick {
         self.tick += 1;
         self.tick
@@ -113,7 +113,7 @@ impl Lists {
         self.delivered.get(collection).into_iter().flat_map(|versions| versions.by_name.keys())
     }
 
-    /// Returns the objects of a kind.
+    /// Returns the keys of the objects of a kind that the watches have delivered.
     pub fn keys(&self, kind: Kind) -> impl Iterator<Item = ObjectKey> {
         self.delivered.keys().filter(move |it| it.kind == kind).flat_map(|collection| {
             let namespace = if collection.kind == Kind::Namespace { "" } else { &collection.namespace };
@@ -146,7 +146,7 @@ impl Lists {
         is_newest
     }
 
-    /// Returns whether a list of an object's collection has shown changes that are still awaited.
+    /// Returns whether a list of an object's collection has shown changes that the watch has not delivered yet.
     pub fn is_catching_up(&self, name: &ObjectRef) -> bool {
         let check = self.checks.get(&Collection::of(name).into());
         check.is_some_and(|it| matches!(it.phase, Phase::CatchingUp(_)))
@@ -157,7 +157,7 @@ impl Lists {
         self.sources.get(&collection.kind).into_iter().flatten().filter(|it| it.covers(&collection.namespace))
     }
 
-    /// Returns whether the watch of a scope is confirmed to be current as of a tick. If not, the next [`Self::start`] lists it.
+    /// Returns whether the watch has delivered all changes to `scope` up to `tick`. If not, the next [`Self::start`] lists it.
     pub fn verdict(&mut self, scope: &Scope, tick: Tick) -> Verdict {
         let collection = &scope.collection;
         let sources = Vec::from_iter(self.sources_of(collection).cloned());
@@ -190,8 +190,8 @@ impl Lists {
         if check.is_unreadable { Verdict::Unreadable } else { Verdict::Pending }
     }
 
-    /// Starts the lists that verdicts have needed since the last call, and forgets the other scopes. Returns when a verdict
-    /// can change without an event or a response.
+    /// Starts the list requests that `verdict` has asked for since the last call, and forgets the scopes that it has not asked
+    /// about. Returns when a result of `verdict` can change without an event or a response.
     pub fn start(&mut self) -> Option<Instant> {
         let (mut due, mut deadlines) = (BTreeMap::<_, BTreeSet<_>>::new(), Vec::new());
         self.checks.retain(|scope, check| {

@@ -60,8 +60,8 @@ pub struct ManagedKind {
     pub is_optional: bool,
 }
 
-/// The kinds that workloads consist of; only objects with our label are watched. Of Pods, only those of DaemonSets are watched, and
-/// none is written. PodDisruptionBudgets are watched whatever their labels.
+/// The kinds that workloads consist of; only objects with our label are watched. Of Pods, only those of DaemonSets are watched,
+/// and none is written. PodDisruptionBudgets are watched whatever their labels.
 pub const MANAGED_KINDS: [ManagedKind; 9] = [
     ManagedKind { group: "apps", version: "v1", kind: "Deployment", is_optional: false },
     ManagedKind { group: "", version: "v1", kind: "ConfigMap", is_optional: false },
@@ -81,7 +81,7 @@ pub enum WatchTarget {
     Input(Kind),
     /// One of the [`MANAGED_KINDS`].
     Managed(&'static str),
-    /// A guard of another implementation.
+    /// Another Gateway API implementation's policy kind that protects requests.
     Foreign(&'static WatchedKind),
 }
 
@@ -187,12 +187,12 @@ struct Store {
     view: View,
     contents: Contents,
     order: Order,
-    /// Whether a route has changed, or the last list has ended, since the last flush.
+    /// Whether a route has changed, or the last running list request has ended, since the last flush.
     has_edit: bool,
     epoch: u64,
-    /// Whether the kinds for the first state have been listed.
+    /// Whether all kinds that the first published state needs have been listed.
     has_started: bool,
-    /// Whether a required kind could not be read before that.
+    /// Whether a required kind could not be read while the operator was starting.
     had_outage: bool,
     /// When the last kind was listed for the first time.
     last_listed: Option<Instant>,
@@ -214,8 +214,8 @@ struct Watch {
 }
 
 impl Store {
-    /// Serves the changes that need not wait, and returns the state to publish, if there is one yet. `arrived` is when the first
-    /// change since the last call arrived.
+    /// Releases the changes that need not wait to translation, and returns the state to publish, if there is one yet. `arrived`
+    /// is when the first change since the last call arrived.
     fn flush(&mut self, arrived: Option<Instant>) -> Option<ClusterState> {
         self.has_edit = false;
         let unlisted = self.watches.iter().filter(|(_, watch)| !watch.is_synced).map(|(target, _)| *target);

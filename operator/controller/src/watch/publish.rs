@@ -15,12 +15,12 @@ use super::order::GUARD_KINDS;
 use super::view::View;
 use super::{ClusterState, MANAGED_KINDS, Store, Watch, WatchTarget};
 
-/// Time after the last list in which every watch that has failed makes another attempt. When an outage ends, they come back one
-/// by one, and the first state must not go without those that happen to be last.
+/// How long the start waits after the last list, so that every watch that has failed makes another attempt. When an outage ends,
+/// they come back one by one, and the first state must not go without those that happen to be last.
 const RETRY_WINDOW: Duration = Duration::from_secs(8);
 
 impl Store {
-    /// Returns when the first state can be published; `None` while a kind is awaited, and after the start.
+    /// Returns when the first state after the start can be published; `None` while a kind is awaited, and once it is published.
     pub(super) fn start_time(&self) -> Option<Instant> {
         if self.has_started
             || !self.watches.iter().all(|(target, watch)| watch.is_settled(*target, &self.view))
@@ -45,12 +45,12 @@ impl Store {
         }
     }
 
-    /// Makes changes wait for guard kinds that are not installed, or whose first list is under way. A kind that cannot be read
-    /// may stay so for long, and blocks no change.
+    /// Makes changes wait for protecting policy kinds that are not installed, or whose first list is under way. A kind that
+    /// cannot be read may stay so for long, and blocks no change.
     pub(super) fn note_missing_guards(&mut self) {
         let listing = self.watches.values().filter(|watch| !watch.is_synced && watch.unread.is_none());
         let mut batches = BTreeSet::from_iter(listing.filter_map(|watch| watch.batch));
-        // Routes that arrive with the Gateway API itself are held back together with its guards.
+        // Routes that arrive with the Gateway API itself are held back together with its protecting policies.
         let of_routes = self.watches.get(&WatchTarget::Input(Kind::HttpRoute));
         batches.retain(|batch| of_routes.is_none_or(|routes| routes.batch != Some(*batch)));
         let missing = GUARD_KINDS.into_iter().filter(|_| self.order.is_serving).filter_map(|kind| {
@@ -74,7 +74,7 @@ impl Store {
 }
 
 impl Watch {
-    /// Returns whether nothing has to wait for this watch.
+    /// Returns whether the kind has been listed, or may be left out, so that publishing need not wait for its watch.
     fn is_settled(&self, target: WatchTarget, view: &View) -> bool {
         self.is_synced || self.unread.is_some_and(|absence| target.may_be_left_out(absence, view))
     }
@@ -83,9 +83,9 @@ impl Watch {
 impl WatchTarget {
     /// Returns whether the first state may be published while the kind cannot be read for this reason.
     ///
-    /// Guards and TLS protect requests, so the operator waits out a temporary failure. It does not wait for a missing permission,
-    /// because an installation with its own RBAC rules has to keep serving when a CRD arrives. This exception ends once an
-    /// operator has applied a policy of the kind.
+    /// Policies and TLS protect requests, so the operator waits out a temporary failure. It does not wait for a missing
+    /// permission, because an installation with its own RBAC rules has to keep serving when a CRD arrives. This exception ends
+    /// once an operator has applied a policy of the kind.
     pub(super) fn may_be_left_out(self, absence: Absence, view: &View) -> bool {
         let kind = match self {
             Self::Input(kind) => kind,

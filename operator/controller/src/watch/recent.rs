@@ -1,5 +1,5 @@
-//! The namespaces that changed last. A reader of the cluster's state may have skipped earlier states, and learns here where anything
-//! changed since the one that was read last.
+//! The namespaces that changed last. A reader of the cluster's state may have skipped earlier states, and learns here where
+//! anything changed since the one that was read last.
 
 use std::collections::VecDeque;
 
@@ -12,7 +12,7 @@ pub struct RecentChanges {
     namespaces: VecDeque<(String, u64)>,
 }
 
-/// Maximum number of remembered namespaces. If more have changed, one with CPU share left is most likely among the latest.
+/// Maximum number of remembered namespaces. If more have changed, one that may be translated at once is likely among them.
 const MAX_NAMESPACES: usize = 100;
 
 impl RecentChanges {

@@ -1,4 +1,4 @@
-//! Indexes the references of the served objects, with what the order of changes needs beyond their declared relations.
+//! Indexes the references between objects, including the implicit ones that decide which changes wait for each other.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ pub const PARENT_KINDS: [Kind; 3] = [Kind::Gateway, Kind::IngressClass, Kind::Li
 /// The objects of one kind in one namespace, which one list returns. A Namespace counts as an object of its own namespace.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Collection {
-    /// The kind.
+    /// The kind of the objects in the collection.
     pub kind: Kind,
     /// The namespace; empty for a cluster-scoped kind.
     pub namespace: String,

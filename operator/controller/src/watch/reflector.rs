@@ -26,12 +26,12 @@ use super::source::{Source, version_number};
 use super::trim::{LAST_APPLIED, trim};
 use crate::telemetry::Telemetry;
 
-/// The longest pause before the first retry, and before any. After an outage of any length, nobody should wait much longer
-/// than this for a change to take effect.
+/// The longest pause before the first retry of a watch, and before any retry. After an outage of any length, a change should not
+/// take much longer than `MAX_BACKOFF` to take effect.
 const FIRST_BACKOFF: Duration = Duration::from_millis(800);
 const MAX_BACKOFF: Duration = Duration::from_secs(4);
-/// Number of failures in a row that count as final, and how long they have to last. An API server that is starting refuses for
-/// some seconds what it permits later.
+/// Number of failures in a row after which a kind counts as unreadable, and how long they have to last. An API server that is
+/// starting refuses for some seconds what it permits later.
 const MAX_FAILURES: u32 = 3;
 const MIN_FAILING_TIME: Duration = Duration::from_secs(10);
 /// The shortest time between two restarts of a lagging watch. Each restart lists the whole kind, on a possibly overloaded server.
@@ -39,16 +39,16 @@ const RESTART_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Types of Secrets that are large or numerous, and never hold a certificate for a listener.
 const EXCLUDED_SECRETS: &str = "type!=helm.sh/release.v1,type!=kubernetes.io/service-account-token";
-/// Maximum number of Secrets or ConfigMaps in a page of a list. Each may have a mebibyte, and a page is in memory before it is trimmed.
+/// Maximum number of Secrets or ConfigMaps in a page of a list. Each may have 1 MiB, and a page is in memory before trimming.
 const MAX_PAGE: u32 = 25;
 
 /// An event of one watch.
 pub struct WatchEvent {
     /// The kind that is watched.
     pub target: WatchTarget,
-    /// The watch that it comes from; an earlier one of the same kind has a smaller number.
+    /// The number of the watch that the event comes from; an earlier watch of the same kind has a smaller number.
     pub epoch: u64,
-    /// The change.
+    /// What the watch has reported.
     pub event: Event,
 }
 
@@ -113,8 +113,8 @@ impl Parsed {
     }
 }
 
-/// Returns the source and the events of one kind, or of a part of it. The stream never ends. Ingresses keep their annotations
-/// whole if the operator `has_annotations` turned on.
+/// Watches one kind, or one namespace or Secret of it, and returns what is read and the events. The stream never ends. Ingresses
+/// keep their annotations whole if the operator `has_annotations` turned on.
 pub fn reflect(
     client: Client,
     target: WatchTarget,
@@ -166,7 +166,7 @@ struct Reflector {
     config: watcher::Config,
     events: BoxStream<'static, watcher::Result<watcher::Event<DynamicObject>>>,
     liveness: Liveness,
-    /// Whether the watch covers only a part of the kind.
+    /// Whether the watch covers only one namespace or one Secret, and not the whole cluster.
     is_scoped: bool,
     keeps_annotations: bool,
     /// Failures in a row, how many of the last were refusals, and when the first happened.
@@ -260,7 +260,7 @@ impl Reflector {
             self.events = watcher(self.api.clone(), self.config.clone()).boxed();
             let is_final = lasts && self.refusals >= MAX_FAILURES;
             if is_final && self.is_scoped {
-                // Whoever owns a namespace can delete its RoleBinding, and must not raise an alert for the whole cluster by that.
+                // The owner of a namespace can delete its RoleBinding, and must not raise an alert for the whole cluster by that.
                 self.liveness.age.forget();
             }
             return is_final.then_some(Absence::Forbidden);
@@ -294,7 +294,7 @@ fn config(target: WatchTarget) -> watcher::Config {
     let config = watcher::Config::default().timeout(WATCH_SECONDS);
     let ours = format!("{}={}", MANAGED_BY.0, MANAGED_BY.1);
     match target {
-        // No label selector: the budgets of users decide whether a Gateway gets a default one.
+        // No label selector: users' PodDisruptionBudgets decide whether a Gateway gets a default one.
         WatchTarget::Managed("PodDisruptionBudget") => config,
         // Kubernetes gives this label to the pods of DaemonSets, and not to those of Deployments.
         WatchTarget::Managed("Pod") => config.labels(&format!("{ours},controller-revision-hash")),
@@ -305,7 +305,7 @@ fn config(target: WatchTarget) -> watcher::Config {
     }
 }
 
-/// Parses an object. A malformed one is logged, and is left out or replaced by its stand-in.
+/// Parses an object. A malformed one is logged, and is left out or replaced by a placeholder that fails closed.
 pub fn parse(target: WatchTarget, mut object: DynamicObject) -> Parsed {
     if let WatchTarget::Foreign(kind) = target {
         return foreign::parse(kind, object);

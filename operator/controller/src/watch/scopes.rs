@@ -1,6 +1,6 @@
 //! Joins the watches of single namespaces or Secrets, so that they look like one of the whole kind.
 //!
-//! A part that may not be read holds up no other: whoever owns a namespace can delete its RoleBinding.
+//! A namespace or Secret that may not be read holds up no other: the owner of a namespace can delete its RoleBinding.
 
 use std::collections::BTreeSet;
 
@@ -11,9 +11,9 @@ use postern_translate::snapshot::{Absence, Scope};
 use super::reflector::Event;
 use crate::telemetry::{KindLabel, Telemetry};
 
-/// Returns the events of all parts: one list, which ends once each part has been listed or refused, and then single changes.
+/// Merges the watches of single namespaces or Secrets: one list, which ends once each is listed or refused, and then changes.
 ///
-/// Objects are passed on as they come, since most are dropped. So an object of the list may be repeated or deleted before its end.
+/// Objects are passed on as they come, since most are dropped. So one may be repeated or deleted before the list ends.
 pub fn join(
     kind: &'static str,
     watches: Vec<(Scope, BoxStream<'static, Event>)>,
@@ -50,7 +50,7 @@ struct Whole {
     parts: Vec<Part>,
     /// Whether the first list has ended.
     is_listed: bool,
-    /// Whether the kind counts as unread while all parts are refused. Secrets do not: their referrers fail closed anyway.
+    /// Whether the kind counts as unread while all its watches are refused. Secrets do not: their referrers fail closed anyway.
     needs_a_part: bool,
 }
 
@@ -65,7 +65,7 @@ struct Part {
 }
 
 impl Whole {
-    /// Translates an event of one part into events of the whole kind.
+    /// Translates an event of the watch of one namespace or Secret into events of the whole kind.
     fn apply(&mut self, index: usize, event: Event) -> Vec<Event> {
         let was_forbidden = self.parts[index].is_forbidden;
         let is_refusal = matches!(event, Event::Unread(Absence::Forbidden));

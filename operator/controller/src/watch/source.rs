@@ -16,10 +16,10 @@ use tokio::time::timeout;
 
 use super::references::Collection;
 
-/// How long the next watch waits for [`Source::newest_version`].
+/// How long a watch waits for [`Source::newest_version`] before it is resumed.
 const VERSION_WAIT: Duration = Duration::from_secs(2);
 
-/// The objects of one watch.
+/// The kind, namespace and selector that one watch reads.
 pub struct Source {
     pub(super) client: Client,
     pub(super) resource: ApiResource,
@@ -31,7 +31,7 @@ pub struct Source {
     pub(super) restart: Notify,
 }
 
-/// The resource versions in one collection.
+/// The resource versions of the objects of one kind in one namespace.
 #[derive(Default)]
 pub struct Versions {
     /// The resource version of each object.
@@ -73,7 +73,7 @@ pub fn version_number(version: Option<&str>) -> u64 {
 }
 
 impl Listed {
-    /// Returns the part for some objects of one collection.
+    /// Returns the listed resource versions of the wanted objects in one collection.
     pub fn part(&self, collection: &Collection, is_wanted: impl Fn(&str) -> bool) -> Versions {
         let wanted =
             self.collections.get(collection).into_iter().flatten().filter(|(name, _)| is_wanted(name));
@@ -107,7 +107,7 @@ impl Source {
         for source in sources {
             source.add_to(&mut listed, kind, &namespace, name.as_deref()).await.inspect_err(|error| {
                 tracing::debug!(kind = kind.as_str(), namespace, %error, "cannot confirm that a watch is current");
-                // The watch would not notice the loss of this permission, since it is resumed without a list.
+                // The watch would not notice the loss of the permission to list, since it is resumed without a list.
                 if matches!(error, kube::Error::Api(status) if status.code == 403) {
                     source.restart();
                 }

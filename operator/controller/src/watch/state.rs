@@ -21,7 +21,7 @@ pub struct ClusterState {
     pub revision: u64,
     /// Grows with every new version of one of `objects` that does not raise `revision`.
     pub unchanged_versions: u64,
-    /// When the latest revisions arrived, the newest last. A reader may have skipped earlier states.
+    /// When the latest revisions of `objects` arrived, the newest last. A reader may have skipped earlier states.
     pub arrivals: VecDeque<(u64, Instant)>,
     /// The namespaces that have changed lately.
     pub recent: RecentChanges,
@@ -35,9 +35,9 @@ pub struct ClusterState {
     pub managed: SharedMap<ManagedRef, Arc<ManagedObject>>,
     /// The API resource of each kind that the cluster serves.
     pub resources: SharedMap<&'static str, ApiResource>,
-    /// The kinds that are served without their objects, since we may not read them.
+    /// The kinds whose objects are left out of this state, since we may not read them.
     pub forbidden_kinds: BTreeSet<&'static str>,
-    /// The kinds that are served without their objects, since the API server fails to list them.
+    /// The kinds whose objects are left out of this state, since the API server fails to list them.
     pub failing_kinds: BTreeSet<&'static str>,
     /// The channel of the Gateway API's CRDs.
     pub channel: Channel,
@@ -45,7 +45,7 @@ pub struct ClusterState {
     pub crds: BTreeMap<Kind, String>,
 }
 
-/// Maximum number of remembered arrivals. There is one every few milliseconds at most, and no state waits for seconds.
+/// Maximum number of remembered arrival times. There is one every few milliseconds at most, and no state waits for seconds.
 const MAX_ARRIVALS: usize = 1_000;
 
 impl ClusterState {

@@ -1,4 +1,4 @@
-//! Applies the events of all watches to the latest state, and passes each change on to be ordered.
+//! Applies the events of all watches to the latest state, and passes each change to `order`, which decides when it takes effect.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -134,7 +134,7 @@ impl Store {
     }
 
     fn pass_on(&mut self, before: &ObjectSet, name: ObjectRef, version: Option<u64>) {
-        // No route has waited for a kind that was never listed, so its policies are overdue already.
+        // No route has waited for a kind that was never listed, so its policies must take effect at once.
         let is_overdue = !self.view.lists.sources.contains_key(&name.0)
             && matches!(name.0.role(), Role::Descendant | Role::Support);
         if !self.has_started || is_overdue {
@@ -149,7 +149,7 @@ impl Store {
         let served = &mut self.view.served;
         let before = served.managed.get(&name).cloned();
         served.managed.set(&name, object.clone());
-        // Skip unchanged autoscalers and budgets, which are rewritten every few seconds. Applies need other kinds' versions.
+        // Skip unchanged autoscalers and PDBs, which are rewritten every few seconds. Applying other kinds needs their versions.
         let is_busy = ["HorizontalPodAutoscaler", "PodDisruptionBudget"].contains(&name.0);
         if is_busy && before.zip(object).is_some_and(|(before, object)| before.is_same(&object)) {
             return false;

@@ -1,5 +1,5 @@
-//! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a few
-//! hundred Secrets of a mebibyte would otherwise fill the operator's memory.
+//! Trims objects to what is used of them before they are kept. Anybody who may create objects decides how large they are, and a
+//! few hundred Secrets of a mebibyte would otherwise fill the operator's memory.
 
 use std::collections::BTreeMap;
 
@@ -64,7 +64,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
             *data = selector_of_budget(data);
             (metadata.annotations, metadata.labels) = (None, None);
         }
-        // Anybody may set our label. Without such an owner the object is not ours, and nothing else of it matters.
+        // Anybody may set our label. An object that no Gateway or XBackend owns is not ours, so its contents do not matter.
         Managed(_) if gateway_api_owner(metadata).is_none() => {
             *data = Value::Object(Map::new());
             (metadata.annotations, metadata.labels) = (None, None);
@@ -96,7 +96,7 @@ pub fn trim(target: WatchTarget, object: &mut DynamicObject) {
     }
 }
 
-/// Returns the annotations of an input that translation reads, if it has any.
+/// Returns the annotations of an object that translation reads, if it has any.
 fn read_annotations(kind: Kind, mut all: BTreeMap<String, String>) -> Option<BTreeMap<String, String>> {
     all.retain(|name, value| match kind {
         Kind::Ingress | Kind::IngressClass => {
@@ -143,8 +143,8 @@ fn status_writers(written: Vec<ManagedFieldsEntry>) -> Vec<ManagedFieldsEntry> {
     kept
 }
 
-/// Keeps the first address, the conditions, the zone hints and the hostname of each endpoint. Of data planes, it keeps the pod's name
-/// and zone instead of the hostname.
+/// Keeps the first address, the conditions, the zone hints and the hostname of each endpoint. Of data planes, it keeps the pod's
+/// name and zone instead of the hostname.
 fn trim_endpoints(labels: Option<&BTreeMap<String, String>>, data: &mut Value) {
     // An EndpointSlice has the labels of its Service.
     let is_of_data_planes = labels.is_some_and(|labels| labels.contains_key(GATEWAY_LABEL));
@@ -259,7 +259,7 @@ mod tests {
     fn insert(snapshot: &mut Snapshot, document: &Value, is_trimmed: bool) {
         let Some(kind) = document["kind"].as_str().and_then(Kind::find) else { return };
         let mut object: DynamicObject = serde_json::from_value(document.clone()).expect("an object");
-        // The API server returns these as `data`.
+        // The API server returns the entries of `stringData` as `data`.
         for (name, text) in object.data["stringData"].take().as_object().into_iter().flatten() {
             object.data["data"][name] = STANDARD.encode(text.as_str().expect("a string")).into();
         }

@@ -1,4 +1,4 @@
-//! The two states of the cluster that the operator has: the latest that the watches have delivered, and the one that it serves.
+//! The operator's two states of the cluster: the latest that the watches have delivered, and the one that it translates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,9 @@ use crate::telemetry::Telemetry;
 pub struct View {
     /// The objects as the watches have delivered them. Watches lag, so the cluster may never have had this combination.
     pub latest: ObjectSet,
-    /// The state that is published.
+    /// The state that is published to translation. It lacks the changes that are held back.
     pub served: ClusterState,
-    /// The references of the served objects.
+    /// The references of the objects in `served`.
     pub index: Index,
     /// The references of the latest objects, except for ConfigMaps and EndpointSlices.
     pub latest_index: Index,
@@ -26,12 +26,12 @@ pub struct View {
     pub refused: BTreeMap<WatchTarget, BTreeSet<String>>,
     /// The `controllerName` of our GatewayClasses.
     pub controller: String,
-    /// Gets a trace of each served change, once the operator has started.
+    /// Gets a trace of each change that is passed to translation, once the operator has started.
     pub telemetry: Option<Telemetry>,
 }
 
 impl View {
-    /// Serves an object as it is in `objects`, or no more if it is not there.
+    /// Copies an object from `objects` into the state for translation, or removes it if `objects` lacks it.
     pub fn serve(&mut self, objects: &ObjectSet, name @ (kind, key): &ObjectRef) {
         let served = &mut self.served;
         served.revision += 1;
@@ -48,7 +48,7 @@ impl View {
         copy(objects, &mut served.objects, name);
     }
 
-    /// Serves the latest version of an object.
+    /// Copies the latest version of an object into the state for translation.
     pub fn serve_latest(&mut self, name: &ObjectRef) {
         self.serve(&self.latest.clone(), name);
     }
@@ -59,7 +59,8 @@ impl View {
         namespaces.is_some_and(|namespaces| namespaces.contains(&collection.namespace))
     }
 
-    /// Returns the refused kinds that freeze a namespace (design/operator.md). Without any other kind, its referrers fail closed.
+    /// Returns the forbidden kinds that hold back all changes of a namespace (design/operator.md). If any other kind is
+    /// forbidden, the objects that refer to it fail closed.
     pub fn freezing_kinds(&self, namespace: &str) -> BTreeSet<Kind> {
         let refused = self.refused.iter().filter(|(_, namespaces)| namespaces.contains(namespace));
         let freezes =

@@ -40,7 +40,7 @@ pub(crate) fn narrowest(listener: &Listener, of_route: Option<&Hostname>) -> Opt
         .or_else(|| of_route.or(own).cloned())
 }
 
-/// Returns the weakest protection of each backend, among the ways to it (exits) for which `counts` holds.
+/// Returns the weakest protection of each backend, among the ways from a rule to it (exits) that `counts` selects.
 pub(crate) fn weakest_ways(
     config: &Config,
     counts: fn(&Exit<'_>) -> bool,

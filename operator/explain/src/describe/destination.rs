@@ -16,7 +16,7 @@ use crate::input::Input;
 
 /// The annotation of a Service that lists its endpoints for `serve`, each as `HOST` or `HOST:PORT`.
 pub const SERVE_AT: &str = "postern.dev/serve-at";
-/// The most entries of that list.
+/// The most entries in the annotation `postern.dev/serve-at`.
 const MAX_SERVE_AT: usize = 16;
 
 /// What chooses the endpoints of a backend. Its JSON form has only what people write, since pods come and go.
@@ -54,14 +54,14 @@ impl fmt::Display for PodPort {
     }
 }
 
-/// Something that backends have in common only if they lead to the same application.
+/// An identifier that backends have in common only if they lead to the same application.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) enum Landmark {
     Backend(BackendKey),
     /// A namespace, a selector and the target port.
     Selector(String, BTreeMap<String, String>, String),
     Pods(PodPort),
-    /// `HOST:PORT`
+    /// An endpoint or an external address, as `HOST:PORT`.
     Address(String),
 }
 
@@ -126,7 +126,7 @@ impl Destination {
         templates.iter().filter_map(port).collect()
     }
 
-    /// Returns what identifies the application. Unlike [`Self::may_overlap`], a common landmark leaves no doubt.
+    /// Returns what identifies the application. Unlike [`Self::may_overlap`], a common identifier leaves no doubt.
     pub(crate) fn into_landmarks(self) -> Vec<Landmark> {
         let addresses = self.endpoints.iter().map(ToString::to_string).chain(self.addresses);
         let mut all =
@@ -154,7 +154,7 @@ impl Destination {
         &self.key
     }
 
-    /// Returns false only if the two are known to share no endpoint.
+    /// Returns false only if the two destinations are known to share no endpoint.
     pub(crate) fn may_overlap(&self, other: &Self) -> bool {
         self.key.port.transport == other.key.port.transport
             && (!self.addresses.is_disjoint(&other.addresses)

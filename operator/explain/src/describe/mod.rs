@@ -36,7 +36,7 @@ pub use crate::input::service_of;
 /// The most names that one message lists.
 const MAX_NAMED: usize = 5;
 
-/// Returns `a, b, c, d, e and 7 more`.
+/// Joins the first few names, and counts the rest: `a, b, c, d, e and 7 more`.
 pub fn first_few(names: impl IntoIterator<Item = impl ToString>) -> String {
     let mut names = names.into_iter();
     let first = Vec::from_iter(names.by_ref().take(MAX_NAMED).map(|name| name.to_string())).join(", ");
@@ -60,7 +60,7 @@ pub fn rule_of<A>(candidate: &Candidate<A>) -> String {
     rule(candidate.route(), candidate.rule().rule().index)
 }
 
-/// Returns `shop/app rule 0 match 1`.
+/// Returns the name of a match, such as `shop/app rule 0 match 1`.
 pub fn candidate<A>(candidate: &Candidate<A>) -> String {
     format!("{} match {}", rule_of(candidate), candidate.match_index())
 }
@@ -88,9 +88,9 @@ pub(crate) fn protocol(protocol: &Protocol) -> &'static str {
 pub struct ListenerFacts {
     /// The listener's port.
     pub port: Port,
-    /// As in `protocol:`.
+    /// The protocol, as written in the listener's `protocol:`.
     pub protocol: &'static str,
-    /// Whether clients need a certificate.
+    /// Whether a client certificate is `required` or `optional`; absent if the listener asks for none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate: Option<&'static str>,
     /// The UDP port that `Alt-Svc` names, if the listener offers HTTP/3.
@@ -134,7 +134,7 @@ impl ListenerFacts {
         })
     }
 
-    /// Returns `port 443, HTTPS, hostname *, client certificate required`, without the filters.
+    /// Describes the listener, as in `port 443, HTTPS, hostname *, client certificate required`, without the filters.
     pub fn summary(&self) -> String {
         let mut text = format!("port {}, {}, hostname {}", self.port, self.protocol, self.hostname);
         text.extend(self.client_certificate.map(|need| format!(", client certificate {need}")));
@@ -162,7 +162,7 @@ fn tls_options(listener: &Listener) -> Vec<String> {
     [alpn, starttls, version, suites, groups, lists].into_iter().flatten().collect()
 }
 
-/// Returns `Exact /api, method GET, header x-version=v2`.
+/// Describes the conditions of a match, as in `Exact /api, method GET, header x-version=v2`.
 pub fn conditions(wanted: &RouteMatch) -> String {
     let path = std::iter::once(path(&wanted.path));
     let method = wanted.method.iter().map(|method| format!("method {method}"));
@@ -171,7 +171,7 @@ pub fn conditions(wanted: &RouteMatch) -> String {
     path.chain(method).chain(headers).chain(query).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns `host a.example or b.example, PathPrefix /api`.
+/// Describes an exemption of an AccessPolicy, as in `host a.example or b.example, PathPrefix /api`.
 pub(crate) fn exemption(Exemption { hostnames, request }: &Exemption) -> String {
     match Vec::from_iter(hostnames.iter().map(ToString::to_string)).join(" or ") {
         hosts if hosts.is_empty() => conditions(request),
@@ -179,7 +179,7 @@ pub(crate) fn exemption(Exemption { hostnames, request }: &Exemption) -> String 
     }
 }
 
-/// Returns `PathPrefix /api`.
+/// Describes a path match, as in `PathPrefix /api`.
 pub fn path(path: &PathMatch) -> String {
     match path {
         PathMatch::Exact(value) => format!("Exact {value}"),
@@ -239,7 +239,7 @@ pub struct Share {
     /// What the backend sees of one request, if the filters of the backendRef change its host or path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub forwarded: Option<Forwarded>,
-    /// The head that the backend gets for one request, if it is sent there.
+    /// The request head that the backend gets for one request, if it is sent there.
     #[serde(skip)]
     pub sent: Option<BackendRequest>,
     /// How clients stay on one of the endpoints.
@@ -249,7 +249,7 @@ pub struct Share {
     /// Service.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoints: Option<Vec<String>>,
-    /// Which addresses are preferred.
+    /// Which of the backend's addresses the data planes prefer.
     #[serde(flatten)]
     pub preferred: Preferred,
     /// The TLS settings for the backend; absent for cleartext.
@@ -267,7 +267,7 @@ pub struct Share {
     /// The response, if the gateway responds itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<Answer>,
-    /// The standby of the backend. Its weight and percentage are 0 unless it gets the requests.
+    /// The standby that replaces the backend when it fails. Its weight and percentage are 0 unless it gets the requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fallback: Option<Box<Share>>,
     /// Whether the standby gets the requests, because no endpoint is ready. Failed health checks are not known here.
@@ -294,7 +294,7 @@ pub struct Forwarded {
 }
 
 impl Forwarded {
-    /// Returns `None` if nothing is changed.
+    /// Returns the rewritten host and path; `None` if neither is rewritten.
     pub fn new(host: Option<String>, path: Option<String>) -> Option<Self> {
         (host.is_some() || path.is_some()).then_some(Self { host, path })
     }
@@ -357,8 +357,7 @@ impl Answer {
     }
 }
 
-/// Returns the shares of a rule, in the order of the object. `unknown` are the Services without
-/// EndpointSlices in the input.
+/// Returns the backendRefs of a rule with their shares, in order. `unknown` are the Services without EndpointSlices in the input.
 pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>) -> Vec<Share> {
     let backends = rule.backend_refs();
     let total: u64 = backends.iter().map(|backend| u64::from(backend.weight)).sum();
@@ -377,7 +376,7 @@ pub fn shares(config: &Config, rule: &RouteRule, unknown: &BTreeSet<ServiceKey>)
     shares.collect()
 }
 
-/// Returns the shares of a route that forwards connections or datagrams, in the order of the object.
+/// Returns the backendRefs of a TCP, TLS or UDP route with their shares of the traffic, in the order of the object.
 pub fn layer4_shares(config: &Config, route: &Layer4Route, unknown: &BTreeSet<ServiceKey>) -> Vec<Share> {
     let total: u64 = route.backends.iter().map(|backend| u64::from(backend.weight)).sum();
     let shares = route.backends.iter().map(|backend| {
@@ -406,7 +405,7 @@ pub(crate) fn with_standbys<'c, 'k: 'c>(
     keys.flat_map(move |key| [Some(key), config.standby(key)]).flatten()
 }
 
-/// Returns the share of a target, without what a reference adds to it.
+/// Describes the target of a backendRef with its share of the requests, without the backendRef's filters and session settings.
 fn share(config: &Config, target: &Target, weight: u32, total: u64, unknown: &BTreeSet<ServiceKey>) -> Share {
     let percent = if total == 0 { 0.0 } else { f64::from(weight) * 100.0 / total as f64 };
     let key = match target {
@@ -472,9 +471,9 @@ fn addresses(backend: &Backend, balancing: Option<&Balancing>) -> Vec<String> {
     }
 }
 
-/// The reason of a redirect.
+/// The explanation that is shown for a redirect.
 pub const REDIRECTED: &str = "the request is redirected";
-/// The reason of any other response of a filter.
+/// The explanation that is shown when a filter responds with anything but a redirect.
 pub const FILTER_RESPONDS: &str = "a filter responds";
 
 /// Returns the response to all requests of a rule, if the gateway responds itself: that of a filter, or a failure. A rule without

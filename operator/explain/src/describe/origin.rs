@@ -1,9 +1,9 @@
-//! Describes the origin of a rule that the drop-in switch has generated. No user wrote it, so its name and index say little.
+//! Describes the origin of a rule that ingress-nginx drop-in mode has generated. No user wrote it, so its name says little.
 
 use postern_config::monitoring::IngressPath;
 use postern_config::{Config, RouteName, RouteRule};
 
-/// Describes where a rule comes from; `None` unless the drop-in switch has generated it.
+/// Describes where a rule comes from; `None` unless the drop-in mode for ingress-nginx has generated it.
 pub fn generated_for(config: &Config, route: &RouteName, rule: usize) -> Option<String> {
     let origin = config.route_origins.get(route)?;
     let IngressPath { namespace, ingress, path, service, .. } = origin.rules.get(rule)?;

@@ -7,7 +7,7 @@ use postern_compare::SampleRequest;
 use postern_config::{Config, Hostname, Port, Scheme};
 use serde::Serialize;
 
-/// A request for people and programs.
+/// An example request, as it is shown in text and JSON output.
 #[derive(Clone, Debug, Serialize)]
 pub struct Sample {
     /// The method.
@@ -50,7 +50,7 @@ impl Sample {
             let line = if value.is_empty() { format!("{name};") } else { format!("{name}: {value}") };
             words.extend(["-H".into(), quoted(&line)]);
         }
-        // Without this, curl takes brackets and braces for patterns.
+        // Without `-g`, curl takes brackets and braces for patterns.
         words.extend(self.url.contains(['[', ']', '{', '}']).then(|| String::from("-g")));
         words.push(quoted(&self.url));
         words.join(" ")

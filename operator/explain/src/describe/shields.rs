@@ -17,7 +17,7 @@ use postern_translate::kinds::Kind;
 use super::policy::limits::covering;
 use super::strictness::relaxed;
 
-/// Something that can refuse a request.
+/// A policy, limit, filter or setting that can refuse a request.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Shield {
     /// An enforced AccessPolicy.
@@ -37,16 +37,16 @@ pub enum Shield {
 pub struct Shields {
     /// Everything that can refuse the requests.
     pub all: Vec<Shield>,
-    /// Which exits of the rule, such as backends and mirrors, are behind which filters.
+    /// Which filters a request has to pass before each backend, mirror or response of the rule.
     pub filters: FilterChecks,
     /// Whether no request reaches a backend.
     pub is_closed: bool,
 }
 
-/// The shields of a rule by the name of the listener.
+/// What protects the requests of a rule, by the name of the listener.
 type ByListener = BTreeMap<String, Shields>;
 
-/// The routing tables of a configuration, with the shields of each rule.
+/// The routing tables of a configuration, with what protects the requests of each rule.
 pub struct ShieldTables {
     /// The rules for requests.
     pub rules: RouteTable<ByListener>,
@@ -55,7 +55,7 @@ pub struct ShieldTables {
 }
 
 impl ShieldTables {
-    /// Builds the tables.
+    /// Builds the routing tables of a configuration, and finds what protects each rule.
     pub fn new(config: &Config) -> Self {
         let named = |place: Place<'_>| (place.listener_name.to_owned(), Shields::new(&place));
         let rules = RouteTable::build(config, |name, route, rule| {
@@ -75,7 +75,7 @@ impl ShieldTables {
         Self { rules, routes }
     }
 
-    /// Returns the shields of a rule on the listener for a port and a host.
+    /// Returns what protects a rule on the listener for a port and a host.
     pub fn at<'s>(&self, rule: &'s ByListener, port: Port, host: &str) -> Option<&'s Shields> {
         rule.get(&**self.rules.port(port)?.listener(host)?.name())
     }
@@ -104,7 +104,7 @@ impl Shields {
         }
     }
 
-    /// Returns the shields that have no counterpart in a `newer` version.
+    /// Returns the protections that have no counterpart in a `newer` version.
     fn lost_in(&self, newer: &Self) -> Vec<Shield> {
         let is_kept = |old: &Shield| {
             newer.all.iter().any(|new| match (old, new) {
@@ -113,7 +113,7 @@ impl Shields {
                 _ => old.to_string() == new.to_string(),
             })
         };
-        // A stand-in for broken input goes away when the error is fixed.
+        // The placeholder policy for an invalid object goes away when the error is fixed, which is no loss.
         let is_stand_in = |old: &Shield| matches!(old, Shield::Policy(name, _) if postern_translate::unread::is_made_up(name));
         let lost = self.all.iter().filter(|old| !newer.is_closed && !is_kept(old) && !is_stand_in(old));
         let mut lost = Vec::from_iter(lost.cloned());
@@ -149,7 +149,7 @@ impl fmt::Display for Shield {
     }
 }
 
-/// Returns a sentence for each protection that requests or backends lose from one plan of a served Gateway to the next.
+/// Returns a sentence for each protection that requests or backends lose when `serve` reloads a Gateway.
 pub fn losses(old_plan: &Plan, new_plan: &Plan) -> Vec<String> {
     let (old, new) = (&*old_plan.config, &*new_plan.config);
     let mut examples: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
@@ -214,9 +214,9 @@ fn of_address_sources(old: &Plan, new: &Plan) -> Option<String> {
     })
 }
 
-/// Returns for each rule whether all of its requests get 500, by itself or because of a guard with a fault.
+/// Returns for each rule whether all of its requests get 500, by itself or because of an invalid policy.
 pub fn failing_rules(config: &Config) -> impl Iterator<Item = bool> {
-    // The routes for the health check and the default backend of Ingresses are made up.
+    // The routes for the health check and the default backend of Ingresses are generated, and do not count.
     let is_made_up = |route: &RouteName| Provenance::of(&route.key.name) == Provenance::MadeUp;
     Place::all(config).into_iter().filter(move |(route, ..)| !is_made_up(route)).map(
         |(route, listener, place)| {
@@ -236,7 +236,7 @@ fn has_shields(config: &Config) -> bool {
         || Place::all(config).iter().any(|(_, _, place)| !Shields::new(place).all.is_empty())
 }
 
-/// Calls `visit` with each shield that requests lose, and an example request. Returns whether all hosts could be compared.
+/// Calls `visit` with each protection that requests lose, and an example request. Returns whether all hosts could be compared.
 fn each_loss(old: &Config, new: &Config, mut visit: impl FnMut(Shield, String)) -> bool {
     let narrowed = super::affected::narrowed(old, new);
     let [old, new] = narrowed.as_ref().map_or([old, new], <[_; 2]>::each_ref);

@@ -17,7 +17,7 @@ static CHALLENGES: LazyLock<Exemption> = LazyLock::new(|| {
     RouteMatch { path, method: Some("GET".into()), ..RouteMatch::default() }.into()
 });
 
-/// Returns the exemptions that a policy has at a place.
+/// Returns the exemptions that an AccessPolicy has at a rule or listener.
 pub fn exemptions<'p>(
     policy: &'p AccessPolicy,
     place: &Place<'_>,
@@ -77,14 +77,14 @@ fn covers_any(
     })
 }
 
-/// Returns true only if some policy at the place `new` still refuses each `wanted` request that `earlier` refused at `old`.
+/// Returns true only if some policy of the rule `new` still refuses each `wanted` request that `earlier` refused at `old`.
 pub fn is_kept(earlier: &Guard<'_>, old: &Place<'_>, new: &Place<'_>, wanted: &[&Requests]) -> bool {
     skips(earlier.policy, old, wanted)
         || new.enforced().any(|guard| {
             let mut applying = exemptions(guard.policy, new).filter(|exemption| may_apply(exemption, wanted));
             applying.all(|exemption| skips(earlier.policy, old, &[exemption]))
                 && is_as_strict(guard.policy, earlier.policy)
-                // The same rules admit other users if another login vouches for the claims.
+                // The same authorization rules admit other users if another login vouches for the claims.
                 && identity_source(earlier, old).is_none_or(|source| identity_source(guard, new) == Some(source))
         })
 }
@@ -211,7 +211,7 @@ fn are_within(part: &[String], whole: &[String]) -> bool {
     merged(whole).is_some_and(|all| Some(all) == merged(&[part, whole].concat()))
 }
 
-/// Returns false only if no request can match both.
+/// Returns false only if no request can fulfill both matches.
 fn may_overlap(one: &RouteMatch, other: &RouteMatch) -> bool {
     let paths = match (&one.path, &other.path) {
         (PathMatch::Exact(a), PathMatch::Exact(b)) => a == b,

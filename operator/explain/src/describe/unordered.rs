@@ -3,7 +3,7 @@
 use serde::Serialize;
 use serde_json::Value;
 
-/// The names of those lists, in configurations and parameters. The order of any other list counts.
+/// The names of the lists in configurations and parameters whose order has no meaning. The order of any other list counts.
 const UNORDERED: [&str; 16] = [
     "addresses",
     "allow",

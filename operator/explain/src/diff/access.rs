@@ -40,7 +40,7 @@ const DESCRIBED: [&str; 14] = [
 /// The fields of a policy that its description states in part.
 const SUMMARIZED: [&str; 2] = ["authentication", "external"];
 
-/// The complete tables of one version.
+/// The routing tables of one version of a Gateway, for requests and for connections.
 type Tables<'t> = Connections<'t, Effect, Effect>;
 
 /// Requests or connections whose protection changes in the same way.
@@ -70,15 +70,15 @@ impl Effective {
     }
 }
 
-/// The changes between two versions.
+/// The changes of protection between two versions of a Gateway.
 struct Changes<'a, 'c> {
     versions: &'a Both<Policies<'c>>,
     tables: Both<&'a Tables<'a>>,
-    /// The key is what changes, so that one edit of a policy is one change however many rules it reaches.
+    /// The changes so far, keyed by what changes, so that one edit of a policy is one change however many rules it reaches.
     found: BTreeMap<Identity, AccessChange>,
 }
 
-/// The old and the new protection, with the removed and the added lines.
+/// The old and the new protection, with the removed and the added descriptions of checks.
 type Identity = (Headline, Both<Vec<String>>);
 
 /// Returns the changes of protection, and the hosts that could not be compared. `routing` is the comparison of `tables`.
@@ -192,7 +192,7 @@ impl Changes<'_, '_> {
         Some(())
     }
 
-    /// Returns the reach of the change from `old` to `new`, unless both sides have the same effect.
+    /// Records the change of protection from `old` to `new`, and returns the requests it concerns; `None` if nothing changes.
     fn add(&mut self, old: Option<&Side<'_>>, new: &Side<'_>, listener: &str) -> Option<&mut Reach> {
         let (before, after) =
             (old.map(|old| self.versions[0].access_of(&old.place)), self.versions[1].access_of(&new.place));
@@ -234,7 +234,7 @@ fn checks_and_fields(checked: &Checked, other: Option<&Checked>) -> Vec<String> 
     lines
 }
 
-/// Returns the lines of each side that the other one lacks. A policy that is unchanged, under any name, yields no lines.
+/// Returns each version's descriptions of checks that the other lacks. A policy that is unchanged, under any name, yields none.
 ///
 /// `lines` gets a policy and its other version: the policy of the same name, or else a policy that may be the same one renamed.
 fn differing(

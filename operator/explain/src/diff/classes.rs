@@ -1,4 +1,5 @@
-//! Compares the classes of a Gateway and of its Ingresses. A class decides who can connect, and its definition is rarely in the input.
+//! Compares the classes of a Gateway and of its Ingresses. A class decides who can connect, and its definition is rarely in the
+//! input.
 
 use std::collections::BTreeSet;
 

@@ -30,7 +30,7 @@ pub fn compare(inputs: [&Input; 2], [before, after]: [&Config; 2]) -> Vec<TrustC
         })?;
         let (old, new) = (credentials(inputs[0], old_name, old)?, credentials(inputs[1], name, new)?);
         let (mut removed, mut added) = (Vec::new(), Vec::new());
-        // A method that comes or goes is a change of protection.
+        // An authentication method that is added or removed is reported as a change of protection instead.
         for (kind, old, new) in old.iter().filter_map(|(kind, old)| Some((kind, old, new.get(kind)?))) {
             let label = |entry: &str| format!("{kind} {}", entry.escape_debug());
             removed.extend(surplus(old, new).map(label));
@@ -60,7 +60,7 @@ fn surplus<'e>(own: &'e Entries, other: &'e Entries) -> impl Iterator<Item = &'e
     differing.map(|(name, _)| name.as_str())
 }
 
-/// Returns the credentials of a policy by their kind, without the kinds for which a Secret is made up.
+/// Returns the credentials of a policy by their kind, without the kinds whose Secret is only a placeholder.
 fn credentials(input: &Input, name: &str, policy: &AccessPolicy) -> Option<BTreeMap<&'static str, Entries>> {
     let key: ObjectKey = name.parse().ok()?;
     let is_assumed =
@@ -83,7 +83,7 @@ fn credentials(input: &Input, name: &str, policy: &AccessPolicy) -> Option<BTree
             }
             Method::ApiKey(keys) => {
                 let names = keys.names.expose();
-                // The only entry of a made-up Secret has the name of that Secret.
+                // The only entry of a placeholder Secret has the name of that Secret.
                 let is_unread = names.values().any(|name| is_assumed(name));
                 (
                     "API key",

@@ -23,7 +23,7 @@ pub struct Effect {
     parts: Vec<String>,
     /// All settings.
     settings: Fields,
-    /// The settings that decide which clients are refused.
+    /// The settings that decide which clients are refused: authentication filters and client certificates.
     guards: Fields,
     /// The secret values, which `settings` has only redacted.
     credentials: Credentials,
@@ -31,7 +31,7 @@ pub struct Effect {
 
 impl PartialEq for Effect {
     fn eq(&self, other: &Self) -> bool {
-        // The parts describe the settings, in the order in which they were written.
+        // `parts` is not compared: it only describes the settings, in the order in which they were written.
         let Self { parts: _, settings, guards, credentials } = self;
         *settings == other.settings && *guards == other.guards && *credentials == other.credentials
     }
@@ -143,12 +143,12 @@ impl Effect {
         // comparison.
         let listener = Listener { hostname: None, guards: Guards::default(), ..listener.clone() };
         let mut settings = settings(&listener, version.config, backends);
-        // HTTP/3 shows only in the parts, so they are compared too.
+        // HTTP/3 shows only in the description (`parts`), so that is compared too.
         settings.extend(parts.iter().cloned());
         Self { parts, guards, credentials: Credentials::default(), settings }
     }
 
-    /// Returns whether both effects have filters or a validation of clients that can refuse requests, with different settings.
+    /// Returns whether both versions have filters or a validation of clients that can refuse requests, with different settings.
     pub fn has_other_guards_than(&self, old: &Self) -> bool {
         !old.guards.is_empty() && !self.guards.is_empty() && self.guards != old.guards
     }
@@ -158,8 +158,8 @@ impl Effect {
         self.credentials.changes(&old.credentials).collect()
     }
 
-    /// Describes the effect for people, with the fields of its guards that differ in `other`. If both effects have the same
-    /// description, the settings that differ are added.
+    /// Describes what the rule, listener or route does, with the fields of its access checks that differ in `other`. If both have
+    /// the same description, the settings that differ are added.
     pub fn beside(&self, other: Option<&Self>) -> Vec<String> {
         let mut parts = self.parts.clone();
         let Some(other) = other else { return parts };

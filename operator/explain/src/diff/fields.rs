@@ -50,7 +50,7 @@ pub fn fingerprints(pem: &str) -> impl Iterator<Item = String> {
     })
 }
 
-/// An empty list or object counts as a value, because it can mean the opposite of a missing field.
+/// Adds each leaf of a value to `all`. An empty list or object is a leaf: it can mean the opposite of a missing field.
 fn flatten(value: &Value, path: &str, all: &mut Fields) {
     match value {
         Value::Object(fields) if !fields.is_empty() || path.is_empty() => {

@@ -127,7 +127,7 @@ fn namespaces(taker: &Candidate<Effect>) -> impl Iterator<Item = String> {
     backends.chain([&taker.route().key]).map(|key| key.namespace.clone())
 }
 
-/// Returns the place of the rule that takes a request in each version.
+/// Returns the rule that takes a request, with its listener and policies, in each version.
 fn places<'c>(
     configs: [&'c Config; 2],
     tables: [&RouteTable<Effect>; 2],
@@ -140,8 +140,7 @@ fn places<'c>(
     })
 }
 
-/// Returns whether the rules may admit more, although their protection has not fallen in rank. A fall in rank is reported by
-/// `access`.
+/// Returns whether the new rule may admit more requests at the same level of protection. `access` reports a lower level.
 fn loses_check(
     old: Option<&Place<'_>>,
     new: Option<&Place<'_>>,

@@ -11,7 +11,7 @@ use crate::describe::access::{Place, Protection};
 use crate::describe::strictness::{Requests, at_least, at_most, exemptions, is_kept, may_apply};
 use crate::describe::{self, first_few};
 
-/// The requests or connections of one version.
+/// The requests or connections that a rule or route takes in the old or the new version, with what protects them.
 pub(super) struct Side<'c> {
     /// What protects the requests or connections.
     pub place: Place<'c>,
@@ -23,14 +23,14 @@ pub(super) struct Side<'c> {
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Headline {
-    /// Absent if no rule took the requests before.
+    /// The protection before the change; absent if no rule took the requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     old: Option<Protection>,
     new: Protection,
     /// The requests that lose more protection than the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     exempted: Option<Exempted>,
-    /// False only if the policies refuse all that they refused before.
+    /// Whether more requests may pass. It is false only if the policies refuse all that they refused before.
     may_admit_more: bool,
 }
 

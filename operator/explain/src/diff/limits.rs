@@ -17,16 +17,16 @@ use crate::describe::policy::limits::{CoveringLimit, covering};
 pub struct LimitChange {
     /// The name of the limit.
     pub name: String,
-    /// Absent if the limit is added.
+    /// The old limit; absent if the limit is added.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub old: Option<CoveringLimit>,
-    /// Absent if the limit is removed.
+    /// The new limit; absent if the limit is removed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub new: Option<CoveringLimit>,
     /// The old values of the changed fields that descriptions may leave out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub removed: Vec<String>,
-    /// The new values of those fields.
+    /// The new values of the changed fields that descriptions may leave out.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub added: Vec<String>,
     /// The requests that the change concerns.
@@ -95,7 +95,7 @@ pub(super) fn change(name: String, [old, new]: Both<Option<&CoveringLimit>>) -> 
     LimitChange { name, old: old.cloned(), new: new.cloned(), removed, added, reach: Reach::default() }
 }
 
-/// Returns the limits that only one side has. Limits with the same name are paired, first within each policy.
+/// Returns the limits that only one version has. Limits with the same name are paired, first within each policy.
 pub(super) fn differing([old, new]: Both<&[CoveringLimit]>) -> Vec<Both<Option<&CoveringLimit>>> {
     let mut added = Vec::from_iter(new);
     let mut take = |is_wanted: &dyn Fn(&CoveringLimit) -> bool| {

@@ -61,7 +61,7 @@ pub fn compare(versions: [&Input; 2], namespace: Option<&str>) -> Vec<GatewayVie
     gateways.into_iter().map(compare).filter(|view| !view.is_empty()).collect()
 }
 
-/// Returns whether an object is a stand-in, whose content must not be compared. The Secrets of a cluster are never read.
+/// Returns whether an object is only a placeholder, whose content must not be compared. The Secrets of a cluster are never read.
 fn is_unread(input: &Input, kind: Kind, key: &ObjectKey) -> bool {
     (kind == Kind::Secret && input.is_live()) || input.assumed.contains(&(kind, key.clone()))
 }

@@ -1,4 +1,4 @@
-//! Compares, field by field, the parts of a plan that no other module compares.
+//! Compares, field by field, the parts of a translated Gateway that no other module compares.
 //!
 //! Plans and configurations are taken apart without `..`, so that a new part does not compile until it is compared or exempted.
 
@@ -15,9 +15,9 @@ use crate::certificates::leaf;
 use crate::describe::destination::Destination;
 use crate::input::Input;
 
-/// The parameters that change no response: the number of pods, the pace at which they are replaced, and who may set what.
+/// The PosternParameters fields that change no response: the number of pods, the pace of rollouts, and who may set what.
 const EXEMPT_PARAMETERS: [&str; 5] = ["autoscaling", "disruption", "locked", "replicas", "rollout"];
-/// The beginnings of the parameters that are compared as a part of the configuration, or by `trust`.
+/// The path prefixes of the PosternParameters fields that are compared with the configuration, or by the module `trust`.
 const COMPARED_PARAMETERS: [&str; 6] = [
     "dataPlane.clientAddress",
     "dataPlane.forwardClientCertificate",
@@ -26,7 +26,7 @@ const COMPARED_PARAMETERS: [&str; 6] = [
     "service.loadBalancerSourceRanges",
     "telemetry",
 ];
-/// The beginnings of the parameters that decide who can connect, or what and how much a client may send.
+/// The path prefixes of the PosternParameters fields that decide who can connect, or what and how much a client may send.
 const EXPOSING_PARAMETERS: [&str; 7] = [
     "daemonSet",
     "dataPlane.connectionsPerClient",
@@ -216,8 +216,8 @@ impl Version<'_> {
         all
     }
 
-    /// Returns only the hosts of a certificate, so that a renewal is no change. Returns `None` for a stand-in: the Secrets of a
-    /// cluster are not read.
+    /// Returns only the hosts of a certificate, so that a renewal is no change. Returns `None` for a placeholder: the Secrets of
+    /// a cluster are not read.
     fn hosts_of_certificate(self, key: &ObjectKey) -> Option<Fields> {
         if is_unread(self.input, Kind::Secret, key) {
             return None;
@@ -226,7 +226,7 @@ impl Version<'_> {
         Some(names.iter().map(|name| name.escape_debug().to_string()).collect())
     }
 
-    /// The protocol of a health check follows from the Service, so it is not among the settings of the BackendPolicy.
+    /// Returns the protocol of a backend's health check. It follows from the Service, so the BackendPolicy's settings lack it.
     fn protocol_of_health_check(self, key: &BackendKey) -> Option<Fields> {
         let health = self.plan.config.backend_settings.get(key)?.health.as_ref()?;
         Some(fields::of(&health.active.as_ref()?.http.as_ref()?.protocol, "protocol"))

@@ -27,7 +27,7 @@ pub struct Reach {
     /// The listeners that are concerned; none for a setting of a backend.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub listeners: BTreeSet<String>,
-    /// A concerned request or connection that a rule or route takes. A changed limit does not necessarily count this example.
+    /// An example of an affected request or connection that a rule takes. A changed rate limit does not necessarily count it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub example: Option<Example>,
     /// The number of logged requests that are concerned, if there is a log.

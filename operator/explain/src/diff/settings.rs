@@ -20,13 +20,14 @@ type Values = BTreeMap<&'static str, Arc<Described>>;
 #[derive(Default)]
 struct Changes(BTreeMap<String, SettingChange>);
 
-/// Returns whether either version has TrafficPolicies. If so, the rules' own `timeouts` and `retry` are compared here too, because a
-/// value can move between a rule and a policy.
+/// Returns whether either version has TrafficPolicies. If so, the rules' own `timeouts` and `retry` are compared here too,
+/// because a value can move between a rule and a policy.
 pub fn has_traffic_policies(versions: &Both<Policies<'_>>) -> bool {
     versions.iter().any(|it| !it.config.traffic_policies.is_empty())
 }
 
-/// Returns the settings that change, and the hosts that could not be compared. `listeners` take the same requests in both versions.
+/// Returns the settings that change, and the hosts that could not be compared. `listeners` take the same requests in both
+/// versions.
 pub fn compare(
     versions: &Both<Policies<'_>>,
     listeners: &[ListenerPair<'_>],

@@ -16,14 +16,15 @@ pub struct TrustChange {
     pub summary: String,
     /// The old values of the fields that change.
     pub removed: Vec<String>,
-    /// The new values of those fields.
+    /// The new values of the fields that change.
     pub added: Vec<String>,
     /// Whether requests may be protected less.
     #[serde(skip)]
     pub may_weaken: bool,
 }
 
-/// Returns the changes. The backends include those that only policies use, such as authorization services.
+/// Returns the changes of backend TLS, CA bundles and the source of client addresses. The backends include those that only
+/// policies use, such as authorization services.
 pub fn compare(plans: [&Plan; 2]) -> Vec<TrustChange> {
     let [old, new] = plans.map(|plan| &*plan.config);
     let backends = successors::backends(old, new).into_iter().filter_map(|(key, backends)| {
@@ -75,7 +76,7 @@ fn backend_fields(backend: &Backend) -> Fields {
 }
 
 impl TrustChange {
-    /// Returns `None` if both versions have the same fields.
+    /// Creates a change from the old and the new fields; `None` if they are the same.
     pub(super) fn new(subject: String, summary: String, versions: [Fields; 2]) -> Option<Self> {
         let [removed, added] = fields::differing(versions.each_ref());
         (versions[0] != versions[1]).then_some(Self { subject, summary, removed, added, may_weaken: true })

@@ -72,14 +72,14 @@ pub struct Change {
     pub old: Taken,
     /// What takes the requests or connections now.
     pub new: Taken,
-    /// Why the new answer is not the old one.
+    /// Why the requests or connections are handled differently now.
     pub because: String,
     /// One example for each match of the rules.
     pub examples: Vec<Example>,
     /// The number of logged requests that the change concerns, if there is a log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests: Option<u64>,
-    /// Whether only a generated rule comes or goes, beside the changes of rules that users wrote.
+    /// Whether the change only adds or removes a rule that Postern generates for Ingresses, next to changes of users' rules.
     #[serde(rename = "isFolded", skip_serializing_if = "std::ops::Not::not")]
     pub is_folded: bool,
     /// Whether the requests may get past a redirect to HTTPS, a filter or a refusal, or around the checks of a backend.
@@ -116,7 +116,7 @@ pub struct Taken {
     /// The rule or route. Absent if none takes the requests or connections.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
-    /// Backends or response, filters, timeouts and so on.
+    /// What the rule or route does: its backends or response, filters, timeouts and so on.
     pub answer: Vec<String>,
 }
 
@@ -141,7 +141,7 @@ pub enum Example {
 pub struct UndecidedHosts {
     /// The listener port.
     pub port: Port,
-    /// The hosts.
+    /// The hostname that covers the hosts.
     pub hostname: String,
     /// Why the requests could not be compared.
     pub because: String,
@@ -179,7 +179,7 @@ impl Change {
         }
     }
 
-    /// Returns whether only the examples differ.
+    /// Returns whether two changes differ only in their examples.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         (&self.hostname, &self.old, &self.new) == (&other.hostname, &other.old, &other.new)
     }

@@ -1,4 +1,4 @@
-//! Finds a new way to a backend that has less protection than each earlier way there, at any Gateway.
+//! Finds a new route to a backend that has less protection than every earlier route to it, at any Gateway.
 
 use std::collections::BTreeMap;
 
@@ -6,14 +6,14 @@ use crate::describe::access::{Place, Protection, weakest_ways};
 use crate::describe::destination::{Destination, Landmark};
 use crate::input::Input;
 
-/// The weakest way to each application before a change. Exemptions do not count, because they open only their own requests.
+/// The weakest protection of each application before a change. Exemptions do not count: they open only their own requests.
 pub struct WaysIn<'i> {
     weakest: BTreeMap<Landmark, Protection>,
     new: &'i Input,
 }
 
 impl<'i> WaysIn<'i> {
-    /// Examines the old version.
+    /// Finds the weakest protection of each application in the old version.
     pub fn new([old, new]: [&'i Input; 2]) -> Self {
         let mut weakest = BTreeMap::new();
         for config in old.translation.plans.values().map(|plan| &*plan.config) {
@@ -28,7 +28,7 @@ impl<'i> WaysIn<'i> {
         Self { weakest, new }
     }
 
-    /// Describes how requests that move from one place to another get around the checks of a backend, if they do.
+    /// Describes how requests that move from one rule to another get around the checks of a backend, if they do.
     pub fn bypass(&self, old: Option<&Place<'_>>, new: &Place<'_>) -> Option<String> {
         // Backends that the requests reached before are skipped, since `access` reports a weaker protection of the same requests.
         let known = Vec::from_iter(old.into_iter().flat_map(Place::exits).map(|exit| exit.backend));

@@ -1,4 +1,4 @@
-//! Describes the requests that could break one expectation. It may describe too many, but never too few.
+//! Describes the requests that could break one expectation of an `every` test. It may describe too many, but never too few.
 //!
 //! A region is a set of requests, matched as routing does. An exemption holds for fewer requests, and a limit counts more.
 
@@ -19,16 +19,16 @@ use super::exits::{Exit, Kind};
 use crate::describe::access::Protection;
 use crate::describe::shields::Shield;
 
-/// What has to hold for all selected requests.
+/// One expectation of an `every` test, which has to hold for all requests that the test selects.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Claim<'c> {
     Protection(Protection),
-    /// This AccessPolicy checks the requests.
+    /// The AccessPolicy of this name checks the requests.
     Policy(&'c str),
     Https,
     Namespace(&'c str),
     RateLimit,
-    /// No selected request is served. Any request that breaks this shows that the entry selects something.
+    /// No selected request is served. Any request that breaks this shows that the test selects something.
     Unreached,
 }
 
@@ -44,7 +44,7 @@ impl<'c> Claim<'c> {
         all.into_iter().flatten()
     }
 
-    /// Returns the name of the claim's field in the test file.
+    /// Returns the name of the expectation's field in the test file.
     pub fn part(self) -> &'static str {
         match self {
             Self::Protection(_) => "protection",
@@ -69,7 +69,7 @@ impl<'c> Claim<'c> {
 
 type Regions = Vec<Rc<Region>>;
 
-/// A claim about the selected requests of one Gateway.
+/// One expectation of an `every` test, applied to the selected requests of one Gateway.
 pub(super) struct Scope<'c> {
     pub gateway: &'c ObjectKey,
     pub config: &'c Config,
@@ -79,7 +79,7 @@ pub(super) struct Scope<'c> {
     /// Each AccessPolicy without its address checks, for listeners that do not see the real addresses of clients.
     without_addresses: BTreeMap<&'c str, Arc<AccessPolicy>>,
     selected: Rc<Region>,
-    /// The requests of each entry of `except`.
+    /// The requests of each entry in the test's `except`.
     excepted: Regions,
     /// The exemptions of each AccessPolicy.
     exempt: BTreeMap<&'c str, Regions>,
@@ -130,7 +130,7 @@ impl<'c> Scope<'c> {
         }
     }
 
-    /// Returns the requests that could break the claim at an exit; `None` if there are none.
+    /// Returns the requests that could break the expectation at a rule's backend, mirror or response; `None` if there are none.
     pub fn suspects(&self, exit: Exit<'c>) -> Option<Wanted<Exit<'c>>> {
         if !self.applies(&self.entry.every, &exit) || self.holds_at(&exit) {
             return None;
@@ -139,7 +139,7 @@ impl<'c> Scope<'c> {
         for guard in self.barriers(&exit) {
             within.push(Some(self.exemptions(guard, &exit)).filter(|regions| !regions.is_empty())?);
         }
-        // An entry is about the path that the client sends. After a rewrite, routing may see any other.
+        // An `every` test is about the path that the client sends. After a rewrite, routing may see any other.
         let is_rewritten = exit
             .listener
             .filters
@@ -160,7 +160,7 @@ impl<'c> Scope<'c> {
         let exceptions =
             self.exceptions(&exit).filter(|(selector, _)| !(is_rewritten && selector.has_path()));
         let mut outside = Vec::from_iter(exceptions.map(|(_, region)| Rc::clone(region)));
-        // A redirect to HTTPS skips the rules of policies.
+        // A redirect to HTTPS skips the authorization rules of AccessPolicies.
         if exit.kind != Kind::Redirect {
             outside.extend(exit.guards.iter().flat_map(|guard| &self.denied[guard.name.as_str()]).cloned());
         }
@@ -179,7 +179,7 @@ impl<'c> Scope<'c> {
         Some(Wanted { within, outside, tag: exit })
     }
 
-    /// Returns whether a connection that is forwarded as it is could break the claim. It can carry any path and method.
+    /// Returns whether a connection that is forwarded as it is could break the expectation. It can carry any path and method.
     pub fn suspects_connection(&self, exit: &Exit<'c>, server_name: &str) -> bool {
         let every = &self.entry.every;
         let has_name = exit.listener.protocol.begins_with_tls();
@@ -188,7 +188,7 @@ impl<'c> Scope<'c> {
         };
         let has_all =
             |selector: &Selector| has_host(selector) && selector.conditions() == RouteMatch::default();
-        // A statement about a host or a path is not about a database on another port.
+        // A test about a host or a path is not about a database on another port.
         let is_selected = every.backend.is_some() || has_all(every) || has_name && has_host(every);
         is_selected
             && self.applies(every, exit)
@@ -197,12 +197,12 @@ impl<'c> Scope<'c> {
             && self.barriers(exit).is_empty()
     }
 
-    /// Returns whether the entry is about a request as it is sent.
+    /// Returns whether the `every` test selects a request, in the form in which the client sends it.
     pub fn selects(&self, request: &SampleRequest, exit: &Exit<'c>) -> bool {
         self.selected.contains(request) && !self.exceptions(exit).any(|(_, region)| region.contains(request))
     }
 
-    /// Returns the policies that a request has to be exempt from to break the claim.
+    /// Returns the policies that a request has to be exempt from to break the test's expectation.
     pub fn barriers(&self, exit: &Exit<'c>) -> Vec<Guard<'c>> {
         exit.guards
             .iter()
@@ -211,7 +211,7 @@ impl<'c> Scope<'c> {
             .collect()
     }
 
-    /// Returns whether a guard with the checks of `policy` keeps the claim true.
+    /// Returns whether an AccessPolicy with the checks of `policy` enforces the test's expectation.
     fn bars(&self, guard: &Guard<'c>, policy: &Arc<AccessPolicy>, exit: &Exit<'c>) -> bool {
         let least = if let Claim::Protection(least) = self.claim { least } else { Protection::Closed };
         let mut policy = Arc::clone(policy);
@@ -227,12 +227,12 @@ impl<'c> Scope<'c> {
         self.hidden_clients.iter().find(|hidden| hidden.misleads(exit.listener, exit.route))
     }
 
-    /// Returns the checks of a guard that a client cannot get around by its address at an exit.
+    /// Returns the checks of an AccessPolicy, without those of addresses if the listener does not see real client addresses.
     pub fn effective(&self, guard: Guard<'c>, exit: &Exit<'c>) -> &Arc<AccessPolicy> {
         self.misleading(exit).map_or(guard.policy, |_| &self.without_addresses[guard.name.as_str()])
     }
 
-    /// Returns why addresses say nothing about clients at an exit, if the claim depends on addresses there.
+    /// Returns why a listener does not see the real addresses of clients, if the test's expectation depends on them there.
     pub fn misplaced_trust(&self, exit: &Exit<'c>) -> Option<&'c HiddenClients> {
         let is_weakened = |guard: &Guard<'c>| {
             let rest = self.effective(*guard, exit);
@@ -244,7 +244,7 @@ impl<'c> Scope<'c> {
         self.misleading(exit).filter(|_| excepts_clients || exit.guards.iter().any(is_weakened))
     }
 
-    /// Returns the rules by which a policy allows everybody, if the claim rests on its rules alone. They are like exemptions.
+    /// Returns the rules by which a policy allows everybody, if the expectation rests on its rules alone. They act as exemptions.
     pub fn public_rules<'p>(&self, policy: &'p AccessPolicy) -> impl Iterator<Item = &'p AuthorizationRule> {
         let rests_on_rules = self.claim == Claim::Protection(Protection::Restricted)
             && Protection::of_addresses(policy).max(Protection::of_credentials(policy)) == Protection::Open;
@@ -252,7 +252,7 @@ impl<'c> Scope<'c> {
         allowed.filter(move |rule| rests_on_rules && is_for_everybody(rule))
     }
 
-    /// Names the checks by which the claim holds at an exit.
+    /// Names the checks that make the test's expectation hold for a rule's backend, mirror or response.
     pub fn grounds(&self, exit: &Exit<'c>) -> Vec<String> {
         if exit.kind == Kind::Redirect || !self.applies(&self.entry.every, exit) {
             return Vec::new();
@@ -270,7 +270,7 @@ impl<'c> Scope<'c> {
         names
     }
 
-    /// Returns whether the claim holds for all requests that take an exit, whatever policies do.
+    /// Returns whether the expectation holds for all requests to a rule's backend, mirror or response, whatever policies do.
     fn holds_at(&self, exit: &Exit<'c>) -> bool {
         match self.claim {
             Claim::Namespace(namespace) => exit.namespace() == Some(namespace),
@@ -281,7 +281,7 @@ impl<'c> Scope<'c> {
         }
     }
 
-    /// Returns whether an exit has the Gateway, the port and the backend that a selector asks for.
+    /// Returns whether a rule's backend, mirror or response has the Gateway, the port and the backend that a selector asks for.
     fn applies(&self, selector: &Selector, exit: &Exit<'c>) -> bool {
         selector.gateway.as_ref().is_none_or(|gateway| gateway == self.gateway)
             && selector.port.is_none_or(|port| port == exit.listener.port.number)
@@ -337,7 +337,7 @@ fn denied(policy: &AccessPolicy) -> Regions {
         .collect()
 }
 
-/// Returns the requests that have the paths and methods of a rule.
+/// Returns the requests that have the paths and methods of an authorization rule.
 fn of_rule(rule: &AuthorizationRule) -> Regions {
     let mut regions = Vec::new();
     for path in rule.paths.iter().cloned().chain(rule.paths.is_empty().then(PathMatch::default)) {

@@ -1,4 +1,4 @@
-//! Runs a suspected request through the pipeline, and shows it if it breaks the claim.
+//! Runs a request that may break the expectation of an `every` test through the pipeline, and shows it if it does.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -19,7 +19,7 @@ use crate::route::ExplainRequest;
 
 /// A documentation address that stands for a client that no policy names (RFC 5737).
 const ANY_CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
-/// The most addresses from which one request is tried.
+/// The most client addresses from which one possible counterexample is tried.
 const MAX_CLIENTS: usize = 16;
 
 /// A request that shows the opposite of an expectation.
@@ -53,7 +53,7 @@ enum Peer {
     Forger,
 }
 
-/// Returns the counterexample, or else why the claim is undecided: other requests of the same class may get through.
+/// Returns the counterexample, or else why the test is undecided: requests like this one may get through.
 pub(super) fn confirm<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,
@@ -114,7 +114,7 @@ fn forge<'c>(
     })
 }
 
-/// Returns the route that actually takes a suspected request, if that is not the route of the exit.
+/// Returns the route that actually takes a possible counterexample, if that is not the route that was expected to.
 fn winner_of_tie(pipeline: &Explainer, sample: &SampleRequest, exit: &Exit<'_>) -> Option<RouteName> {
     let own = exit.route.filter(|route| exit.listener.filters.is_empty() && !route.key.is_converted())?;
     let (taker, _) = pipeline.request(&to_request(sample, exit)?.question()).rule?;
@@ -204,7 +204,7 @@ fn clients<'c>(scope: &Scope<'c>, exit: &Exit<'c>) -> impl Iterator<Item = IpAdd
     [ANY_CLIENT].into_iter().chain(favored)
 }
 
-/// Runs a request without credentials, and then with them. Returns under which conditions it breaks the claim.
+/// Runs a request without credentials, and then with them. Returns under which conditions it fails the test.
 fn send<'c>(
     scope: &Scope<'c>,
     pipeline: &Explainer,
@@ -231,7 +231,7 @@ fn send<'c>(
     attempt(&ExplainRequest { user: Some(user), claims, ..request })
 }
 
-/// Returns claims that the rules of the policies are likely to allow.
+/// Returns token claims that the authorization rules of the policies are likely to allow.
 fn allowed_claims(exit: &Exit<'_>) -> Map<String, Value> {
     let rules = exit
         .guards
@@ -258,7 +258,7 @@ fn is_served(run: &Explanation, exit: &Exit<'_>) -> bool {
         }
 }
 
-/// Returns under which conditions a served request breaks the claim; `None` if it does not.
+/// Returns under which conditions a served request breaks the test's expectation; `None` if it does not.
 fn breach<'c>(scope: &Scope<'c>, run: &Explanation, exit: &Exit<'c>) -> Option<Vec<String>> {
     let has = |guard: &Guard<'_>, verdict: Verdict| {
         run.judgments.iter().any(|judgment| judgment.policy == *guard.name && judgment.verdict == verdict)

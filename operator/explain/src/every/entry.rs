@@ -1,4 +1,4 @@
-//! An entry `every:` as it is written.
+//! An `every` test as it is written in a test file.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -14,7 +14,7 @@ use crate::describe::destination::Destination;
 use crate::input::Input;
 use crate::route::method;
 
-/// A statement about all requests of some kind.
+/// An `every` test: a statement about all requests that a selector chooses.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Entry {
@@ -67,7 +67,7 @@ pub(super) struct BackendName {
 pub(super) struct Network(pub IpNet);
 
 impl Entry {
-    /// Fails with a message if the entry states nothing, or if no request could fulfill one of its fields.
+    /// Fails with a message if the test states nothing, or if no request could fulfill one of its fields.
     pub fn check(&self) -> Result<(), String> {
         let Expected { protection, policy, scheme, rate_limit, .. } = &self.expect;
         let mistake = if self.expect == Expected::default() {
@@ -89,7 +89,7 @@ impl Entry {
         mistake.map_or(Ok(()), |mistake| Err(format!("`{self}`: {mistake}")))
     }
 
-    /// Returns whether all clients of these networks are excepted.
+    /// Returns whether all clients of these networks are excepted from the test.
     pub(super) fn excepts_all(&self, networks: &[String]) -> bool {
         networks.iter().all(|text| Network::parse(text).is_some_and(|network| self.excepts(network.0)))
     }
@@ -99,7 +99,7 @@ impl Entry {
     }
 }
 
-/// Writes `every {backend: shop/admin}`.
+/// Names the test, as in `every {backend: shop/admin}`.
 impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Selector { gateway, port, host, method, path, path_prefix, backend } = &self.every;

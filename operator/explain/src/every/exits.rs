@@ -1,4 +1,4 @@
-//! The exits that proofs are about: the ways in which a request can leave a rule, such as to a backend, a mirror or a redirect.
+//! The exits that `every` tests check: the ways in which a request can leave a rule, such as a backend, mirror or redirect.
 
 use postern_compare::protection::Place;
 pub(super) use postern_compare::protection::{Exit, Kind};
@@ -6,13 +6,13 @@ use postern_config::{BackendKey, Config, Filter, RouteRule};
 
 use crate::describe;
 
-/// Returns the exits of a place through which a client can get anything.
+/// Returns the backends, mirrors and responses of a rule through which a client can get anything.
 pub(super) fn of(place: Option<Place<'_>>) -> impl Iterator<Item = Exit<'_>> {
     let exits = place.into_iter().flat_map(|place| place.exits());
     exits.filter(|exit| !matches!(exit.kind, Kind::Nothing | Kind::Refusal))
 }
 
-/// Returns `shop/app rule 0 sends it to shop/web:80`.
+/// Says where a rule sends a request, as in `shop/app rule 0 sends it to shop/web:80`.
 pub(super) fn describe(exit: &Exit<'_>) -> String {
     let rule = exit.rule_name().map(|(route, index)| describe::rule(route, index));
     let rule = rule.or(exit.route.map(ToString::to_string)).unwrap_or_default();

@@ -24,23 +24,23 @@ use crate::describe::access::Place;
 use crate::expect::Difference;
 use crate::input::{GatewayError, Input};
 
-/// The most suspected requests that are run through the pipeline of a Gateway for one claim.
+/// The most possible counterexamples that are run through a Gateway's pipeline for one expectation of an `every` test.
 const MAX_SUSPECTS: usize = 500;
-/// The most checks that are collected as the grounds of a proof.
+/// The most access checks that are listed as the reasons why an `every` test holds.
 const MAX_GROUNDS: usize = 20;
 
-/// The result of an entry. It is proven if there is no difference.
+/// The result of an `every` test. The test is proven if `differences` is empty.
 #[derive(Default)]
 pub struct Proof {
-    /// What is refuted, or cannot be decided.
+    /// The expectations that are refuted, or cannot be decided.
     pub differences: Vec<Difference>,
     /// A request for each expectation that is refuted.
     pub counterexamples: Vec<Counterexample>,
-    /// The checks on which a proof rests, such as `AccessPolicy shop/login`.
+    /// The checks that make the test hold, such as `AccessPolicy shop/login`.
     pub grounds: BTreeSet<String>,
 }
 
-/// The result of a search for requests that break a claim.
+/// The result of a search for requests that break one expectation of an `every` test.
 enum Found {
     Nothing,
     Request(Box<Counterexample>),
@@ -48,7 +48,7 @@ enum Found {
     Undecided(String),
 }
 
-/// Judges an entry on all Gateways that it selects. Fails if it names one that Postern does not serve.
+/// Runs an `every` test on all Gateways that it selects. Fails if it names one that Postern does not serve.
 pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
     let gateways = input.plans(entry.every.gateway.as_ref())?;
     let mut entry = entry.clone();
@@ -82,7 +82,7 @@ pub fn prove(input: &Input, entry: &Entry) -> Result<Proof, GatewayError> {
     Ok(proof)
 }
 
-/// Returns the rules that serve requests which an entry selects.
+/// Returns the rules that serve requests which an `every` test selects.
 pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     let mut rules = BTreeSet::new();
     for (gateway, plan) in &input.translation.plans {
@@ -95,7 +95,7 @@ pub fn rules(input: &Input, entry: &Entry) -> BTreeSet<String> {
     rules
 }
 
-/// Returns up to `wanted` checks that selected requests pass. Fails with the reason if the lack of a counterexample proves
+/// Returns up to `wanted` checks that the test's requests pass. Fails with the reason if finding no counterexample proves
 /// nothing.
 fn grounds(
     input: &Input,
@@ -166,9 +166,9 @@ fn refute(
     Ok(doubt.map_or(Found::Nothing, Found::Undecided))
 }
 
-/// Visits the requests and connections that could break a claim, until `visit` returns `true`. Returns why some were left out.
+/// Visits the requests and connections that could break a test, until `visit` returns `true`. Returns why some were left out.
 ///
-/// `consider` gets the exits of all rules, whether or not a selected request takes them.
+/// `consider` gets the backends, mirrors and responses of all rules, whether or not a selected request takes them.
 fn search<'c>(
     input: &Input,
     scope: &Scope<'c>,

@@ -1,4 +1,4 @@
-//! Finds the signs that the input lacks something. A rule that returns 500 for a missing Service may be open in the cluster.
+//! Finds signs that an `every` test lacks manifests. A rule that returns 500 for a missing Service may be open in the cluster.
 
 use std::cell::LazyCell;
 
@@ -23,7 +23,7 @@ const HARMLESS: [&str; 5] = [
     "TargetNotFound",
 ];
 
-/// Returns why a cluster may serve requests that the input does not, and what to do.
+/// Returns why a cluster may serve requests that the manifests do not, and what to do.
 pub(super) fn find(input: &Input, entry: &Entry) -> Option<String> {
     let question =
         Question::Proof { host: entry.every.host.as_ref(), is_of_gateway: entry.every.gateway.is_some() };
@@ -59,7 +59,7 @@ fn may_hide_requests(condition: &Condition) -> bool {
     is_problem && !HARMLESS.contains(&condition.reason.as_str())
 }
 
-/// Returns whether a problem is confined to another Gateway, other hosts or another namespace than the entry selects. The names of
+/// Returns whether a problem is confined to another Gateway, other hosts or another namespace than the test selects. The names of
 /// backends confine nothing, since a missing Service can be an alias of any other.
 fn is_unrelated(input: &Input, entry: &Entry, of: &Conditions<'_>, condition: &Condition) -> bool {
     let (Part::Parent(parent), objects) = (of.part, &input.snapshot.objects) else { return false };
@@ -100,7 +100,7 @@ fn selected_backends(input: &Input, entry: &Entry) -> Option<Words> {
     (!is_mentioned).then_some(names)
 }
 
-/// Returns whether an object is an AccessPolicy only for routes with other hosts, or with other backends than the `selected` ones.
+/// Returns whether an object is an AccessPolicy only for routes with other hosts, or with other backends than `selected`.
 fn guards_others(input: &Input, entry: &Entry, of: &Conditions<'_>, selected: Option<&Words>) -> bool {
     let objects = &input.snapshot.objects;
     let is_other = |Reference { kind, key, .. }: &Reference| {

@@ -1,11 +1,11 @@
-//! Compares the protection and the verdicts that a test expects with those of its request.
+//! Compares the protection and the AccessPolicy decisions (verdicts) that a test expects with those of its request.
 
 use serde::Serialize;
 
 use super::{Difference, Expected, outcome};
 use crate::route::Explained;
 
-/// Returns what is not as expected. A request that does not get as far as the policies has neither protection nor verdicts.
+/// Returns what is not as expected. A request that does not reach the AccessPolicies has no protection and no decisions.
 pub fn differences(expected: &Expected, explained: &Explained) -> Vec<Difference> {
     let access = explained.access.as_ref();
     let mut parts = Vec::new();

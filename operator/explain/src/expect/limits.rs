@@ -3,7 +3,7 @@
 use super::Difference;
 use crate::route::Explained;
 
-/// Returns a difference unless exactly these limits count the request. Each is `NAMESPACE/POLICY/LIMIT`, and the order does not matter.
+/// Returns a difference unless exactly the expected limits count the request. Each is `NAMESPACE/POLICY/LIMIT`, in any order.
 pub fn difference(expected: &[String], explained: &Explained) -> Option<Difference> {
     let found = explained.limits.iter().map(|it| format!("{}/{}", it.policy(), it.limit().name));
     let [expected, found] = [expected.to_vec(), found.collect()].map(|mut names| {

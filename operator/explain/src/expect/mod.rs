@@ -24,7 +24,7 @@ use crate::route::{ExplainRequest, Explained, method};
 pub struct Case {
     /// Method and URL: `GET http://cafe.localhost/menu`.
     pub request: String,
-    /// The headers.
+    /// The headers of the request.
     #[serde(default)]
     pub headers: BTreeMap<String, String>,
     /// The Gateway to ask, if several have a listener for the request.
@@ -71,18 +71,18 @@ pub struct Expected {
     pub settings: BTreeMap<String, Value>,
     /// The strongest check that the request has to pass.
     pub protection: Option<Protection>,
-    /// The overall verdict of the AccessPolicies.
+    /// The overall decision of the AccessPolicies on the request.
     pub verdict: Option<Verdict>,
-    /// The verdicts of single AccessPolicies, by `namespace/name`. `null` expects that the policy does not cover the request.
+    /// The decisions of single AccessPolicies, by `namespace/name`. `null` expects that the policy does not cover the request.
     pub policies: BTreeMap<String, Option<Verdict>>,
     /// All limits that count the request, each as `namespace/policy/limit`.
     pub limits: Option<Vec<String>>,
 }
 
-/// A part of an answer that is not the expected one.
+/// A field of a test's `expect` whose actual value is not the expected one.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Difference {
-    /// The name of the part, as in the test.
+    /// The name of the field, as in the test.
     pub part: String,
     /// What the test says.
     pub expected: String,
@@ -134,7 +134,7 @@ impl Expected {
         shares.filter(is_meant).collect()
     }
 
-    /// Returns what is not as expected.
+    /// Returns the expected fields that have another value in the explanation of the request.
     pub fn differences(&self, request: &ExplainRequest, explained: &Explained) -> Vec<Difference> {
         let Self { route, backend, status, location, path, host, .. } = self.clone();
         let status = status.map(|status| status.to_string());
@@ -194,7 +194,7 @@ pub fn rule(explained: &Explained) -> Option<&str> {
     Some(winner.name.split_once(" match ").map_or(&*winner.name, |(rule, _)| rule))
 }
 
-/// Returns the values that would satisfy each part, in the order of the fields of [`Expected`].
+/// Returns the values that would satisfy each of the first six fields of [`Expected`], in their order.
 fn found(request: &ExplainRequest, explained: &Explained, shares: &[&Share]) -> [Vec<String>; 6] {
     let rule = rule(explained);
     let route = rule.and_then(|rule| Some(rule.split_once(" rule ")?.0));

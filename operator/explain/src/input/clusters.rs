@@ -11,7 +11,7 @@ use postern_translate::manifest::Duplicate;
 pub struct Clusters(BTreeSet<String>);
 
 impl Clusters {
-    /// Finds those files among the objects that replace each other.
+    /// Finds the files that define the same Gateway, from the objects that are defined more than once.
     pub fn new(duplicates: &[Duplicate]) -> Self {
         let gateways = duplicates.iter().filter(|it| it.kind == Kind::Gateway);
         Self(gateways.flat_map(|it| [it.kept.source.clone(), it.replaced.source.clone()]).collect())

@@ -22,7 +22,7 @@ pub use self::pods::Pods;
 pub use self::tables::Tables;
 use crate::conditions::Finding;
 
-/// The value of a credential in the stand-in for a Secret that was not read.
+/// The value of a credential in the placeholder for a Secret that was not read.
 pub const UNREAD_VALUE: &str = "unread";
 
 /// Objects by kind and name.
@@ -42,9 +42,9 @@ pub fn service_of(BackendKey { kind, object, .. }: &BackendKey) -> ServiceKey {
 /// Objects and their translation.
 #[derive(Clone, Default)]
 pub struct Input {
-    /// The objects.
+    /// The objects, with the settings for their translation.
     pub snapshot: Snapshot,
-    /// The places of the objects in files, by kind and name.
+    /// The file and line of each object, by kind and name.
     pub origins: SharedMap<ObjectRef, Origin>,
     /// The configuration of each Gateway, and the statuses.
     pub translation: Translation,
@@ -64,7 +64,7 @@ pub struct Input {
     pub differences: Vec<Finding>,
     /// What is wrong with the objects of files.
     pub errors: Vec<ManifestError>,
-    /// The objects that are made up, because the files have them encrypted or leave them to Helm or a controller.
+    /// The objects that are only placeholders, because the files have them encrypted or leave them to Helm or a controller.
     pub assumed: Assumed,
     /// The objects that the files define more than once.
     pub duplicates: Vec<manifest::Duplicate>,
@@ -86,17 +86,17 @@ pub enum GatewayError {
     Missing {
         /// The name, as it was asked for.
         name: String,
-        /// See [`Input::place`].
+        /// Where the Gateway was looked for: `cluster` or `input`.
         place: &'static str,
-        /// What to do.
+        /// What the user can do about it.
         hint: String,
     },
     /// Postern does not serve the Gateway, or several Gateways fit.
     #[error("{fact}")]
     Choice {
-        /// What is wrong.
+        /// Why no single served Gateway was found.
         fact: String,
-        /// What to do.
+        /// What the user can do about it.
         hint: String,
     },
     /// The data plane of the Gateway could not start.
@@ -126,7 +126,7 @@ impl Input {
         self.origins.get(&(kind, key.clone())).map(ToString::to_string)
     }
 
-    /// Adds the condition `postern.dev/Shadowed` to the routes of files, as an operator would. Those of a cluster have it already.
+    /// Adds the condition `postern.dev/Shadowed` to the routes of files, as an operator would. A cluster's routes have it.
     pub fn mark_shadowed(&mut self) {
         if self.is_live() || self.clusters.are_mixed() {
             return;

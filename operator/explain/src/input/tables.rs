@@ -14,7 +14,7 @@ use postern_translate::Plan;
 use super::service_of;
 use super::{GatewayError, Input};
 
-/// The tables by Gateway. Building one takes longer than explaining a request with it, so clones share them.
+/// The routing tables by Gateway. Building one takes longer than explaining a request with it, so clones share them.
 #[derive(Clone, Default)]
 pub struct Tables {
     routes: ByGateway<RouteTable<()>>,

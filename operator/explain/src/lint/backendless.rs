@@ -7,7 +7,7 @@ use postern_config::{Config, Filter, Route, RouteRule, RuleAction};
 use super::{Finding, FindingKind, Linted};
 use crate::describe::access::responds;
 
-/// Finds such rules. They are valid, no condition reports them, and some are meant to close a path.
+/// Finds the rules without a backend or a response. They are valid, no condition reports them, and some block a path on purpose.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let fact = "it has no backendRefs and no filter that responds, so its requests get 500";
     let hint = "add a backend, a redirect or a direct response. If `from-ingress` wrote the rule, the comment on its route says what \

@@ -1,4 +1,4 @@
-//! Caches that share responses or admissions among more requests than their authors may expect.
+//! Caches that share responses or authorization approvals among more requests than their authors may expect.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Returns each warning once, however many Gateways a policy reaches.
+/// Returns each warning about a cache once, however many Gateways a policy reaches.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (mut with_lifetime, mut without_path) = (BTreeSet::new(), BTreeSet::new());
     for plan in linted.input.translation.plans.values() {

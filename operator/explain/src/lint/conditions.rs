@@ -1,4 +1,4 @@
-//! Conditions that report a problem, and guards whose targets do not exist.
+//! Conditions that report a problem, and protecting policies whose targets do not exist.
 //!
 //! Files are often only a part of what a cluster has. A problem that other objects could fix is therefore only a warning.
 
@@ -17,7 +17,7 @@ use crate::input::Input;
 
 /// The types of conditions which say that a part of an object is not served.
 const REFUSALS: [&str; 3] = ["Accepted", "PartiallyInvalid", "ResolvedRefs"];
-/// The reasons that depend on ReferenceGrants, on the labels of Namespaces, or on which objects share a cluster.
+/// The reasons of conditions that depend on ReferenceGrants, on the labels of Namespaces, or on which objects share a cluster.
 const OF_SURROUNDINGS: [&str; 7] = [
     "Conflicted",
     "HostnameConflict",
@@ -27,16 +27,16 @@ const OF_SURROUNDINGS: [&str; 7] = [
     "ProtocolConflict",
     "RefNotPermitted",
 ];
-/// The reasons for which other checks have findings that name the field.
+/// The reasons of conditions that other lint checks report better, with the name of the field.
 const EXPLAINED: [&str; 4] =
     ["NoMatchingListenerHostname", "Overridden", "ReferenceUnresolved", "TargetNotFound"];
-/// How messages say that an object is missing. The API's reasons do not tell that from a wrong port or a wrong key.
+/// How condition messages say that an object is missing. The API's reasons do not tell that from a wrong port or key.
 const ABSENT: &str = "does not exist";
 
 /// The problems, each with whether it is certain regardless of what else a cluster has.
 pub(super) type Reported = Vec<(Finding, bool)>;
 
-/// Returns the problems, except for those that `known` findings explain.
+/// Returns the problems that conditions report, except for those that `known` findings explain.
 pub(super) fn check(
     linted: &Linted,
     known: &[Finding],
@@ -136,7 +136,7 @@ fn misspelled_service<'a>(message: &str, unused: &[&'a ObjectKey]) -> Option<&'a
     })
 }
 
-/// Finds missing targets of guards, and misspelled targets of TLS policies. Conditions stay healthy while any target exists.
+/// Finds missing targets of protecting policies, and misspelled ones of TLS policies. No condition says so while any exists.
 fn missing_targets(linted: &Linted) -> Reported {
     let (objects, mut reported) = (&linted.input.snapshot.objects, Reported::default());
     let names = objects.names();

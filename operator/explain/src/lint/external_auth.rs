@@ -6,7 +6,7 @@ use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Looks at the objects that have a status of ours. The others are served by other controllers.
+/// Finds ExternalAuth filters without `allowedResponseHeaders`, in the objects that Postern serves.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (objects, statuses) = (&linted.input.snapshot.objects, &linted.input.translation.statuses);
     let mut findings = Vec::new();

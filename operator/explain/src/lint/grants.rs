@@ -8,7 +8,7 @@ use postern_translate::manifest::DEFAULT_NAMESPACE;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Translates without each grant in turn. Grants that change nothing can be removed, all together.
+/// Translates without each ReferenceGrant in turn. Grants that change nothing can be removed, all together.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     // Objects that may not be read, or are invalid, may need the grants.
     let mut invalid = linted.input.snapshot.objects.invalid.keys();
@@ -20,7 +20,7 @@ pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let with = translator.translate(&snapshot);
     let mut findings = Vec::new();
     let grants = linted.input.snapshot.objects.reference_grants.iter();
-    // Other grants are for objects that we do not read.
+    // Check only the grants for Gateway API kinds in fully known namespaces: objects that we do not read may use the others.
     let is_ours = |grant: &ReferenceGrant| {
         let is_unseen = |namespace: &str| has_others(linted, namespace) || may_get_objects(linted, namespace);
         grant.spec.from.iter().all(|from| from.group == GROUP && !is_unseen(&from.namespace))

@@ -6,7 +6,7 @@ use postern_translate::kinds::Kind;
 
 use super::{Finding, FindingKind, Linted};
 
-/// Returns one warning for each Gateway and cause. Statuses have them only for listeners whose certificate is in the input.
+/// Warns once for each Gateway and cause of missing HTTP/3. Statuses do so only for listeners whose certificate was read.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut warnings = Vec::new();
     for (gateway, plan) in &linted.input.translation.plans {

@@ -1,4 +1,4 @@
-//! The parts of Ingresses that are not served, or are left to other namespaces. An Ingress has no conditions that could report them.
+//! The parts of Ingresses that are not served, or are left to other namespaces. Ingresses have no conditions to report them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use postern_translate::listener_set_of;
 use super::{Finding, FindingKind, Linted};
 use crate::describe::first_few;
 
-/// The token in the example of RFC 8555, section 8.3.
+/// The ACME challenge token in the example of RFC 8555, section 8.3.
 const TOKEN: &str = "LoqXcYV8q5ONbJQxbmR7SCTNo3tiAXDfowyjxAjEuX0";
 
 /// Returns a finding for each problem that a cluster would publish as an Event.
@@ -92,7 +92,7 @@ pub(super) fn lost_challenges(linted: &Linted) -> Vec<Finding> {
     }))
 }
 
-/// Returns the objects that get challenges below a wildcard, although their namespace has neither the Ingress nor its listeners.
+/// Returns the objects that get ACME challenges below a wildcard, though their namespace has neither Ingress nor listeners.
 fn strangers(
     table: &RouteTable<()>,
     gateway: &ObjectKey,
@@ -120,7 +120,7 @@ fn strangers(
     }))
 }
 
-/// Returns the matches that take the challenge for any token, or for one that a route names.
+/// Returns the matches that take the ACME challenge for any token, or for one that a route names.
 fn challenge_takers<'t>(listener: Option<&'t ListenerTable<()>>, host: &str) -> Vec<&'t Candidate<()>> {
     let Some(listener) = listener else { return Vec::new() };
     let named = listener.candidates().filter_map(|candidate| match &candidate.matches().path {

@@ -3,18 +3,18 @@
 use postern_translate::listed_kinds;
 
 listed_kinds! {
-    /// What a finding is about. `operator/cli/tests/cli/access/verdicts` has the verdict on each kind: whether it can admit a
-    /// request, and if so, what refuses that request or why it is served.
+    /// What a finding is about. `operator/cli/tests/cli/access/verdicts` records for each kind whether it can admit a request,
+    /// and if so, what refuses that request or why it is served.
     FindingKind {
-        /// A risk that translation has found.
+        /// Valid but unsafe input that translation has found.
         Risk,
         /// A condition or an Event that reports a problem.
         Status,
-        /// The target of a guard does not exist.
+        /// The target of a protecting policy does not exist.
         MissingTarget,
-        /// Another definition replaces a guard or a protected route.
+        /// Another definition of the same name replaces a protecting policy or a protected route.
         SecondDefinition,
-        /// A guard of another implementation.
+        /// A protecting policy or annotation of another Gateway API implementation.
         ForeignGuard,
         /// A rule requires a policy that is not in force.
         UnmetRequirement,
@@ -44,7 +44,7 @@ listed_kinds! {
         NoAudience,
         /// An allowed network lies within a denied one.
         OverruledDenial,
-        /// A service sees only the beginning of a body.
+        /// An authorization service sees only the beginning of a body.
         UncheckedBody,
         /// Clients pass while a login service is down.
         OptionalLogin,
@@ -62,7 +62,7 @@ listed_kinds! {
         CoarseLimit,
         /// A backend's certificate is not verified.
         UnverifiedBackend,
-        /// A standby gets requests without the checks of its own rules.
+        /// A standby backend gets requests without the checks of its own rules.
         ExposedStandby,
         /// A cache shares responses that state no lifetime.
         SharedResponses,

@@ -19,7 +19,7 @@ struct Coverage {
     lacking: BTreeSet<String>,
 }
 
-/// The coverage by policy, name of the limit, and place in its key.
+/// Which rules provide a value for each part of a rate limit's key, by policy, name of the limit, and index in the key.
 type Coverages = BTreeMap<(PolicyName, String, usize), Coverage>;
 
 /// Looks at the limits of all RateLimitPolicies. What makes a limit invalid is in the status instead.
@@ -73,8 +73,8 @@ fn is(part: &str, attribute: RequestAttribute) -> bool {
     part.parse() == Ok(KeyPart::Request(attribute))
 }
 
-/// Returns the fact and the hint for a part of a key that requests have no value for. A limit with `match` may be meant for only
-/// some of its rules, so one rule that provides the value is enough for it.
+/// Returns the message and hint for a part of a limit's key that requests have no value for. A limit with `match` may be meant
+/// for only some of its rules, so one rule that provides the value is enough for it.
 fn unidentified(limit: &LimitSettings, part: &str, coverage: &Coverage) -> Option<(String, &'static str)> {
     if coverage.lacking.is_empty() || coverage.is_provided_anywhere && !limit.r#match.is_empty() {
         return None;
@@ -92,7 +92,7 @@ fn coverages(linted: &Linted) -> Coverages {
     let configs = linted.input.translation.plans.values().map(|plan| &plan.config);
     for config in configs.filter(|it| !it.rate_limit_policies.is_empty()) {
         for (route, listener, place) in Place::all(config) {
-            // No request of a closed rule, or of a redirect to HTTPS, gets as far as these limits.
+            // No request gets as far as the limits if the rule refuses all requests, or only redirects to HTTPS.
             let is_closed = place.protection(|_| false) == Protection::Closed;
             let Some(rule) = place.rule.filter(|_| !is_closed && !place.is_redirect_to_https()) else {
                 continue;

@@ -42,14 +42,14 @@ pub struct Linted<'a> {
     pub certificates: Certificates,
 }
 
-/// The routing table of a Gateway, and what is odd about it.
+/// The routing table of a Gateway, and its unreachable or tied matches.
 struct Audited<'a> {
     config: &'a Config,
     table: &'a RouteTable<()>,
     audit: Audit<'a, ()>,
 }
 
-/// Something to look at in an object.
+/// A likely mistake or a warning that `postern lint` reports about an object.
 #[derive(Debug, Serialize)]
 pub struct Finding {
     /// The kind of the finding.
@@ -61,21 +61,21 @@ pub struct Finding {
     /// File and line of the object.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
-    /// Kind, namespace and name.
+    /// The kind, namespace and name of the object.
     pub object: String,
     /// The field: `spec.rules[0].matches[1]`.
     pub path: String,
     /// What is odd about the field, without a full stop.
     pub fact: String,
-    /// What to do.
+    /// What the user can do about the finding.
     pub hint: String,
 }
 
 /// The results of all checks.
 pub struct Examined {
-    /// What is likely a mistake.
+    /// The findings that are likely mistakes.
     pub findings: Vec<Finding>,
-    /// What can be intended, and so does not change the exit code.
+    /// The findings that can be intended, and so do not change the exit code.
     pub warnings: Vec<Finding>,
     /// One sentence for each host whose matches could not all be compared.
     pub unchecked: Vec<String>,

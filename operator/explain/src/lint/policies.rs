@@ -9,11 +9,11 @@ use super::{Finding, FindingKind, Linted};
 use crate::describe::first_few;
 use crate::describe::policy::{Policies, Setting};
 
-/// What became of the settings of each policy, by its kind and name and then by the name of the setting.
+/// Whether the settings of each policy are in force or overridden, by its kind and name and then by the name of the setting.
 type Fates = BTreeMap<(Kind, String), BySetting>;
 type BySetting = BTreeMap<&'static str, Fate>;
 
-/// What became of one setting of one policy.
+/// Whether one setting of one policy is in force anywhere, and what overrides it.
 #[derive(Default)]
 struct Fate {
     is_in_force: bool,
@@ -25,7 +25,7 @@ struct Fate {
     own_fields: BTreeSet<String>,
 }
 
-/// Looks at what each Gateway makes of the policies and filters.
+/// Finds the policies and HTTPFilters that have no effect at any Gateway, or less than they seem to have.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let (objects, plans) = (&linted.input.snapshot.objects, &linted.input.translation.plans);
     let kinds = [Kind::TrafficPolicy, Kind::BackendPolicy, Kind::OwnFilter];
@@ -78,8 +78,8 @@ fn record(fates: &mut Fates, setting: &Setting, rule: &str) {
     }
 }
 
-/// Returns whether the input has all places where an object could have an effect. Objects that may not be read, Gateways outside the
-/// files and another installation could use it.
+/// Returns whether every possible user of a policy or filter was read. Objects that may not be read, Gateways outside the files
+/// and another installation could use it.
 fn is_all_known(linted: &Linted, object: &AnyDescendant<'_>) -> bool {
     let input = &linted.input;
     let mut ancestors = object.status.into_iter().flat_map(|status| &status.ancestors);
@@ -100,8 +100,8 @@ fn unused(linted: &Linted, &AnyDescendant { kind, key, .. }: &AnyDescendant<'_>)
     linted.finding(FindingKind::NoEffect, kind, key, "spec", fact, hint)
 }
 
-/// Finds a policy that is overridden everywhere, or its settings that are locked out everywhere. A single default that all present
-/// routes override is no finding, since it is there for the next route.
+/// Finds a policy that is overridden everywhere, or its settings that are locked out everywhere. A single default that all
+/// present routes override is no finding, since it is there for the next route.
 fn overridden(linted: &Linted, object: &AnyDescendant<'_>, fates: &BySetting) -> Vec<Finding> {
     let hint = format!(
         "remove it, or use `postern policy --affected-by {}/{}` to see what overrides it",

@@ -13,7 +13,7 @@ use crate::describe::first_few;
 /// The total size of a Gateway's error pages that causes a warning. A hard limit would let one tenant displace others' pages.
 const LARGE_BODIES: usize = 16 * 1024 * 1024;
 
-/// Returns each warning once, however many Gateways a policy reaches.
+/// Returns each warning about a side effect once, however many Gateways a policy reaches.
 pub(super) fn check(linted: &Linted) -> Vec<Finding> {
     let mut warnings = Vec::new();
     for (gateway, plan) in &linted.input.translation.plans {
@@ -43,7 +43,7 @@ fn weak_etags(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Optio
     })
 }
 
-/// Finds retries of statuses, for a policy that the authors of routes may not know of.
+/// Finds retries on status codes, for a policy that the authors of routes may not know of.
 fn repeated_posts(linted: &Linted, key: &ObjectKey, policy: &TrafficPolicy) -> Option<Finding> {
     let Some(DefaultRetry::On(retry)) = &policy.retry else { return None };
     let fact = format!(

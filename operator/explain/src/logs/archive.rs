@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader, Cursor, ErrorKind, Read};
 use zlib_rs::{Inflate, InflateFlush, Status};
 
 pub(super) const BUFFER_SIZE: usize = 64 * 1024;
-/// The largest window, in the form that makes zlib expect the header of gzip.
+/// zlib's window size setting: the largest window (15), plus 16 to make it expect a gzip header.
 const GZIP_WINDOW: u8 = 16 + 15;
 
 /// The magic bytes of unsupported file types, each with advice.
@@ -21,7 +21,7 @@ const UNSUPPORTED: [(&[u8], &str); 5] = [
 pub(super) struct Source<'r> {
     file: BufReader<Box<dyn Read + 'r>>,
     is_gzip: bool,
-    /// The state within one member of the archive. `cat a.gz b.gz` has two.
+    /// The decompressor's state within one member of the archive. `cat a.gz b.gz` has two.
     member: Option<Inflate>,
     /// The error that the next read returns.
     failure: Option<io::Error>,

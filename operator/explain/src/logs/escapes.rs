@@ -5,7 +5,7 @@ use percent_encoding::percent_encode_byte;
 
 use super::Text;
 
-/// Many values end within so many bytes, where a loop is faster than a call.
+/// Many log values end within this number of bytes, where a loop is faster than a call of `memchr`.
 const SHORT_VALUE: usize = 6;
 
 /// Returns where a delimiter first occurs, outside of escapes if there are any.

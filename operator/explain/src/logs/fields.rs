@@ -21,7 +21,7 @@ pub(super) enum Field {
     Endpoint,
     FirstByteMilliseconds,
     FirstByteSeconds,
-    /// Envoy's short form of the reason.
+    /// Envoy's response flags, its short form of the reason for a failure.
     Flags,
     Host,
     Ingress,
@@ -55,7 +55,7 @@ pub(super) enum Field {
     Version,
 }
 
-/// A record whose fields arrive in any order.
+/// The record of a log line while it is built. Its fields arrive in any order.
 #[derive(Default)]
 pub(super) struct Draft<'a> {
     pub(super) record: Record<'a>,

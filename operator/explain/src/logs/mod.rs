@@ -1,6 +1,6 @@
 //! Reads the access logs of Postern and of other proxies.
 //!
-//! A [`Reader`] cuts a file into lines, and a [`Parser`] finds the format of each. Formats only say which `Field` stands where.
+//! A [`Reader`] cuts a file into lines, and a [`Parser`] finds the format of each. A format only says where each `Field` is.
 
 mod archive;
 mod escapes;

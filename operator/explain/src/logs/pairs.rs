@@ -7,10 +7,10 @@ use super::escapes::find;
 /// A key and its value, without quotes but with escapes. `null`, arrays and objects are empty.
 pub(super) type Pair<'a> = (&'a [u8], &'a [u8]);
 
-/// Room for the default fields of every proxy.
+/// The initial capacity for the keys and values of a line, enough for the default fields of every proxy.
 const USUAL_PAIRS: usize = 40;
 
-/// Splits an object.
+/// Splits a JSON object into its keys and values.
 pub(super) fn of_json(line: &[u8]) -> Option<Vec<Pair<'_>>> {
     let mut rest = line.strip_prefix(b"{")?;
     let mut pairs = Vec::with_capacity(USUAL_PAIRS);
@@ -39,7 +39,7 @@ fn json_value(text: &[u8]) -> Option<(&[u8], &[u8])> {
     }
 }
 
-/// Splits `key=value key="a value"`.
+/// Splits a logfmt line, such as `key=value key="a value"`.
 pub(super) fn of_logfmt(mut rest: &[u8]) -> Option<Vec<Pair<'_>>> {
     let mut pairs = Vec::new();
     while !rest.is_empty() {

@@ -9,7 +9,7 @@ use super::{Line, MAX_LINE, Proxy, Unreadable, keyed, pairs};
 
 /// The default log format of nginx, which others extend.
 const COMBINED: &str = r#"$remote_addr - $remote_user [$time_local] "$request" $status $body_bytes_sent "$http_referer" "$http_user_agent""#;
-/// The default log format of Envoy. Variables with made-up names are skipped.
+/// The default log format of Envoy. Variables with unknown names are skipped.
 const ENVOY: &str = concat!(
     r#"[$postern_start_time] "$request" $status $postern_reason $postern_request_bytes $bytes_sent $postern_milliseconds "#,
     r#"$service_time "$forwarded_for" "$http_user_agent" "$req_id" "$host" "$upstream_addr""#,
@@ -92,7 +92,7 @@ impl Default for Parser {
 /// Returns whether a line starts like those that the proxies write about themselves. `0` stands for any digit.
 fn is_message(line: &[u8]) -> bool {
     const STARTS: [&[&str]; 6] = [
-        // ingress-nginx
+        // The messages of ingress-nginx.
         &[
             "I0000 ",
             "W0000 ",
@@ -104,11 +104,11 @@ fn is_message(line: &[u8]) -> bool {
             "Build:",
             "Repository:",
         ],
-        // nginx and its image
+        // The messages of nginx and of its container image.
         &["0000/00/00 00:00:00 [", "nginx: ", "nginx version:", "/docker-entrypoint.sh", "00-listen-on-"],
-        // Envoy, and Istio's agent
+        // The messages of Envoy, and of Istio's agent.
         &["[0000-00-00 00:00:00.000][", "0000-00-00T00:00:00.000000Z\t"],
-        // Traefik and Postern, after the time or in color
+        // The messages of Traefik and Postern, after the time or in color.
         &[
             "DBG ",
             "INF ",
@@ -121,7 +121,7 @@ fn is_message(line: &[u8]) -> bool {
             "\x1b[90m0000-",
             "\x1b[2m0000-",
         ],
-        // The further lines of Traefik's greeting
+        // The further lines of Traefik's greeting.
         &[
             "Version check ",
             "You will not be",
@@ -131,7 +131,7 @@ fn is_message(line: &[u8]) -> bool {
             "More details",
             "\x1b[0m",
         ],
-        // kubectl
+        // The messages of kubectl.
         &["Defaulted container ", "Found 0"],
     ];
     let fits = |(wanted, byte): (u8, &u8)| wanted == *byte || (wanted == b'0' && byte.is_ascii_digit());

@@ -8,7 +8,7 @@ use super::escapes::{find, unescape};
 use super::values::split_timestamp;
 use super::{Line, MAX_LINE, Parser, Unreadable, wrappers};
 
-/// The most wrappers that are removed from one line.
+/// The most layers of log collectors (such as a JSON envelope) that are removed from one line.
 const MAX_WRAPPERS: usize = 3;
 
 /// Reads one log, in constant memory.
@@ -20,9 +20,9 @@ pub struct Reader<'r> {
     number: u64,
     /// The line of standard output and that of standard error. Runtimes split long lines, and interleave the two.
     joined: [Vec<u8>; 2],
-    /// The index of the line that was returned last.
+    /// The index in `joined` of the line that was returned last.
     returned: usize,
-    /// What the wrappers of that line contain.
+    /// The line that was returned last, without what log collectors have put around it.
     unwrapped: Vec<u8>,
     /// Whether the last line has ended with CR, so that an LF belongs to it.
     follows_cr: bool,
@@ -120,7 +120,7 @@ impl<'r> Reader<'r> {
     }
 }
 
-/// Reads a line, and unless that is a request, what its wrappers contain.
+/// Parses a line. Unless it is a request, parses it again without what log collectors have put around it.
 fn parse<'a>(parser: &'a Parser, line: &'a [u8], unwrapped: &'a mut Vec<u8>) -> Line<'a> {
     let mut verdict = match parser.parse(line) {
         // A collector can have added the `level` by which a message is recognized.

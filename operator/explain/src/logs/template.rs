@@ -27,7 +27,7 @@ pub(super) struct Template {
     slots: Vec<Slot>,
 }
 
-/// A variable, and the text up to the next one.
+/// A variable of a log format, and the text up to the next one.
 #[derive(Debug, Default)]
 struct Slot {
     field: Option<Field>,
@@ -36,7 +36,7 @@ struct Slot {
     after: String,
 }
 
-/// What is known about the end of a value.
+/// What is known about where a value ends in a log line.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 enum Shape {
     #[default]
@@ -51,7 +51,7 @@ enum Shape {
     Before(u8),
     /// `$uri` before `$is_args$args`.
     Path,
-    /// `$is_args`
+    /// The value of `$is_args`, which is `?` or empty.
     QuestionMark,
 }
 
@@ -127,7 +127,7 @@ impl Template {
         Some(draft.finish())
     }
 
-    /// Returns the value of each slot.
+    /// Returns the value of each variable of the format in a line.
     fn split<'a>(&self, line: &'a [u8]) -> Option<Vec<&'a [u8]>> {
         let mut rest = without_prefix(line, self.start.as_bytes())?;
         let mut values = Vec::with_capacity(self.slots.len());
@@ -146,7 +146,7 @@ impl Template {
         rest.trim_ascii().is_empty().then_some(values)
     }
 
-    /// Returns the length of a slot's value at the start of `rest`.
+    /// Returns the length of a variable's value at the start of `rest`.
     fn length(&self, index: usize, rest: &[u8]) -> Option<usize> {
         let after =
             self.slots[index..].iter().map(|slot| slot.after.as_bytes()).find(|after| !after.is_empty());

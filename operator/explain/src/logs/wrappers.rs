@@ -7,7 +7,7 @@ use super::values::split_timestamp;
 /// The keys under which Fluent Bit, logcli, stern and journalctl have the line in their JSON.
 const KEYS: [&[u8]; 4] = [b"log", b"line", b"message", b"MESSAGE"];
 
-/// Returns what the outermost wrapper of a line contains, if it has one.
+/// Returns a line without the outermost envelope or prefix of a log collector, if it has one.
 pub(super) fn content(line: &[u8]) -> Option<Vec<u8>> {
     let line = line.trim_ascii();
     if let Some(pairs) = pairs::of_json(line) {
@@ -29,8 +29,8 @@ fn after_labels(line: &[u8]) -> Option<&[u8]> {
     }
 }
 
-/// Returns the JSON after a prefix, or in Fluent Bit's `TAG: [TIME, JSON]`. A prefix has no quote, after which a client could have
-/// written the JSON.
+/// Returns the JSON after a prefix, or in Fluent Bit's `TAG: [TIME, JSON]`. A prefix has no quote, after which a client could
+/// have written the JSON.
 fn after_prefix(line: &[u8]) -> Option<&[u8]> {
     let start = line[..memchr::memchr(b'"', line)?].trim_ascii_end().strip_suffix(b"{")?.len();
     let json = &line[start..];

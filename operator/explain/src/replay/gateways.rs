@@ -1,4 +1,4 @@
-//! The Gateways of one version of the manifests, ready to decide many requests.
+//! The Gateways of one version of the manifests, compiled to replay many logged requests.
 
 use std::collections::HashSet;
 use std::sync::{Arc, OnceLock};
@@ -26,26 +26,26 @@ pub(super) struct Gateway<'i> {
     pub(super) config: &'i Config,
     input: &'i Input,
     plan: &'i Plan,
-    /// The table with all routes, for [`select`].
+    /// The routing table with all routes, for [`select`].
     routes: OnceLock<RouteTable<()>>,
-    /// The table of the listeners, without routes.
+    /// The routing table of the listeners, without routes.
     table: RouteTable<()>,
     explainer: Arc<Explainer>,
     /// The backends that are invalid, or known to have no endpoint.
     unavailable: HashSet<String>,
 }
 
-/// What one version does with a request.
+/// What the old or the new manifests do with a logged request.
 #[derive(Default)]
 pub(super) struct Run<'g> {
     /// `None` if no Gateway has the port.
     pub(super) gateway: Option<&'g Gateway<'g>>,
     pub(super) listener: Option<&'g str>,
-    /// The decision with the first backendRef.
+    /// The pipeline's decision if the request goes to the rule's first backendRef.
     pub(super) decision: Decision,
-    /// The outcomes with the other backendRefs.
+    /// The outcomes if the request goes to each further backendRef of the rule.
     others: Vec<Outcome>,
-    /// The runs at further Gateways that have a rule for the request.
+    /// The results at further Gateways that also have a rule for the request.
     pub(super) elsewhere: Vec<Run<'g>>,
     /// Whether a Gateway with a listener for the request, but without a rule, has another outcome.
     pub(super) is_contested: bool,
@@ -248,7 +248,7 @@ impl Selected<'_> {
 }
 
 impl<'g> Run<'g> {
-    /// Returns `None` if no listener takes the request.
+    /// Returns the Gateway, listener and rule that take the request; `None` if no listener does.
     pub(super) fn taker(&self) -> Option<Taker<'_>> {
         let route = self.decision.rule.as_ref().map(|rule| rule.route());
         self.gateway?.taker(self.listener?, route.zip(self.rule()), self.decision.match_index)

@@ -1,4 +1,4 @@
-//! Collects different and undecided requests into a bounded number of groups.
+//! Collects the replayed requests whose outcome differs from the log, or is undecided, into a bounded number of groups.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -16,14 +16,14 @@ use crate::diff::pair::Taker;
 use crate::input::Input;
 use crate::{describe, expect};
 
-/// The most groups of each verdict.
+/// The most groups of requests with a different outcome, and the most groups of undecided requests.
 const MAX_GROUPS: usize = 5000;
 /// From this many groups on, requests without a rule are no longer told apart by host and path. Scanners send any number of such
 /// requests.
 const MAX_DETAILED: usize = 1000;
 /// The number of groups that get a full explanation, which reads all rules of a listener.
 const EXPLAINED: usize = 50;
-/// What is missing if the old manifests cannot be used for a request.
+/// The name of the missing information if the old manifests cannot be used for a request.
 pub(super) const OLD_RULE: &str = "old rule";
 
 #[derive(Default)]
@@ -145,7 +145,7 @@ fn group(Finding { past, likeness, ways, .. }: &Finding<'_>, place: Place<'_>, s
     }
 }
 
-/// Returns `shop/api rule 0`.
+/// Names the rule that takes a request, as in `shop/api rule 0`.
 pub(super) fn rule(run: &Run<'_>) -> Option<String> {
     run.decision.rule.as_ref().map(|rule| describe::rule(rule.route(), rule.index()))
 }
@@ -198,7 +198,7 @@ fn problem(old: &Run<'_>) -> String {
 /// Returns what is invalid or missing for a rule.
 fn fault(Taker { place, input, .. }: &Taker<'_>) -> Option<String> {
     let (route, rule) = place.route.zip(place.rule)?;
-    // An Ingress treats such a Service as one without endpoints.
+    // An Ingress treats a missing Service as one without endpoints.
     let is_missing = |key: &&BackendKey| {
         key.kind == BackendKind::Service && !input.snapshot.objects.services.contains_key(&key.object)
     };

@@ -1,4 +1,4 @@
-//! Judges one way in which a request can have arrived. The log decides, and the old manifests fill in what the log lacks.
+//! Compares a replayed request with the log, for one possible host and scheme. The old manifests fill in what the log lacks.
 
 use postern_dataplane::dry_run::replay::{Field, Outcome};
 
@@ -7,10 +7,10 @@ use super::names::plain;
 use super::pairs::Pairs;
 use super::past::{BACKEND, LOCATION, Likeness, Past};
 
-/// The run of the old manifests for the same request.
+/// What the old manifests do with the logged request.
 pub(super) struct Earlier<'a> {
     pub(super) run: &'a Run<'a>,
-    /// Whether the run [`explains`] the log.
+    /// Whether the old manifests can have produced the logged outcome, according to [`explains`].
     pub(super) is_explained: bool,
     pub(super) pairs: &'a Pairs,
     pub(super) host: &'a str,
@@ -78,7 +78,7 @@ pub(super) fn judge(past: &Past<'_>, sent: &str, new: &Run<'_>, earlier: Option<
 }
 
 impl Earlier<'_> {
-    /// Compares the rules for a request that has the logged outcome.
+    /// Compares the old and the new rule for a request that has the logged outcome.
     fn compare_rules(&self, new: &Run<'_>) -> Likeness {
         let doubt = self.run.decision.may_differ.clone();
         if self.is_explained && doubt.is_none() && !self.run.is_broken() {

@@ -16,14 +16,14 @@ const MAX_HOSTS: usize = 32;
 /// The host that stands for all hosts that no manifest names.
 const OTHER_HOST: &str = "unlisted.invalid";
 
-/// What the names in a log stand for. A lookup misses the processor's caches, so the usual entry holds no pointer.
+/// The backends and hosts for each backend name in a log. Lookups miss the CPU's caches, so most entries hold no pointer.
 pub(super) struct Names {
     meanings: HashMap<SmolStr, Meaning, RandomState>,
     aliases: HashSet<String>,
     all_hosts: Few,
 }
 
-/// The entries of the [`Indices`] for one name.
+/// The backends that one name in a log can stand for, and the hosts that lead to them.
 #[derive(Default)]
 struct Meaning {
     backends: Option<Few>,
@@ -36,14 +36,14 @@ enum Few {
     Any(Box<[SmolStr]>),
 }
 
-/// Indices of the old and the new manifests.
+/// The backends and hosts of the old and the new manifests, by the names that logs use for them.
 #[derive(Default)]
 struct Indices {
-    /// Postern's names of backends, by each of their spellings and by the addresses of their endpoints.
+    /// Postern's names of backends, by each name that a proxy logs for them and by the addresses of their endpoints.
     backends: HashMap<String, BTreeSet<String>>,
     /// The ExternalName Services, as `NAMESPACE-NAME`.
     aliases: HashSet<String>,
-    /// The hosts that lead to a backend, by each of its spellings.
+    /// The hosts that lead to a backend, by each name that a proxy logs for it.
     hosts: HashMap<String, Vec<String>>,
     /// One host for each hostname of the manifests, and [`OTHER_HOST`].
     all_hosts: Vec<String>,
@@ -98,7 +98,7 @@ impl Indices {
         }
     }
 
-    /// Ingresses also name the backends that Postern cannot resolve, such as Services that the input lacks.
+    /// Adds the hosts of Ingresses, which also name backends that Postern cannot resolve, such as missing Services.
     fn add_ingresses(&mut self, input: &Input) {
         for (key, ingress) in input.snapshot.objects.ingresses.iter() {
             for rule in ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()) {
@@ -142,7 +142,7 @@ impl Names {
         Self { meanings, aliases, all_hosts: Few::new(&all_hosts) }
     }
 
-    /// Returns the backends that have `name` as a spelling or as the address of an endpoint.
+    /// Returns the backends that a proxy logs as `name`, or that have an endpoint with this address.
     pub(super) fn backends(&self, name: &str) -> Option<&[SmolStr]> {
         self.meanings.get(&*plain(name))?.backends.as_ref().map(Few::as_slice)
     }

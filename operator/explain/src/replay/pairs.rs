@@ -11,15 +11,15 @@ use postern_dataplane::dry_run::replay::{Outcome, RuleRef};
 use super::gateways::{Run, Selected};
 use crate::diff::pair::{Certificates, Differences, Taker, refuse_alike};
 
-/// The most comparisons of one kind that are kept.
+/// The most entries in each cache of comparisons between old and new rules.
 const MAX_PAIRS: usize = 100_000;
 
-/// The comparisons so far.
+/// The cached comparisons between old and new rules.
 #[derive(Default)]
 pub(super) struct Pairs {
-    /// The comparisons of rules, by the two runs and by whether the request is served.
+    /// The comparisons of rules, by the old and the new match and by whether the request is served.
     of_runs: Memo<([Position; 2], bool), Option<Pair>>,
-    /// The comparisons of rules, by the memory addresses of the old listener and match, and by the new run.
+    /// The comparisons of rules, by the memory addresses of the old listener and match, and by the new match.
     of_matches: Memo<([usize; 2], Position), Option<Pair>>,
     /// The comparisons of certificates, by the memory addresses of the listeners' names.
     certificates: Memo<[usize; 2], Option<Arc<Certificates>>>,
@@ -44,7 +44,7 @@ struct Pair {
 }
 
 impl Pairs {
-    /// Returns how two runs with the same outcome differ, at the first Gateway where they do.
+    /// Returns how the old and the new rule of a request with the same outcome differ, at the first Gateway where they do.
     pub(super) fn compare(&self, old: &Run<'_>, new: &Run<'_>, host: &str) -> Option<Arc<Differences>> {
         self.at_each_gateway(old, new).find_map(|pair| pair?.for_host(host))
     }

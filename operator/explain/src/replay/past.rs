@@ -65,7 +65,7 @@ pub(super) struct Past<'a> {
     pub(super) record: &'a Record<'a>,
     /// Whether a backend or its cache got the request; `None` if the log does not say.
     pub(super) was_forwarded: Option<bool>,
-    /// The backend in the proxy's spelling.
+    /// The backend's name as the old proxy has logged it.
     name: Option<&'a str>,
     /// The backends of the manifests that the logged name can stand for; `None` for any.
     backends: Option<&'a [SmolStr]>,
@@ -137,7 +137,7 @@ impl<'a> Past<'a> {
         }
     }
 
-    /// Returns whether a faulty or impatient client, or an outage, explains the response. Neither is a property of the configuration.
+    /// Returns whether a faulty or impatient client, or an outage, explains the response. Neither depends on the configuration.
     fn has_failed_by_accident(&self) -> bool {
         match self.record.status {
             // A failed gRPC call has the status 200 too.

@@ -12,10 +12,10 @@ use crate::diff::{Example, GatewayView, Reach};
 use crate::input::{GatewayError, Input};
 use crate::logs::Record;
 
-/// The name of a rule; `None` for the requests that match none.
+/// The name of the rule that takes a request; `None` for the requests that match none.
 type Taker = Option<String>;
 
-/// Adds counts to the changes between two versions.
+/// Counts the logged requests that each change between two versions of the manifests affects.
 pub struct Ranking<'i> {
     versions: Versions<'i>,
     /// The changes of each Gateway.
@@ -28,7 +28,7 @@ pub struct Ranking<'i> {
     pub uncertain: u64,
 }
 
-/// Positions in [`Ranking::counts`].
+/// The changes of one Gateway, as positions in [`Ranking::counts`].
 #[derive(Default)]
 struct Changes {
     /// The changes of routing, by the old and the new rule, with the hostname of the route.
@@ -66,7 +66,7 @@ impl<'i> Ranking<'i> {
         Ok(Self { versions, changes: all, counts: vec![0; next], requests: 0, uncertain: 0 })
     }
 
-    /// Counts a request once for each change that one of its ways meets.
+    /// Counts a request once for each change that affects it, with any host and scheme that it can have had.
     pub fn add(&mut self, record: &Record<'_>) {
         self.requests += 1;
         self.versions.examine(record, Moment::Uncounted, &mut |finding| {

@@ -23,11 +23,11 @@ pub struct Report {
     pub lines: Counts,
     /// The proxies whose formats were found.
     pub formats: BTreeSet<&'static str>,
-    /// The different requests, then the undecided ones, each with the largest group first.
+    /// The groups of requests whose outcome differs from the log, then the undecided ones, each with the largest group first.
     pub groups: Vec<Group>,
     /// The number of different or undecided requests in no group, because there are too many groups.
     pub ungrouped: u64,
-    /// The different requests that address lists, limits and timeouts would have refused, the most first.
+    /// The requests that differ from the log because an address list, limit or timeout would refuse them, the most first.
     pub refusals: Vec<Refusal>,
     /// Every rule, in the order of Gateways and routes.
     pub rules: Vec<RuleTraffic>,
@@ -38,7 +38,7 @@ pub struct Report {
 }
 
 impl Report {
-    /// Returns the gaps that leave the replay undecided, in the logs and in the old and the new manifests.
+    /// Returns the unread parts that leave the replay undecided, in the logs and in the old and the new manifests.
     pub fn gaps(&self, old: Option<&Input>, new: &Input) -> Vec<Gap> {
         let cut = |fact: &String| {
             Gap::new(Reach::Unknown, fact, "get a complete copy, or pass only its intact lines")
@@ -63,14 +63,14 @@ impl Report {
     }
 }
 
-/// Numbers of lines.
+/// The number of log lines with each result.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct Counts {
-    /// See [`Verdict::Same`].
+    /// The requests with the logged outcome: see [`Verdict::Same`].
     pub same: u64,
-    /// See [`Verdict::Different`].
+    /// The requests with another outcome than the logged one: see [`Verdict::Different`].
     pub different: u64,
-    /// See [`Verdict::Undecided`].
+    /// The requests whose outcome cannot be decided: see [`Verdict::Undecided`].
     pub undecided: u64,
     /// Lines that may be requests, and cannot be read.
     pub unreadable: u64,
@@ -94,7 +94,7 @@ pub enum Verdict {
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Group {
-    /// The verdict, which is never [`Verdict::Same`].
+    /// Whether the requests differ from the log or are undecided. It is never [`Verdict::Same`].
     pub verdict: Verdict,
     /// The number of requests.
     pub count: u64,
@@ -163,7 +163,7 @@ pub struct RuleTraffic {
     pub index: usize,
     /// The name of the rule: `shop/api rule 0`.
     pub rule: String,
-    /// What a rule of the drop-in switch stands for: `path /api of Ingress shop/api`.
+    /// What a rule that was generated for an Ingress stands for: `path /api of Ingress shop/api`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
     /// Whether Postern has added the rule for Ingresses, as a redirect to HTTPS or a response of ingress-nginx itself.
@@ -179,7 +179,7 @@ pub struct RuleTraffic {
 /// Lines that cannot be read for one cause.
 #[derive(Clone, Debug, Serialize)]
 pub struct UnreadableLines {
-    /// The cause.
+    /// Why the lines cannot be read.
     pub because: String,
     /// The number of lines.
     pub count: u64,
@@ -194,7 +194,7 @@ impl RuleTraffic {
     }
 }
 
-/// Returns `1,204`.
+/// Formats a number with commas, as in `1,204`.
 pub fn thousands(count: u64) -> String {
     if count < 1000 { count.to_string() } else { format!("{},{:03}", thousands(count / 1000), count % 1000) }
 }

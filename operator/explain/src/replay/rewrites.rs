@@ -18,13 +18,13 @@ pub(super) struct Rewrites<'i> {
     /// The hosts that the routes write into requests.
     hosts: HashSet<String>,
     of_paths: RewritingHosts<'i>,
-    /// Whether an old rule [`is_unread`].
+    /// Whether the old manifests have a rule that Postern cannot serve, whose rewrites are unknown.
     has_unread: bool,
-    /// Only the old manifests can undo a rewrite. The new manifests would only confirm themselves.
+    /// Whether these are the old manifests. Only those can undo a rewrite: the new ones would only confirm themselves.
     are_old: bool,
 }
 
-/// The requests that can have led to a line.
+/// The requests that can have led to a line of Envoy's log, as they were before any rewrite.
 pub(super) struct Originals<'a> {
     /// The requests, with the likeliest first. Empty if they cannot be listed.
     pub(super) records: Vec<Record<'a>>,

@@ -19,15 +19,15 @@ use crate::{describe, expect};
 pub(super) struct Rules {
     /// The counts of each rule, by the index of the Gateway and [`RuleRef::id`].
     reached: HashMap<(usize, u32), Reached, RandomState>,
-    /// The numbers of unknown requests, by the route and the rule that their lines name.
+    /// The numbers of requests that cannot be reconstructed from the log, by the route and the rule that their lines name.
     logged: HashMap<(RouteName, usize), u64>,
 }
 
 struct Reached {
     rule: RuleRef,
-    /// The number of requests for each [`Verdict`].
+    /// The number of requests whose outcome is the same as in the log, different, or undecided.
     counts: [u64; 3],
-    /// The number of the request that was counted last. Several ways of one request can reach the rule, and count once.
+    /// The number of the request counted last, so that a request counts once even if several possible hosts reach the rule.
     last: u64,
     example: Option<(Verdict, Box<Example>)>,
 }

@@ -40,7 +40,7 @@ pub(super) struct Versions<'i> {
     pairs: Pairs,
     written: WrittenHeaders,
     given: Given,
-    /// Whether each way gets its old run, also where that run cannot change the verdict.
+    /// Whether the old manifests are run for each possible host and scheme, also where that cannot change the result.
     pub(super) needs_old_runs: bool,
 }
 
@@ -48,19 +48,19 @@ pub(super) struct Versions<'i> {
 pub(super) struct Way<'a> {
     pub(super) attempt: Attempt<'a>,
     pub(super) old: Option<Run<'a>>,
-    /// Whether `old` fits the log.
+    /// Whether the result under the old manifests fits the log.
     is_explained: bool,
     pub(super) new: Run<'a>,
     pub(super) likeness: Likeness,
 }
 
-/// The verdict on a line.
+/// How the replayed outcome of one log line compares with the logged outcome.
 pub(super) struct Finding<'a> {
     pub(super) past: &'a Past<'a>,
     pub(super) likeness: Likeness,
-    /// The ways that were tried: different ones first, then undecided ones. Among equals, a way that reaches a rule is first.
+    /// The hosts and schemes that were tried: different outcomes first, then undecided. Among equals, one with a rule is first.
     pub(super) ways: &'a [Way<'a>],
-    /// The rule that the line names, if the request is unknown.
+    /// The rule that the line names, if the client's request cannot be reconstructed.
     pub(super) logged_rule: Option<(&'a RouteName, usize)>,
 }
 
@@ -81,7 +81,7 @@ impl<'i> Versions<'i> {
         })
     }
 
-    /// Calls `found` with the verdict on a line.
+    /// Replays a log line, and calls `found` with how the outcome compares with the logged one.
     pub(super) fn examine(&self, record: &Record<'_>, moment: Moment, found: &mut dyn FnMut(&Finding<'_>)) {
         let Some(Originals { records, are_all, rule }) = self.rewrites.undo(record) else {
             return self.examine_as_sent(
@@ -149,8 +149,7 @@ impl<'i> Versions<'i> {
         found(&Finding { past, likeness, ways: &ways, logged_rule: None });
     }
 
-    /// Returns the ways that lead to the logged outcome under the old manifests, or else all ways on which a client could
-    /// connect.
+    /// Returns the hosts and schemes that give the logged outcome under the old manifests, or else all that a client could use.
     fn ways<'a>(&'a self, past: &Past<'_>, evidence: &Evidence<'_>, hosts: &'a [SmolStr]) -> Vec<Way<'a>> {
         let record = past.record;
         let of_port = || {
@@ -193,7 +192,7 @@ impl<'i> Versions<'i> {
         ways
     }
 
-    /// Returns the only attempt on which a client could connect to the old listeners, if there is exactly one.
+    /// Returns the only host, port and scheme with which a client could connect to the old listeners, if there is exactly one.
     fn only_open<'a>(&self, attempts: impl Iterator<Item = Attempt<'a>>) -> Option<Attempt<'a>> {
         let (old, mut only) = (self.old.as_ref()?, None);
         for attempt in attempts {
@@ -209,8 +208,8 @@ impl<'i> Versions<'i> {
         way.is_explained = way.old.as_ref().is_some_and(|old| explains(past, old));
     }
 
-    /// Returns whether a way is the same without an old run: the request reaches the logged backend with its own path, and its
-    /// old rule is like the new rule.
+    /// Returns whether the outcome is unchanged without running the old manifests: the request reaches the logged backend with
+    /// its own path, and its old rule is like the new rule.
     fn is_confirmed(&self, way: &Way<'_>, evidence: &Evidence<'_>) -> bool {
         let Way { attempt, new, .. } = way;
         let select = || gateways::select(self.old.as_ref()?, evidence, attempt);
@@ -221,14 +220,14 @@ impl<'i> Versions<'i> {
             && select().is_some_and(|old| self.pairs.is_same(&old, new, attempt.host))
     }
 
-    /// Most proxies log the port of their container, which counts only if a listener has that port.
+    /// Returns the listener port of a line. Most proxies log their container's port, which counts only if a listener has it.
     fn port(&self, record: &Record<'_>, scheme: Scheme) -> u16 {
         let mut gateways = self.new.iter().chain(self.old.iter().flatten());
         let served = record.port.filter(|port| gateways.any(|gateway| gateway.serves(*port, scheme)));
         self.given.port.or(served).or_else(|| listener_port(record)).unwrap_or(scheme.port())
     }
 
-    /// Runs each way under the new manifests. Rate limits count a line once, on the first way that has a limit.
+    /// Runs each possible host and scheme under the new manifests. Rate limits count a line once, on the first that has a limit.
     fn judge<'a>(&'a self, ways: &mut [Way<'a>], past: &Past<'_>, evidence: &Evidence<'_>, moment: Moment) {
         let mut counted: Option<(Attempt<'a>, Option<u32>, Likeness)> = None;
         for way in ways {

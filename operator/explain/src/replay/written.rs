@@ -11,7 +11,7 @@ use crate::logs::{Proxy, Record};
 /// The request headers that any filter or policy writes.
 #[derive(Default)]
 pub(super) struct WrittenHeaders {
-    /// Names and prefixes, in lower case.
+    /// The names and name prefixes of the headers, in lower case.
     entries: BTreeSet<String>,
     /// Whether a gRPC service is asked, which may write any header.
     has_all: bool,

@@ -31,7 +31,7 @@ pub fn plain(reply: &Reply, step: Step) -> Answer {
 }
 
 impl Reached<'_, '_> {
-    /// Describes a response. `explained` has the verdicts, the limits, the backends and the settings.
+    /// Describes a response. `explained` has the decisions of AccessPolicies, the limits, the backends and the settings.
     pub fn answer(&self, reply: &Reply, explained: &Explained) -> Answer {
         let refusal = explained.access.as_ref().and_then(|access| access.answer());
         let answer =

@@ -3,12 +3,12 @@
 use postern_dataplane::dry_run::CacheUse;
 use serde::Serialize;
 
-/// The key of a request, and the terms on which its response is stored.
+/// The cache key of a request, and the terms on which its response is stored.
 #[derive(Serialize)]
 pub struct CacheView {
-    /// The terms as text.
+    /// The cache key and the conditions for storing the response, as text.
     pub summary: String,
-    /// What the data plane has decided.
+    /// What the data plane has decided about caching the request.
     #[serde(flatten)]
     pub usage: CacheUse,
 }

@@ -1,4 +1,4 @@
-//! The verdicts that AccessPolicies have reached in a run of the pipeline.
+//! The decisions that AccessPolicies have made about a request in a run of the pipeline.
 
 use postern_dataplane::dry_run::{Judgment, Verdict};
 use serde::Serialize;
@@ -11,14 +11,14 @@ use crate::describe::access::{Place, Protection};
 pub struct Judged {
     /// The protection of the request, without the policies from which it is exempt.
     pub protection: Protection,
-    /// The overall verdict.
+    /// The overall decision of the AccessPolicies.
     pub verdict: Verdict,
-    /// The verdict of each policy.
+    /// The decision of each AccessPolicy.
     pub policies: Vec<Judgment>,
 }
 
 impl Judged {
-    /// Adds the policies that are replaced at a place to the verdicts of those in force.
+    /// Adds the policies that lower-level ones replace at a rule to the decisions of the policies in force.
     pub(super) fn new(place: &Place<'_>, mut policies: Vec<Judgment>) -> Self {
         for (index, guard) in place.guards.iter().flatten().enumerate() {
             if let Some(lower) = guard.replaced_by {

@@ -52,7 +52,7 @@ pub fn ask(input: &Input, gateway: Option<&ObjectKey>, request: &ExplainRequest)
     })
 }
 
-/// Explains a connection or a datagram. Fails as [`ask`] does.
+/// Explains a connection or a datagram. Fails if several Gateways could get it, and none of them is named.
 pub fn ask_connection(input: &Input, gateway: Option<&ObjectKey>, connection: &ExplainConnection) -> Outcome {
     let asked = Asked::Connection(connection.clone());
     let explained = enter(input, gateway, asked, |entrance, start| connection.explain(entrance, start))?;

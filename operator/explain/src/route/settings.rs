@@ -46,6 +46,6 @@ pub fn add(
     }
     explained.own_settings = settings.iter().filter(|setting| setting.policy.is_none()).cloned().collect();
     explained.settings = settings;
-    // `timeouts` and `retry` show the rule's own fields.
+    // The explanation's `timeouts` and `retry` show the rule's own fields already.
     explained.settings.retain(|setting| setting.policy.is_some() || !setting.overrides.is_empty());
 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Trace {
-    /// What the client used.
+    /// The address, scheme and port of the client, as the pipeline has determined them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<ClientSide>,
     /// The steps that the request has reached, in order.

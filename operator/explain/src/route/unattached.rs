@@ -11,7 +11,7 @@ use crate::input::Input;
 /// A route for the host that could not take the request, whatever its rules are.
 #[derive(Serialize)]
 pub struct Unattached {
-    /// `HTTPRoute shop/app`
+    /// The route, as in `HTTPRoute shop/app`.
     pub route: String,
     /// The route's parentRef.
     pub parent: String,
@@ -22,7 +22,7 @@ pub struct Unattached {
     pub is_unknown: bool,
 }
 
-/// Returns each such parentRef of the routes for a host.
+/// Returns each parentRef of the routes for a host that is not accepted, or whose Gateway was not read.
 pub(super) fn find(input: &Input, host: &str) -> Vec<Unattached> {
     let is_for_host = |route: &AnyRoute<'_>| {
         route.hostnames.iter().any(|name| name.parse::<Hostname>().is_ok_and(|name| name.matches(host)))

@@ -20,7 +20,7 @@ use crate::describe::{self, Answer, Forwarded, ListenerFacts, Share};
 #[derive(Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Explained {
-    /// The question.
+    /// The request or connection that is explained.
     #[serde(flatten)]
     pub asked: Asked,
     /// The Gateway that has the port, as `namespace/name`.
@@ -32,12 +32,12 @@ pub struct Explained {
     /// The routes for the host that their Gateway does not serve.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unattached: Vec<Unattached>,
-    /// The matches of that listener, in order of precedence.
+    /// The matches of the request's listener, in order of precedence.
     pub candidates: Vec<CandidateView>,
     /// The first candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub winner: Option<Winner>,
-    /// The verdicts of AccessPolicies; `None` if the request does not get as far as them.
+    /// The decisions of AccessPolicies; `None` if the request does not get as far as them.
     #[serde(skip_serializing_if = "has_no_policies")]
     pub access: Option<Judged>,
     /// The limits of RateLimitPolicies that count the request, in order.
@@ -92,7 +92,7 @@ pub struct Explained {
 pub struct Replaced {
     /// The status of the error.
     pub status: u16,
-    /// The TrafficPolicy.
+    /// The TrafficPolicy that replaces the error response.
     pub policy: String,
     /// What the client gets instead.
     pub with: String,
@@ -134,17 +134,17 @@ pub struct ListenerView {
     pub facts: ListenerFacts,
 }
 
-/// A match or a route of layer 4, and whether it matched.
+/// A match or a TCP, TLS or UDP route, and whether it matched.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CandidateView {
-    /// `shop/app rule 0 match 1`
+    /// The name of the match, as in `shop/app rule 0 match 1`.
     pub name: String,
     /// The hostname; `*` for all hosts.
     pub hostname: String,
     /// The conditions of the match.
     pub conditions: String,
-    /// `matched`, `outranked` or `mismatch`.
+    /// The result for the match: `matched`, `outranked` or `mismatch`.
     pub outcome: &'static str,
     /// Why the candidate has not won.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -158,12 +158,12 @@ pub struct CandidateView {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Winner {
-    /// The name, as in [`CandidateView`].
+    /// The name of the winning match, as in [`CandidateView`].
     pub name: String,
     /// The winner's advantage over the next candidate that matches.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub beats_the_next_on: Option<String>,
-    /// The origin of the winning rule, if the drop-in switch has generated it.
+    /// The origin of the winning rule, if the drop-in mode for ingress-nginx has generated it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub generated_for: Option<String>,
 }
@@ -209,7 +209,7 @@ impl ListenerView {
 }
 
 impl CandidateView {
-    /// Describes a candidate and its verdict.
+    /// Describes a match, and whether the request fulfills it.
     pub(super) fn new(
         name: String,
         hostname: Option<&Hostname>,

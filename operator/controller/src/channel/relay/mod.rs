@@ -21,20 +21,20 @@ use crate::sync::lock;
 use crate::translate::DesiredState;
 use crate::translate::observe::ready_pods;
 
-/// Maximum number of data planes of one Gateway that share counts. The work grows with its square.
+/// Maximum number of data planes of one Gateway that share rate limit counts. The work grows with its square.
 const MAX_MEMBERS: usize = 32;
-/// Maximum number of bytes that are relayed for one namespace in a second.
+/// Maximum number of bytes of rate limit counts that are relayed for one namespace in a second.
 const MAX_BYTES_PER_SECOND: u64 = 16 * 1024 * 1024;
 /// Maximum number of bytes that wait for the data planes of one namespace, and of messages that wait for one of them.
 const MAX_WAITING_SIZE: usize = 16 * 1024 * 1024;
 const MAX_WAITING: usize = 512;
-/// The minimum size in bytes that a message counts as.
+/// The minimum size in bytes that a relayed message counts as.
 const LEAST_SIZE: usize = 512;
 
 /// The messages for one data plane.
 pub type Outgoing = Pin<Box<dyn Stream<Item = Result<Relayed, Status>> + Send>>;
 
-/// The data planes of all Gateways that share counts.
+/// The data planes of all Gateways that share the counts of rate limits.
 pub struct Relay {
     leads: watch::Receiver<bool>,
     current: watch::Receiver<Option<Arc<DesiredState>>>,
@@ -43,7 +43,7 @@ pub struct Relay {
 
 /// The data planes of one namespace. Limits are per namespace, so that one tenant cannot starve the others.
 struct Namespace {
-    /// The members of each Gateway by their number, the oldest first.
+    /// The message queues of each Gateway's data planes, by the number of the data plane, the oldest first.
     gateways: HashMap<String, BTreeMap<u64, Queue>>,
     next: u64,
     bytes: TokenBucket,
@@ -69,7 +69,7 @@ impl Relay {
         Arc::new(Self { leads, current, namespaces: Mutex::default() })
     }
 
-    /// Serves the stream of a data plane of this Gateway. If counts cannot be shared here, it still gets the replica count.
+    /// Relays rate limit counts for a data plane of this Gateway. If this replica cannot relay, it sends only the replica count.
     pub fn serve(
         self: &Arc<Self>,
         gateway: ObjectKey,
@@ -100,7 +100,7 @@ impl Relay {
                 "at most {MAX_MEMBERS} data planes of a Gateway share counts"
             )));
         }
-        // Charge for the messages that tell the other members when this one joins and leaves.
+        // Charge for the messages that tell the Gateway's other data planes when this one joins and leaves.
         state.spend(2 * (others + 1) * LEAST_SIZE)?;
         state.next += 1;
         let number = state.next;
@@ -153,7 +153,7 @@ impl Namespace {
         Err(Status::resource_exhausted("the data planes of the namespace share too many counts"))
     }
 
-    /// Sends each member of a Gateway its message, if it has one. A member that has no room in its queue is removed.
+    /// Sends each data plane of a Gateway its message, if it has one. A data plane that has no room in its queue is removed.
     fn send(&mut self, gateway: &ObjectKey, replicas: u32, message: impl Fn(u64) -> Option<Relayed>) {
         let Some(members) = self.gateways.get_mut(&gateway.name) else { return };
         let present = members.len() as u32;

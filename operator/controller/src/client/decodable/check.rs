@@ -22,17 +22,17 @@ pub struct Place<'a> {
 }
 
 impl<'a> Place<'a> {
-    /// Returns the place of a field of this mapping.
+    /// Returns the position in the document of a field of this mapping.
     pub fn field(self, name: &'a str) -> Self {
         Self { parent: self.name, name, depth: self.depth + 1 }
     }
 
-    /// Returns the place of the items of this list.
+    /// Returns the position in the document of the items of this list.
     pub fn item(self) -> Self {
         Self { depth: self.depth + 1, ..self }
     }
 
-    /// Returns whether Kubernetes has a timestamp here. The name alone does not tell: users choose the keys of some mappings.
+    /// Returns whether Kubernetes has a timestamp in this field. The name alone does not tell: users choose some mappings' keys.
     pub fn has_time(self) -> bool {
         match self.parent {
             "metadata" => self.name.ends_with("Timestamp"),
@@ -45,7 +45,7 @@ impl<'a> Place<'a> {
         }
     }
 
-    /// Returns whether a value can be decoded here. serde_json itself refuses huge numbers and broken escapes.
+    /// Returns whether a value can be decoded at this position. serde_json itself refuses huge numbers and broken escapes.
     pub fn accepts(self, json: &str) -> bool {
         self.deserialize(&mut serde_json::Deserializer::from_str(json)).is_ok()
     }

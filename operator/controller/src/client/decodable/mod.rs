@@ -1,8 +1,8 @@
 //! Makes each response of the API server decodable, so that one undecodable object does not fail a whole list or watch.
 //!
-//! Kubernetes stores values that our libraries refuse, such as the last day of the year 9999, or 130 levels of nesting. kube decodes
-//! a whole page at once, so one of them would fail every list and watch of its kind. This layer works on the bytes, and thereby
-//! covers every type and verb, including the responses that kube decodes for itself.
+//! Kubernetes stores values that our libraries refuse, such as the last day of the year 9999, or 130 levels of nesting. kube
+//! decodes a whole page at once, so one of them would fail every list and watch of its kind. This layer works on the bytes, and
+//! thereby covers every type and verb, including the responses that kube decodes for itself.
 
 mod check;
 mod repair;
@@ -23,8 +23,8 @@ use super::target::{Target, Verb};
 
 /// Returns a client that sends its requests through `client`, and replaces the values in responses that cannot be decoded.
 ///
-/// An object with such a value in its spec gets an unknown field there, and so fails closed like one of a newer CRD. Elsewhere, the
-/// value has no effect. The log names the object in both cases.
+/// An object with such a value in its spec gets an unknown field there, and so fails closed like one of a newer CRD. Elsewhere,
+/// the value has no effect. The log names the object in both cases.
 pub fn decodable(client: Client) -> Client {
     let namespace = client.default_namespace().to_owned();
     let service = service_fn(move |request: Request<Body>| {

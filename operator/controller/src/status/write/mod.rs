@@ -38,9 +38,9 @@ pub struct StatusWriter {
     controller: String,
     /// The objects whose status may differ from the desired one.
     queue: FairQueue<()>,
-    /// Writes that the watch has not returned.
+    /// The status writes that the watch has not shown yet.
     in_flight: BTreeMap<ObjectRef, Written>,
-    /// The state that the queue was last filled from, and that statuses are compared with.
+    /// The desired state that the queue was last filled from, and that statuses are compared with.
     last: Option<Arc<DesiredState>>,
     /// The shadowed routes; `None` until all routes have been analyzed.
     shadowed: Option<Shadowed>,
@@ -54,12 +54,12 @@ pub struct StatusWriter {
     failures: BTreeMap<ObjectRef, u32>,
     /// When each object last had a write that changed only its counts of attached objects.
     counted_at: BTreeMap<ObjectRef, Instant>,
-    /// Since when the status of an object waits for data planes to follow.
+    /// Since when the status of an object waits for data planes to apply an edit.
     premature_since: BTreeMap<ObjectRef, Instant>,
     /// Warnings about Ingresses that exceeded their namespace's limit on Events, and will be retried.
     unpublished: BTreeMap<ObjectRef, Vec<Notice>>,
     pace: Pace,
-    /// Failures that were not logged: how many, and the first.
+    /// The failed status writes that are not logged yet: their number, and the first error.
     failed: Option<(usize, String)>,
 }
 
@@ -85,7 +85,7 @@ impl StatusWriter {
         }
     }
 
-    /// Writes after every change while this replica leads.
+    /// Writes statuses after every change while this replica leads.
     pub async fn run(
         mut self,
         mut desired: watch::Receiver<Option<Arc<DesiredState>>>,
@@ -157,7 +157,7 @@ impl StatusWriter {
         })
     }
 
-    /// Forgets everything: another replica writes now, and our last writes will be outdated when we lead again.
+    /// Forgets all queued and past writes: another replica writes now, and our last writes will be outdated when we lead again.
     fn forget(&mut self) {
         self.queue.clear();
         self.in_flight.clear();
@@ -192,7 +192,7 @@ impl StatusWriter {
         }
     }
 
-    /// Ends the finished turns of large statuses, and schedules a wake-up for the next turn.
+    /// Releases each namespace whose large status is done, and schedules a wake-up for when the next one may be written.
     fn end_turns(&mut self) {
         let next = self.pace.end_turns(|name| self.queue.contains(name));
         self.wake_at = self.wake_at.into_iter().chain(next).min();

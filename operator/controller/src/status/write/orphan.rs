@@ -9,7 +9,7 @@ use crate::object::MANAGER;
 /// Returns the reset status of a ListenerSet whose conditions are ours, and whose parent Gateway is gone or no longer named;
 /// `None` if there is nothing to reset.
 ///
-/// No other controller would reset them. A Gateway that another controller has taken over is left to it, with its ListenerSets.
+/// No other controller would reset the conditions. A Gateway that another has taken over is left to it, with its ListenerSets.
 pub fn orphaned(set: &ListenerSet, objects: &ObjectSet) -> Option<ListenerSetStatus> {
     let parent = &set.spec.parent_ref;
     let gateway = parent.gateway(set.metadata.namespace.as_deref().unwrap_or_default());

@@ -19,7 +19,7 @@ const SHARE: u32 = 10;
 /// The most time that one write is charged. A longer write indicates an outage.
 const MAX_WRITE: Duration = Duration::from_secs(2);
 
-/// The turns of large statuses: one at a time in each namespace, in the order in which they have asked.
+/// The queue of large statuses: each namespace writes one at a time, in the order of arrival.
 #[derive(Default)]
 pub(super) struct Pace {
     namespaces: BTreeMap<String, Namespace>,
@@ -27,9 +27,9 @@ pub(super) struct Pace {
 }
 
 struct Namespace {
-    /// The objects that wait, each with its ticket. The lowest ticket has the next turn.
+    /// The objects whose large status waits, each with its number in the queue. The lowest number is next.
     waiting: BTreeMap<ObjectRef, u64>,
-    /// The object whose turn it is.
+    /// The object whose large status may be written now.
     turn: Option<ObjectRef>,
     share: TimeShare,
 }
@@ -40,7 +40,7 @@ impl Pace {
         self.namespaces.get(&name.1.namespace).is_some_and(|namespace| namespace.waiting.contains_key(name))
     }
 
-    /// Returns whether the write of a large status may begin. If not, the object waits for its turn.
+    /// Returns whether the write of a large status may begin. If not, the object is queued behind the others of its namespace.
     pub(super) fn admit(&mut self, name: &ObjectRef) -> bool {
         let ticket = self.next_ticket;
         self.next_ticket += 1;
@@ -57,7 +57,7 @@ impl Pace {
         is_admitted
     }
 
-    /// Returns the objects whose turn begins now.
+    /// Returns the objects whose large status may be written now, at most one of each namespace.
     pub(super) fn next_turns(&mut self, now: Instant) -> Vec<ObjectRef> {
         let mut names = Vec::new();
         for namespace in
@@ -72,15 +72,15 @@ impl Pace {
         names
     }
 
-    /// Records how long the write of a large status has taken, which ends its turn.
+    /// Records how long the write of a large status has taken, and lets the next one of its namespace follow.
     pub(super) fn spend(&mut self, name: &ObjectRef, took: Duration) {
         let namespace = self.namespace(name);
         namespace.share.spend(took.min(MAX_WRITE), Instant::now());
         namespace.turn.take_if(|turn| turn == name);
     }
 
-    /// Ends the turns of objects for which no write is queued or under way. Returns when the next turn begins, if an object waits
-    /// only for its namespace's pause to end.
+    /// Releases each namespace whose admitted object has no write queued or under way. Returns when the next large status may be
+    /// written, if one waits only for its namespace's pause to end.
     pub(super) fn end_turns(&mut self, is_queued: impl Fn(&ObjectRef) -> bool) -> Option<Instant> {
         let now = Instant::now();
         self.namespaces.retain(|_, namespace| {
@@ -121,7 +121,7 @@ mod tests {
         pace.spend(&set("a", 0), Duration::ZERO);
         assert!(!pace.admit(&set("a", 0)), "a second write has another turn");
         for number in [1, 2, 0] {
-            // Nothing is written, so nobody has to pause.
+            // Nothing is written, so no object has to pause.
             assert_eq!(pace.end_turns(|_| false), Some(Instant::now()));
             assert_eq!(pace.next_turns(Instant::now()), [set("a", number)]);
         }

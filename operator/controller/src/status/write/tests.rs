@@ -27,7 +27,7 @@ fn gateway() -> ObjectRef {
     (Kind::Gateway, ObjectKey::new("shop", "web"))
 }
 
-/// Returns a state with a Gateway whose status is to be written, and so many routes.
+/// Returns a state with a Gateway whose status is to be written, and the given number of routes.
 fn desired(routes: usize) -> Arc<DesiredState> {
     let mut cluster = ClusterState::default();
     let mut insert = |kind: Kind, name: &str, spec: Value| {
@@ -57,7 +57,7 @@ async fn status_that_is_due_while_others_are_compared_is_written() {
     let (mut writer, desired) = (writer(), desired(10_000));
     writer.queue_changed(desired.clone());
     writer.queue.clear();
-    // The routes take longer than this.
+    // Queueing the routes takes longer than these 3 ms.
     let due = Instant::now() + Duration::from_millis(3);
     writer.again.insert(gateway(), due);
     writer.queue_changed(desired);

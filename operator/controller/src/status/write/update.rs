@@ -33,13 +33,13 @@ type Rebase = dyn Fn(Value, Option<i64>) -> Option<StatusChange> + Send + Sync;
 pub struct StatusUpdate {
     /// The API resource of the object.
     pub resource: ApiResource,
-    /// The version that the watch returned last.
+    /// The object's `resourceVersion` that the watch returned last.
     pub watched_version: Option<String>,
-    /// The version that `change` is based on; newer than the watched one after a write of ours.
+    /// The `resourceVersion` that `change` is based on; newer than the watched one after a write of ours.
     pub base_version: Option<String>,
     /// The generation that the status is about.
     pub generation: Option<i64>,
-    /// Whether the update sets or removes `postern.dev/Waiting`. A newer generation may be what waits, so it cancels no write.
+    /// Whether the update sets or removes `postern.dev/Waiting`. If so, a newer generation (maybe held back) does not cancel it.
     pub reports_waiting: bool,
     /// The difference to write.
     pub change: StatusChange,
@@ -57,7 +57,7 @@ pub struct StatusUpdate {
 pub struct StatusChange {
     /// A JSON merge patch.
     pub patch: Value,
-    /// Notices for the author of the object.
+    /// The Events to publish for the author of the object.
     pub notices: Vec<Notice>,
     /// Whether only the counts of attached objects change.
     pub is_deferrable: bool,
@@ -68,9 +68,9 @@ pub struct StatusChange {
 /// A write that succeeded.
 #[derive(Clone)]
 pub struct Written {
-    /// The versions that our writes replaced: while the watch returns one of them, it lags behind us.
+    /// The resource versions that our writes replaced: while the watch returns one of them, it lags behind us.
     pub superseded: Vec<Option<String>>,
-    /// The version that the write created.
+    /// The `resourceVersion` that the write created.
     pub version: Option<String>,
     /// The status as the API server stored it.
     pub status: Value,
@@ -83,7 +83,7 @@ impl Written {
     }
 }
 
-/// The result of an update.
+/// The result of a status update.
 pub enum Outcome {
     /// The status was written.
     Written(Written),
@@ -95,8 +95,9 @@ pub enum Outcome {
 }
 
 impl StatusChange {
-    /// Returns what to write to get from `present` to `desired`: nothing if they agree, or if conditions of ours are about
-    /// a newer generation. The object is at `generation`, so a status about a higher one was restored from a backup, and is replaced.
+    /// Returns what to write to get from `present` to `desired`: nothing if they agree, or if conditions of ours are about a
+    /// newer generation. The object is at `generation`, so a status about a higher one was restored from a backup, and is
+    /// replaced.
     pub fn between<S: Merge + Serialize>(
         present: &S,
         desired: &S,
@@ -128,13 +129,13 @@ impl StatusChange {
         })
     }
 
-    /// Returns whether the change has to wait for its turn among the large statuses of its namespace. This serializes the patch.
+    /// Returns whether the patch is so large that it queues with the large statuses of its namespace. This serializes the patch.
     pub fn is_large(&self) -> bool {
         self.patch.to_string().len() > SMALL
     }
 }
 
-/// Sends updates to the API server.
+/// Sends status updates to the API server.
 pub struct Patcher {
     /// The client of the API server.
     pub client: Client,
@@ -222,7 +223,7 @@ impl Patcher {
         Outcome::Failed(format!("{kind} `{key}`: {error}"))
     }
 
-    /// Counts an attempt that began at `began`.
+    /// Counts an attempt to write a status, which began at `began`, in metrics and traces.
     fn count(&self, name: &ObjectRef, result: &'static str, began: Instant) {
         self.telemetry.status_writes.get_or_create(&Write { kind: name.0.as_str(), result }).inc();
         self.telemetry.traces.wrote_status(name, result, began);

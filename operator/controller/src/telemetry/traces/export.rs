@@ -51,7 +51,7 @@ impl Exporter {
 }
 
 impl Collector for PlainCollector {
-    // These gRPC codes can be signs of overload too.
+    // An overloaded collector can respond with these gRPC codes, so they are retried in addition to OTLP's usual ones.
     const ALSO_RETRIED: &[Code] = &[Code::Internal, Code::ResourceExhausted, Code::Unknown];
 
     async fn connect(&mut self, open: Option<Client>) -> Result<Connected, ExportError> {

@@ -1,5 +1,5 @@
-//! Traces of changes: one for each change of an object, from the event of its watch to the acknowledgements of data planes and the
-//! write of its status.
+//! Traces of changes: one for each change of an object, from the event of its watch to the acknowledgements of data planes and
+//! the write of its status.
 //!
 //! Each stage of the operator reports its events with one call, where it also records its metrics. This module decides the life
 //! of a trace: it begins with a watch event that leads to a translation, and is sent as a whole once nothing more follows.
@@ -43,18 +43,18 @@ struct Tracer {
     exporter: Mutex<Option<Exporter>>,
 }
 
-/// The changes that are under way.
+/// The changes of objects whose traces have not been sent yet.
 #[derive(Default)]
 struct Changes {
     /// The changes that wait for translation.
     waiting: Vec<Change>,
     /// The traces of the translated changes, the latest last.
     traces: Vec<Trace>,
-    /// The revisions whose configurations are being published: from the first number (exclusive) to the second (inclusive).
+    /// The revisions of the cluster's state that are being published to data planes, as (exclusive start, inclusive end).
     publishing: (u64, u64),
 }
 
-/// Maximum number of spans that are kept until their traces are sent. The exporter takes so many at once.
+/// Maximum number of spans that are kept until their traces are sent. The exporter takes that many at once.
 const MAX_SPANS: usize = 2_000;
 /// How often finished traces are looked for.
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -218,7 +218,7 @@ impl Tracer {
 }
 
 impl Changes {
-    /// Returns how many more spans there may be.
+    /// Returns how many more spans may be kept in memory.
     fn room(&self) -> usize {
         let open: usize = self.traces.iter().map(Trace::spans).sum();
         MAX_SPANS.saturating_sub(self.waiting.len() * Trace::MIN_SPANS + open)

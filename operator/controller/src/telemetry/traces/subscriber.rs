@@ -17,8 +17,8 @@ use tracing_subscriber::layer::SubscriberExt;
 
 use super::export::SpanQueue;
 
-/// Reserved fields with the start and the end of a span, in nanoseconds since 1970. `tracing` knows only the times at which a span
-/// is created and closed, and our spans are created after their work has ended. The fields are not exported as attributes.
+/// Reserved fields with the start and the end of a span, in nanoseconds since 1970. `tracing` knows only the times at which a
+/// span is created and closed, and our spans are created after their work has ended. The fields are not exported as attributes.
 pub(super) const START_FIELD: &str = "postern.start_time";
 pub(super) const END_FIELD: &str = "postern.end_time";
 
@@ -41,7 +41,7 @@ pub(super) fn subscriber(queue: SpanQueue) -> Dispatch {
     Dispatch::new(tracing_subscriber::registry().with(layer).with(ours))
 }
 
-/// Moves the reserved fields of a span into its times, and queues it.
+/// Moves a span's `postern.start_time` and `postern.end_time` fields into its start and end, and queues it for export.
 #[derive(Debug)]
 struct Backdate(SpanQueue);
 

@@ -119,7 +119,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
     marks.push(pause().await);
     traces.stop().await;
 
-    // Express each time as the number of marks before it.
+    // Express each time as the number of timestamps in `marks` before it.
     let phase = |time: u64| marks.iter().filter(|mark| **mark < time).count();
     let spans = collector.arrived(5).await;
     let described = spans.iter().map(|span| {
@@ -156,7 +156,7 @@ async fn spans_have_the_times_of_their_work_and_only_the_documented_attributes()
     assert_eq!(Vec::from_iter(resource), expected);
 }
 
-/// Ends so many traces of two spans each.
+/// Ends `count` traces of two spans each.
 fn end_traces(telemetry: &Telemetry, route: &AnyObject, count: usize) {
     (0..count).for_each(|_| telemetry.traces.changed(Kind::HttpRoute, route, &ObjectSet::default(), 1));
     telemetry.traces.translated(1, Instant::now());

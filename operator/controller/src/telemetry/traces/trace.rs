@@ -25,16 +25,16 @@ pub(super) struct Trace {
     translation: Step,
     status_writes: Vec<Step>,
     pushes: Vec<Push>,
-    /// When anything happened last.
+    /// When the last step was added to the trace.
     last: Instant,
 }
 
-/// Work that has ended.
+/// A finished step of a trace: a translation, a status write, a push or an acknowledgement.
 #[derive(Clone, Copy)]
 struct Step {
     began: Instant,
     ended: Instant,
-    /// The `error.type`, if it has failed.
+    /// The `error.type`, if the step has failed.
     error: Option<&'static str>,
 }
 
@@ -102,20 +102,20 @@ impl Trace {
         }
     }
 
-    /// Returns whether nothing more is to be expected.
+    /// Returns whether the trace is complete, or too old to wait for further steps.
     pub(super) fn is_over(&self, now: Instant) -> bool {
         let is_quiet = now.duration_since(self.last) > QUIET_PERIOD;
         now.duration_since(self.change.began) > MAX_AGE || is_quiet && !self.is_awaiting()
     }
 
-    /// Returns the number of its spans.
+    /// Returns the number of spans in the trace.
     pub(super) fn spans(&self) -> usize {
         let pushes = self.pushes.iter().map(|push| 1 + push.acknowledgements.len());
         Self::MIN_SPANS + self.status_writes.len() + pushes.sum::<usize>()
     }
 
-    /// Ends the trace, and gives its spans to the current subscriber. Acknowledgements that have not come by now have failed, with
-    /// this `error.type`.
+    /// Ends the trace, and gives its spans to the current subscriber. Acknowledgements that have not come by now have failed,
+    /// with this `error.type`.
     pub(super) fn end(self, error_type: &'static str) {
         let clock = Clock { instant: Instant::now(), wall: SystemTime::now() };
         // Each span is created with its parent and its own attributes, and closed when it is dropped.

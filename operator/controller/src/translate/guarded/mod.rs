@@ -1,5 +1,5 @@
-//! Translates despite panics: an object that causes one keeps its last good state, and its status says so. Without such a state it is
-//! left out, unless it protects requests: then a stand-in refuses them.
+//! Translates despite panics: an object that causes one keeps its last good state, and its status says so. Without such a state
+//! it is left out, unless it protects requests: then a placeholder object refuses those requests.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -15,7 +15,7 @@ use postern_translate::{Translation, Translator, unread};
 /// A translation, and the objects that had to be held back because they make translation panic.
 #[derive(Debug)]
 pub struct Guarded {
-    /// `None` when translation panics whatever is left out; the last translation stays in force.
+    /// The translation; `None` if it panics whichever objects are left out. The last translation then stays in force.
     pub translation: Option<Translation>,
     /// The objects that were translated.
     pub objects: ObjectSet,
@@ -30,17 +30,17 @@ pub struct Suspects {
     pub names: Vec<ObjectRef>,
     /// The versions of the objects that caused the panic.
     states: ObjectSet,
-    /// Whether stand-ins with their matches or targets panic too.
+    /// Whether translation also panics on fail-closed placeholders that keep the matches or targets of these objects.
     needs_minimal: bool,
-    /// When the suspects were last tried.
+    /// When translation was last tried with these objects.
     tried: Option<Instant>,
 }
 
-/// How often suspects are tried again although they are unchanged: another object may have contributed to the panic.
+/// How often unchanged objects that made translation panic are tried again: another object may have contributed to the panic.
 const RETRY_INTERVAL: Duration = Duration::from_secs(60);
 
 impl Suspects {
-    /// Returns the suspects of these names, which have just been tried.
+    /// Records the named objects, which have just made translation panic, in their present versions.
     fn new(names: Vec<ObjectRef>, objects: &ObjectSet) -> Self {
         let mut states = ObjectSet::default();
         names.iter().for_each(|(kind, key)| states.copy_from(objects, *kind, key));
@@ -57,14 +57,14 @@ impl Suspects {
     }
 }
 
-/// Translates a snapshot. `former` is what the last translation was made from, `suspects` made it panic.
+/// Translates a snapshot. `former` is what the last translation was made from, and `suspects` are objects that made it panic.
 pub fn guarded(
     translator: &mut Translator,
     snapshot: Snapshot,
     former: &ObjectSet,
     suspects: &Suspects,
 ) -> Guarded {
-    // Skip the search for known suspects, so that one broken object does not slow down every translation.
+    // Skip the search if the objects that panic are known, so that one broken object does not slow down every translation.
     if suspects.are_unchanged(&snapshot.objects)
         && let Some((translation, objects)) =
             isolated(translator, &snapshot, former, &suspects.names, suspects.needs_minimal)
@@ -91,7 +91,7 @@ pub fn guarded(
 }
 
 /// Translates with the earlier versions of the `poisoned` objects, which cause panics, and says so in their statuses. Also
-/// returns the objects that were translated, or `None` if that panics, too.
+/// returns the objects that were translated, or `None` if this translation panics as well.
 fn isolated(
     translator: &mut Translator,
     snapshot: &Snapshot,
@@ -123,7 +123,7 @@ fn try_translate(snapshot: &Snapshot) -> Option<Translation> {
     try_incremental(&mut Translator::default(), snapshot)
 }
 
-/// Returns `None` if translation panics. The translator has then kept nothing, and starts afresh.
+/// Translates incrementally; `None` if translation panics. The translator has then kept nothing, and starts afresh.
 fn try_incremental(translator: &mut Translator, snapshot: &Snapshot) -> Option<Translation> {
     let translate = || {
         #[cfg(test)]
@@ -204,7 +204,7 @@ fn report(translation: &mut Translation, snapshot: &Snapshot, kind: Kind, key: &
         statuses.routes.extend(status.map(|status| (name, status)));
         return;
     }
-    // No other kind has an Accepted condition that depends on translation.
+    // Only the kinds below have an Accepted condition that depends on translation.
     let (conditions, generation) = match kind {
         Kind::Gateway => {
             let Some(gateway) = objects.gateways.get(key) else { return };

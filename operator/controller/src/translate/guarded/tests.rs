@@ -93,7 +93,7 @@ fn poison(mut snapshot: Snapshot, kind: &str, name: &str) -> Snapshot {
     snapshot
 }
 
-/// The same shop with backends, since a rule without any blocks requests and so counts as protected.
+/// Returns the manifests of `shop()` with backends, since a rule without any blocks requests and so counts as protected.
 fn open_shop() -> String {
     shop().replace("[{}]", "[{backendRefs: [{name: web, port: 80}]}]")
 }

@@ -10,27 +10,27 @@ use postern_translate::kinds::{Invalid, ObjectRef};
 /// An object with its creation time in seconds, which sorts the oldest first.
 pub type Aged = (i64, ObjectRef);
 
-/// The budgets of all namespaces.
+/// The memory budgets for the Secrets and ConfigMaps of all namespaces.
 #[derive(Debug)]
 pub struct Budgets {
-    /// Bytes for each namespace.
+    /// The most bytes of Secrets and ConfigMaps that are kept for each namespace.
     limit: usize,
-    /// Bytes for all namespaces.
+    /// The most bytes of Secrets and ConfigMaps that are kept for all namespaces together.
     total: Option<usize>,
     /// The effective limit of each namespace: `limit`, reduced if the total demands that.
     share: usize,
-    /// The sum of all sizes.
+    /// The bytes of the referenced Secrets and ConfigMaps of all namespaces, including those over budget.
     demand: usize,
     of_namespaces: BTreeMap<String, Budget>,
 }
 
-/// The object sizes of one namespace, in bytes. Everything `within` is older than everything `beyond`.
+/// The sizes of one namespace's Secrets and ConfigMaps, in bytes. All `within` its budget are older than all `beyond` it.
 #[derive(Debug, Default)]
 struct Budget {
     within: BTreeMap<Aged, usize>,
     beyond: BTreeMap<Aged, usize>,
     used: usize,
-    /// The sum of all sizes.
+    /// The bytes of the namespace's referenced Secrets and ConfigMaps, including those over budget.
     demand: usize,
 }
 

@@ -19,13 +19,13 @@ use crate::watch::reflector::{Parsed, parse};
 /// Maximum number of requests under way, in all and for one namespace.
 const MAX_REQUESTS: usize = 16;
 const MAX_REQUESTS_PER_NAMESPACE: usize = 4;
-/// The pause after a failure.
+/// The pause after a failed fetch of a Secret or ConfigMap.
 const BACKOFF: Backoff =
     Backoff::new(Duration::from_millis(200), Duration::from_secs(5)).with_jitter(0.5..1.0);
-/// Number of refusals in a row that count as final. An API server that is starting refuses for a moment what it permits later.
+/// How many 403s in a row make a fetch count as forbidden. A starting API server briefly refuses what it permits later.
 const MAX_REFUSALS: u32 = 5;
 
-/// The objects that are being fetched.
+/// The Secrets and ConfigMaps that are being fetched.
 pub struct Fetches {
     /// The fetches by object. Removing one cancels it.
     pub pending: BTreeMap<ObjectRef, Fetch>,
@@ -73,8 +73,8 @@ impl Fetches {
         Self { pending, client, permits, namespace_permits, outcomes_to, outcomes }
     }
 
-    /// Begins to fetch an object, unless that is under way. Only this resource version is accepted: any later one will come from the
-    /// watch, so fetches cannot put the versions of an object out of order.
+    /// Begins to fetch an object, unless that is under way. Only this resource version is accepted: any later one will come from
+    /// the watch, so fetches cannot put the versions of an object out of order.
     pub fn start(&mut self, object: &ObjectRef, version: &str) {
         if self.pending.contains_key(object) {
             return;
@@ -124,7 +124,7 @@ impl Request {
         let mut refusals = 0;
         for failures in 0..u32::MAX {
             let permits = (self.permits[0].acquire().await, self.permits[1].acquire().await);
-            // A thousand tasks may wait for a permit, and the future of a request is large.
+            // The future of a request is boxed: it is large, and a thousand tasks may wait for a permit.
             let error = match Box::pin(self.send()).await {
                 Ok(fetched) => {
                     // The receiver is gone when the operator ends.

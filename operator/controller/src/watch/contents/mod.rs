@@ -52,7 +52,7 @@ struct Known {
     size: usize,
 }
 
-/// Returns whether the objects of a watch are managed here.
+/// Returns whether a watch delivers the Secrets or ConfigMaps that translation reads.
 pub fn is_content(target: WatchTarget) -> bool {
     target.input().is_some_and(Kind::is_content)
 }
@@ -104,7 +104,7 @@ impl Contents {
         }
     }
 
-    /// Follows the changes of references. `unlisted` are the required kinds that have not been listed yet.
+    /// Fetches or releases Secrets and ConfigMaps whose references have changed. `unlisted` are required kinds not listed yet.
     pub fn follow_references(
         &mut self,
         latest: &mut ObjectSet,
@@ -127,13 +127,13 @@ impl Contents {
         self.referred.referrers(name).next().is_some()
     }
 
-    /// Returns whether an object refers to something that is being fetched.
+    /// Returns whether an object refers to a Secret or ConfigMap that is being fetched.
     pub fn is_awaited_by(&self, referrer: &ObjectRef) -> bool {
         self.fetches.pending.keys().flat_map(|name| self.referred.referrers(name)).any(|it| it == referrer)
     }
 
-    /// Returns the kind and the verdict of each fetch that some changed objects wait for. The first state waits for all, because
-    /// data planes may be serving objects that need them.
+    /// Returns the kind of each Secret or ConfigMap that some changed objects wait for, and whether its fetch is pending or
+    /// failing. The first state after a start waits for all, because data planes may be serving objects that need them.
     pub fn verdicts(
         &self,
         served: &ObjectSet,
@@ -145,7 +145,7 @@ impl Contents {
             if is_first {
                 return !fetch.is_forbidden;
             }
-            // If the served version needs the same forbidden Secret, keeping that version gains nothing.
+            // If the referrer's version in force needs the same forbidden Secret, holding back its edit gains nothing.
             self.referred.referrers(name).any(|it| {
                 is_changed(it) && !(fetch.is_forbidden && Referred::named_by(served, it).contains(name))
             })
@@ -195,7 +195,7 @@ impl Contents {
         moved.iter().for_each(|other| self.settle(other, None, latest));
     }
 
-    /// Charges an object to its namespace while it is referred to. Returns the objects that may have crossed the limit.
+    /// Charges a referenced Secret or ConfigMap to its namespace's budget. Returns the objects that may have crossed the limit.
     fn count(&mut self, name: &ObjectRef) -> Vec<ObjectRef> {
         let Some(known) = self.known.get(name) else { return Vec::new() };
         let size = self.referred.referrers(name).next().map(|_| known.size);
@@ -252,13 +252,13 @@ fn size(object: &AnyObject) -> usize {
     match object {
         AnyObject::Secret(secret) => {
             let entries: usize = secret.data.iter().flatten().map(|(_, entry)| entry.0.len()).sum();
-            // Whoever writes a Secret chooses how many other entries it has, and how long their names are.
+            // The author of a Secret chooses how many custom entries it has, and how long their names are.
             let others = secret.data.iter().flatten().filter(|(name, _)| !is_well_known_entry(name));
             let names: usize = others.map(|(name, _)| name.len() + size_of::<(String, Vec<u8>)>()).sum();
             entries + names + secret.type_.as_ref().map_or(0, String::len)
         }
         AnyObject::ConfigMap(map) => {
-            // Whoever writes a ConfigMap chooses how many other entries it has, and how long their names are.
+            // The author of a ConfigMap chooses how many custom entries it has, and how long their names are.
             let overhead =
                 |name: &str| if name == AUTHORITY_ENTRY { 0 } else { name.len() + size_of::<[String; 2]>() };
             map.data.iter().flatten().map(|(name, entry)| overhead(name) + entry.len()).sum()

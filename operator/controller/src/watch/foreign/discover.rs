@@ -1,4 +1,4 @@
-//! Discovers which kinds of other implementations the cluster has.
+//! Discovers which policy kinds of other Gateway API implementations the cluster has.
 
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::core::GroupVersionKind;
@@ -9,7 +9,7 @@ use postern_convert::foreign::kinds::WATCHED;
 use crate::watch::WatchTarget;
 use crate::watch::confirm::Resources;
 
-/// Returns the resources of those kinds. A `known` kind stays until its CRD is gone: a starting API server lists too few.
+/// Returns other implementations' policy kinds. A `known` one stays until its CRD is gone: a starting API server lists too few.
 ///
 /// Fails if the API server gives no clear response.
 pub async fn find(client: &Client, known: Option<&Resources>) -> kube::Result<Resources> {

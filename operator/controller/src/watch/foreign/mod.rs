@@ -15,7 +15,7 @@ use serde_json::json;
 use super::Store;
 use super::reflector::Parsed;
 
-/// Keeps what translation reads of an object.
+/// Keeps what translation reads of another implementation's policy.
 pub(super) fn parse(kind: &WatchedKind, DynamicObject { metadata, mut data, .. }: DynamicObject) -> Parsed {
     let mut value = json!({ "metadata": { "annotations": metadata.annotations } });
     value["spec"] = data.get_mut("spec").map(serde_json::Value::take).unwrap_or_default();

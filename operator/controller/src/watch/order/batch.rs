@@ -1,4 +1,4 @@
-//! The waiting changes of one namespace, and whether lists have confirmed them.
+//! The held-back changes of one namespace, and whether list requests have confirmed that no related change is missing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
@@ -15,52 +15,52 @@ use crate::watch::lists::{Scope, Tick, Verdict};
 use crate::watch::references::{Collection, references};
 use crate::watch::view::{View, copy};
 
-/// How often a batch absorbs changes that arrived during its lists. After that, later changes go into the next batch.
+/// How often a batch absorbs changes that arrived during its list requests. Later changes then go into the next batch.
 const MAX_ROUNDS: u32 = 3;
 /// How long edits, and batches of only new objects, wait for Secrets and ConfigMaps that cannot be read (design/operator.md).
 const CONTENTS_WAIT: Duration = Duration::from_secs(120);
 const CONTENTS_WAIT_OF_NEW: Duration = Duration::from_secs(5);
 
-/// The changes of one object.
+/// The held-back changes of one object.
 #[derive(Clone)]
 pub struct Change {
     /// When the first change arrived.
     pub since: Instant,
-    /// When the first and the last change arrived, as ticks.
+    /// When the first and the last change arrived, in logical time.
     pub first: Tick,
     pub last: Tick,
     /// The resource versions of the first and the last change; `None` if any arrived out of order or with a list.
     pub versions: Option<[u64; 2]>,
-    /// Whether the object was served before these changes.
+    /// Whether the object was passed to translation before these changes.
     pub was_served: bool,
-    /// The hosts of a route's served and last version.
+    /// The hostnames of a route, in both the version that is in force and the latest version.
     pub hosts: Hosts,
 }
 
-/// Changes that are served together.
+/// Changes of one namespace that are passed to translation together.
 #[derive(Default)]
 pub struct Batch {
-    /// The changes up to [`Self::cut`], and the versions of their objects.
+    /// The changes up to the resource version [`Self::cut`], and the versions of their objects.
     pub changes: BTreeMap<ObjectRef, Change>,
     pub objects: ObjectSet,
-    /// The resource version at which the batch is closed while its lists are under way, and the changes that came after it.
+    /// The resource version after which the batch takes no changes while its lists are under way, and the changes after it.
     pub cut: Option<u64>,
     pub later: BTreeMap<ObjectRef, Change>,
-    /// The objects that can affect the changes, and as of when lists have to confirm them.
+    /// The objects that can affect the changes, and the logical time up to which lists must show that their watches are current.
     pub needs: BTreeMap<Scope, Option<Tick>>,
-    /// Additional needs, if this batch completes the first state after the operator's start.
+    /// Further objects whose watches must be current, if this batch completes the first state after the operator's start.
     pub first_needs: Option<BTreeMap<Scope, Option<Tick>>>,
-    /// Since when lists have confirmed the batch, so that it waits only for other batches.
+    /// Since when list requests have shown that no related change is missing, so that the batch waits only for other batches.
     pub confirmed: Option<Tick>,
     /// The unreadable kinds that block this batch, or a batch that it waits for.
     pub unreadable: BTreeSet<Kind>,
-    /// All kinds that the batch has been stuck on. Changes that were served early stay until the rest is served.
+    /// All unreadable kinds that have blocked the batch. Urgent changes that went ahead stay in force until the rest follows.
     pub stuck_on: BTreeSet<Kind>,
     /// Whether the namespace's own RBAC blocks the batch. Other namespaces then do not wait for it.
     pub is_isolated: bool,
     /// When the batch can advance without an event or a list.
     pub deadline: Option<Instant>,
-    /// The tick after a lingering guard last expired. Only a later list shows all that was written while the guard lingered.
+    /// The logical time after the kept copy of a lost policy last expired. Only a later list shows all writes from its lifetime.
     pub after_lingering: Tick,
     has_needs: bool,
     rounds: u32,
@@ -68,22 +68,22 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// Returns each object that waits.
+    /// Returns the name of each object with a held-back change.
     pub fn names(&self) -> impl Iterator<Item = &ObjectRef> {
         self.changes.keys().chain(self.later.keys().filter(|name| !self.changes.contains_key(name)))
     }
 
-    /// Returns whether an object waits.
+    /// Returns whether an object has a held-back change.
     pub fn has(&self, name: &ObjectRef) -> bool {
         self.changes.contains_key(name) || self.later.contains_key(name)
     }
 
-    /// Returns whether an object was served before it began to wait.
+    /// Returns whether an earlier version of an object was passed to translation before its changes were held back.
     pub fn was_served(&self, name: &ObjectRef) -> bool {
         self.changes.get(name).or(self.later.get(name)).is_some_and(|change| change.was_served)
     }
 
-    /// Returns whether a change is known to be newer than the cut.
+    /// Returns whether a change is known to be newer than the last resource version that the batch takes.
     pub fn is_after_cut(&self, change: &Change) -> bool {
         change.versions.zip(self.cut).is_some_and(|([first, _], cut)| first > cut)
     }
@@ -106,7 +106,7 @@ impl Batch {
         all.hosts = change.hosts;
     }
 
-    /// Removes the cut, and moves the changes that came after it into the batch.
+    /// Lets the batch take changes of any resource version again, and moves those that were left for the next batch into it.
     pub fn reopen(&mut self, latest: &ObjectSet, rounds: u32) {
         (self.cut, self.rounds, self.confirmed) = (None, rounds, None);
         take(&mut self.later).into_iter().for_each(|(name, change)| self.add(latest, name, change));
@@ -122,13 +122,13 @@ impl Batch {
             .unwrap_or(0)
     }
 
-    /// Moves the cut to a resource version that is no older than [`Self::newest`], and leaves it there.
+    /// Fixes the last resource version that the batch takes. It must be no older than [`Self::newest`], and is not moved again.
     pub fn cut_at(&mut self, latest: &ObjectSet, version: u64) {
         self.reopen(latest, MAX_ROUNDS);
         self.cut = Some(version);
     }
 
-    /// Updates what the batch waits for, and whether lists have confirmed it.
+    /// Updates which watches the batch depends on, and whether list requests have confirmed that they are current.
     pub fn advance(&mut self, namespace: &str, view: &mut View, contents: &Contents) {
         let own = (Kind::Namespace, ObjectKey::new("", namespace));
         let is_deleted = self.has(&own) && !view.latest.namespaces.contains_key(&own.1);
@@ -187,8 +187,8 @@ impl Batch {
         verdicts.iter().all(|(_, verdict)| *verdict == Verdict::Current)
     }
 
-    /// Returns whether the batch may be served up to its cut. A version before the cut may refer to objects that are gone by now,
-    /// or were never fetched.
+    /// Returns whether the batch may take effect without the changes that came after it. An earlier version of an object may
+    /// refer to objects that are gone by now, or were never fetched.
     fn may_be_cut(&self, view: &View) -> bool {
         let is_missing = |(kind, key): &ObjectRef| {
             !key.name.is_empty()

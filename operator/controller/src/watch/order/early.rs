@@ -1,4 +1,4 @@
-//! Serves the changes that must not wait for their batch. None of these changes removes protection from a request.
+//! Lets the changes take effect that must not be held back with their namespace's batch. None removes protection from a request.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,10 +19,10 @@ use crate::watch::contents::Contents;
 use crate::watch::references::{backends_of, references, spec};
 use crate::watch::view::View;
 
-/// The maximum number of enforced waiting versions of one guard, and of guards created and deleted while one batch waits.
+/// The most held-back versions of one policy that are enforced, and the most policies created and deleted while one batch waits.
 const MAX_VERSIONS: usize = 8;
 
-/// Returns whether a change needs no batch: it changes only endpoints, or adds or drops an unused Secret or ConfigMap.
+/// Returns whether a change can take effect at once: it changes only endpoints, or adds or drops an unused Secret or ConfigMap.
 pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
     match (view.served.objects.get(*kind, key), view.latest.get(*kind, key)) {
         (Some(AnyObject::EndpointSlice(old)), Some(AnyObject::EndpointSlice(new))) => {
@@ -43,13 +43,13 @@ pub fn is_unordered(view: &View, name @ (kind, key): &ObjectRef) -> bool {
     }
 }
 
-/// Returns the names under which the waiting versions of a guard are enforced. No object of a cluster can have them.
+/// Returns the names under which the held-back versions of a protecting policy are enforced. No real object can have them.
 pub fn version_names((kind, key): &ObjectRef) -> impl Iterator<Item = ObjectRef> {
     let numbers = (1..=MAX_VERSIONS).filter(|_| GUARD_KINDS.contains(kind));
     numbers.map(|number| (*kind, ObjectKey::new(&key.namespace, format!("{}(edit-{number})", key.name))))
 }
 
-/// Enforces a version of a guard in addition to the earlier ones, which outdated routes may still need.
+/// Enforces a version of a protecting policy in addition to the earlier ones, which outdated routes may still need.
 fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
     let Some(wanted) = version.as_ref().map(spec) else { return };
     let names = Vec::from_iter([name.clone()].into_iter().chain(version_names(name)));
@@ -57,10 +57,10 @@ fn add_version(view: &mut View, name: &ObjectRef, version: Option<AnyObject>) {
     serve(view, names.iter().find(fits).unwrap_or(&names[MAX_VERSIONS]), version);
 }
 
-/// Serves the urgent changes of a stuck batch. `new_hosts` are the hosts of all waiting routes that may replace another.
+/// Applies the urgent changes of a blocked batch. `new_hosts` are the hosts of all held-back routes that may replace another.
 pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hosts: &BTreeSet<String>) {
     let (served, latest) = (view.served.objects.clone(), view.latest.clone());
-    // A deleted route stays served while any guard loses a target: the route's guards may have been deleted too.
+    // A deleted route stays in force while any protecting policy loses a target: the route's own policies may be deleted too.
     let loses_guard = |name: &ObjectRef| {
         let kept = targets_of(&latest, name);
         targets_of(&served, name).keys().any(|target| !kept.contains_key(target))
@@ -73,7 +73,7 @@ pub fn serve_urgent(view: &mut View, contents: &Contents, batch: &Batch, new_hos
     let lacks_only_contents =
         !batch.stuck_on.is_empty() && batch.stuck_on.iter().all(|kind| kind.is_content());
     let mut abandoned = 0;
-    // Skip lingering copies: the guard that they were copied from is still served.
+    // Skip the temporary copies of lost policies: the policy that they were copied from is still in force.
     for name @ (kind, key) in batch.names().filter(|(_, key)| !is_lingering(&key.name)) {
         let (old, new) = (served.get(*kind, key), latest.get(*kind, key));
         let is_urgent = match (&old, &new) {
@@ -137,7 +137,7 @@ pub fn is_same_object(old: Option<&AnyObject>, new: Option<&AnyObject>) -> bool 
     old.zip(new).is_some_and(|(old, new)| old.metadata().uid == new.metadata().uid)
 }
 
-/// Serves a version of an object under a name, unless it is served already.
+/// Passes a version of an object to translation under a name, unless translation has that version already.
 pub fn serve(view: &mut View, name: &ObjectRef, mut object: Option<AnyObject>) {
     if let Some(metadata) = object.as_mut().filter(|it| it.key() != name.1).map(AnyObject::metadata_mut) {
         (metadata.name, metadata.uid, metadata.resource_version) = (Some(name.1.name.clone()), None, None);

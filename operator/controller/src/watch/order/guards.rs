@@ -13,14 +13,14 @@ use postern_translate::{selects, unread};
 
 use super::needs::GUARD_KINDS;
 
-/// An entry of the `targetRefs` or `targetSelectors` of a guard.
+/// An entry of the `targetRefs` or `targetSelectors` of a policy that protects requests.
 #[derive(Clone)]
 pub enum Target {
     Named(PolicyTargetReference),
     Selected(TargetSelector),
 }
 
-/// Targets, keyed by a text that identifies each.
+/// The targets of a policy, keyed by a text that identifies each.
 pub type Targets = BTreeMap<String, Target>;
 
 impl Target {
@@ -45,7 +45,7 @@ impl Target {
     }
 }
 
-/// Returns what a guard is attached to; nothing for any other object.
+/// Returns the targets of a policy that protects requests; nothing for any other object.
 pub fn targets_of(objects: &ObjectSet, (kind, key): &ObjectRef) -> Targets {
     let guard = objects.descendant(*kind, key).filter(|_| GUARD_KINDS.contains(kind));
     let named = guard.iter().flat_map(|it| it.target_refs).cloned().map(Target::Named);
@@ -53,7 +53,7 @@ pub fn targets_of(objects: &ObjectSet, (kind, key): &ObjectRef) -> Targets {
     named.chain(selected).map(Target::into_entry).collect()
 }
 
-/// Returns the guards that name or select an object.
+/// Returns the protecting policies that name or select an object.
 pub fn guards_of(objects: &ObjectSet, target @ (kind, key): &ObjectRef) -> Vec<ObjectRef> {
     let Some(object) = objects.get(*kind, key) else { return Vec::new() };
     attached(&objects.access_policies, target, &object)
@@ -86,8 +86,8 @@ fn attached<S: DescendantSpec>(
     attached.map(|(key, _)| (S::KIND, key.clone()))
 }
 
-/// Returns a copy of a guard for other targets, without metadata. The copy has only the settings that can refuse a request, or
-/// forbid cleartext or caching, and replaces no other guard. `None` if no such setting is left.
+/// Returns a copy of a policy for other targets, without metadata. The copy has only the settings that can refuse a request, or
+/// forbid cleartext or caching, and replaces no other policy. `None` if no such setting is left.
 pub fn refusing_part<'t>(guard: &AnyObject, targets: impl Iterator<Item = &'t Target>) -> Option<AnyObject> {
     fn object<S: DescendantSpec>(spec: S) -> std::sync::Arc<Object<S>> {
         Object { metadata: Default::default(), spec, status: None }.into()

@@ -1,7 +1,7 @@
-//! Keeps the old version of a guard on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just before its
-//! route, so the cluster itself passes through an unprotected state.
+//! Keeps the old version of a protecting policy on the targets that have lost it, for [`LINGER`]. Helm deletes a policy just
+//! before its route, so the cluster itself passes through an unprotected state.
 //!
-//! A lingering guard is one more object of the latest state. Its creation and deletion are ordered like any other change.
+//! The kept ("lingering") copy is one more object of the latest state. Its creation and deletion are ordered like any change.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,28 +14,28 @@ use tokio::time::Instant;
 
 use super::guards::{Target, Targets, guards_of, refusing_part, targets_of};
 
-/// How long lost protection stays.
+/// How long a protecting policy or a protected route stays in force after it is removed.
 pub const LINGER: Duration = Duration::from_secs(5);
 
-/// The recent changes of guards in one namespace.
+/// The protecting policies that targets in one namespace have just lost or gained. Lost ones stay in force for a few seconds.
 #[derive(Default)]
 pub struct LingeringGuards {
     lost: BTreeMap<ObjectRef, LostGuard>,
-    /// The guards that each target has recently gained, by guard kind and target, and until when they can replace a lost one.
+    /// The policies that each target has recently gained, by policy kind and target, and until when they can replace a lost one.
     gained: BTreeMap<(Kind, String), (Vec<ObjectRef>, Instant)>,
-    /// The guards whose lingering versions have changed.
+    /// The policies whose temporary copies, which protect their lost targets, have changed.
     changed: BTreeSet<ObjectRef>,
 }
 
 struct LostGuard {
-    /// The last version of the guard that has lost a target.
+    /// The last version of the policy that has lost a target.
     object: AnyObject,
-    /// The lost targets, each with the time at which the guard stops lingering there.
+    /// The lost targets, each with the time until which the policy stays in force on it.
     targets: BTreeMap<String, (Target, Instant)>,
 }
 
 impl LingeringGuards {
-    /// Notes the change of a guard, or of the labels that guards select, from `before` to the latest state.
+    /// Notes the change of a protecting policy, or of the labels that such policies select, from `before` to `latest`.
     pub fn note(&mut self, before: &ObjectSet, latest: &ObjectSet, name: &ObjectRef) {
         let [old, new] = [before, latest]
             .map(|objects| if refuses(objects, name) { targets_of(objects, name) } else { Targets::new() });
@@ -57,11 +57,11 @@ impl LingeringGuards {
         }
     }
 
-    /// Records that a target has lost a guard. A replaced guard does not linger, since clients may be unable to pass both.
+    /// Records that a target has lost a policy. A policy that was replaced is not kept, since clients may be unable to pass both.
     fn lose(&mut self, before: &ObjectSet, guard: &ObjectRef, text: &str, target: &Target) {
         let now = Instant::now();
         if let Some((gained, end)) = self.gained.get_mut(&(guard.0, text.to_owned())) {
-            // Guards that came together do not replace each other.
+            // Policies that were attached together do not replace each other.
             if *end <= now || gained.contains(guard) {
                 gained.clear();
             }
@@ -90,7 +90,7 @@ impl LingeringGuards {
         gained.1 = end;
     }
 
-    /// Drops the gains and the lost targets that have expired by `time`.
+    /// Forgets the recently gained and lost policy targets whose time has expired by `time`.
     pub fn expire(&mut self, time: Instant) {
         self.gained.retain(|_, (_, end)| *end > time);
         for (guard, lost) in &mut self.lost {
@@ -100,17 +100,17 @@ impl LingeringGuards {
         }
     }
 
-    /// Returns when the guard stops lingering on each lost target.
+    /// Returns until when a policy stays in force on each target that it has lost.
     pub fn ends(&self) -> impl Iterator<Item = Instant> {
         self.lost.values().flat_map(|lost| lost.targets.values()).map(|(_, end)| *end)
     }
 
-    /// Returns whether no loss or gain of a guard is recorded.
+    /// Returns whether no loss or gain of a protecting policy is recorded.
     pub fn is_empty(&self) -> bool {
         self.lost.is_empty() && self.gained.is_empty()
     }
 
-    /// Takes the lingering versions that have changed, each with its name. `None` means that it has expired.
+    /// Takes the changed temporary copies of policies that have lost targets, each with its name. `None` marks an expired copy.
     pub fn take_changes(&mut self) -> Vec<(ObjectRef, Option<AnyObject>)> {
         let mut changes = Vec::new();
         for guard in std::mem::take(&mut self.changed) {
@@ -134,7 +134,7 @@ impl LingeringGuards {
     }
 }
 
-/// Returns whether an object is a guard of the cluster that can refuse a request.
+/// Returns whether an object is a policy that can refuse a request, and not the temporary copy of a lost one.
 fn refuses(objects: &ObjectSet, (kind, key): &ObjectRef) -> bool {
     !lingering::is_lingering(&key.name)
         && objects.get(*kind, key).is_some_and(|object| refusing_part(&object, [].iter()).is_some())

@@ -1,5 +1,5 @@
-//! Orders changes (design/operator.md). The changes of a namespace are served together, once lists have confirmed the collections
-//! that can affect them, and no older change waits in one of those collections.
+//! Holds changes back until they are safe (design/operator.md). The changes of a namespace take effect together, once list
+//! requests show that the watches which can affect them are current, and no older change of those watches is held back.
 
 mod batch;
 mod early;
@@ -28,25 +28,25 @@ use super::contents::Contents;
 use super::references::{Collection, Index};
 use super::view::View;
 
-/// The changes that wait.
+/// The changes of the cluster that are held back from translation, in one batch for each namespace.
 #[derive(Default)]
 pub struct Order {
     /// The batches by namespace. Until the first state is complete, the batch of cluster-scoped objects has all changes.
     batches: BTreeMap<String, Batch>,
     lingering: BTreeMap<String, LingeringGuards>,
-    /// The deleted Secrets, CAs and grants that are still served, because lingering guards use them.
+    /// The deleted Secrets, CAs and grants that stay in force, because the temporary copies of lost policies use them.
     deleted: BTreeSet<ObjectRef>,
-    /// Whether the first state is complete.
+    /// Whether the first state after the operator's start is complete, and passed to translation.
     pub is_serving: bool,
     /// When [`Self::release`] is due without an event or a list.
     pub deadline: Option<Instant>,
-    /// Whether the batches have changed since stuck batches were last reported, and which were stuck then.
+    /// Whether the batches have changed since the last report of those that an unreadable kind blocks, and which were blocked.
     has_changed: bool,
     stuck: BTreeMap<String, BTreeSet<Kind>>,
 }
 
 impl Order {
-    /// Begins to confirm the first state, whose kinds were listed at different times.
+    /// Begins to check that the watches are current for the first state after the start, whose kinds were listed one by one.
     pub fn begin(&mut self, view: &mut View) {
         let tick = Some(view.lists.tick());
         let all = view.index.collections().flat_map(|it| guards(it).chain([it.clone()]));
@@ -58,12 +58,12 @@ impl Order {
         if self.is_serving { Collection::of(name).namespace } else { String::new() }
     }
 
-    /// Returns whether a change of an object waits.
+    /// Returns whether a change of an object is held back.
     pub fn has(&self, name: &ObjectRef) -> bool {
         self.batches.get(&self.batch_name(name)).is_some_and(|batch| batch.has(name))
     }
 
-    /// Returns the Secrets and ConfigMaps that the served and the next versions of waiting objects refer to.
+    /// Returns the Secrets and ConfigMaps that objects with held-back changes refer to, in their present or their next version.
     pub fn contents_in_use(&self, view: &View) -> BTreeSet<ObjectRef> {
         let all = self.batches.values().flat_map(|batch| batch.names().map(move |name| (batch, name)));
         all.flat_map(|(batch, name)| {
@@ -93,7 +93,7 @@ impl Order {
         }
         let guards = self.lingering.entry(namespace.clone()).or_default();
         guards.note(before, &view.latest, &name);
-        // Expire a deleted namespace's guards now: the operator may lose its permissions there, and could never confirm the end.
+        // Drop a deleted namespace's kept policies now: the operator may lose its permissions there, and could never confirm it.
         if name.0 == Kind::Namespace && latest.is_none() {
             guards.expire(Instant::now() + LINGER);
         }
@@ -115,12 +115,12 @@ impl Order {
         self.has_changed = true;
     }
 
-    /// Makes the changes of lingering guards part of the latest state. Returns whether there were any.
+    /// Writes the new or expired temporary copies of lost policies into the latest state. Returns whether there were any.
     fn pass_on_lingering(&mut self, view: &mut View, namespace: &str, version: Option<u64>) -> bool {
         let changes =
             self.lingering.get_mut(namespace).map(LingeringGuards::take_changes).unwrap_or_default();
         let has_changes = !changes.is_empty();
-        // Reopen the batch, or it could serve the loss of a guard without the lingering copy, whose change is after the cut.
+        // Reopen the batch, or a policy's removal could take effect without its temporary copy, which would be in the next batch.
         if let Some(batch) = self.batches.get_mut(namespace)
             && has_changes
             && version <= batch.cut
@@ -137,7 +137,7 @@ impl Order {
         has_changes
     }
 
-    /// Serves the batches that need not wait any longer, and starts the lists for the others.
+    /// Passes the batches that need not wait any longer to translation, and starts the list requests for the others.
     pub fn release(&mut self, view: &mut View, contents: &Contents) {
         let now = Instant::now();
         loop {
@@ -156,7 +156,7 @@ impl Order {
         self.handle_stuck(view, contents);
     }
 
-    /// Removes expired lingering guards. A removal restarts the lists of a batch, so it waits for those under way.
+    /// Removes the expired copies of lost policies. That restarts the list requests of a batch, so it waits for running ones.
     fn end_lingering(&mut self, view: &mut View, now: Instant) {
         for namespace in Vec::from_iter(self.lingering.keys().cloned()) {
             if self.batches.get(&namespace).is_some_and(|it| it.cut.is_some() && it.unreadable.is_empty()) {
@@ -170,7 +170,7 @@ impl Order {
         self.lingering.retain(|_, guards| !guards.is_empty());
     }
 
-    /// Stops serving the deleted Secrets, CAs and grants, except for those that lingering guards alone use.
+    /// Drops the deleted Secrets, CAs and grants, except for those that only the temporary copies of lost policies use.
     fn drop_deleted(&mut self, view: &mut View) {
         if self.deleted.is_empty() {
             return;
@@ -196,7 +196,7 @@ impl Order {
         });
     }
 
-    /// Serves each confirmed batch together with those that it waits for. Returns whether any batch has changed.
+    /// Passes each confirmed batch to translation, with the batches that it waits for. Returns whether any batch has changed.
     fn serve_confirmed(&mut self, view: &mut View) -> bool {
         if self.batches.values().all(|batch| batch.confirmed.is_none()) {
             return false;
@@ -213,7 +213,7 @@ impl Order {
         let ready = all.filter(|it| !blocked.contains(it) && !entangled.contains(it));
         let ready = Vec::from_iter(ready.map(|position| namespaces[position].clone()));
         if ready.is_empty() {
-            // Each of these batches needs a change beyond the cut of another, so they get a common cut.
+            // Each of these batches needs a change that another has left for later, so all get one last resource version.
             let Some(cut) = entangled.iter().map(|it| batches[*it].newest()).max() else { return false };
             entangled.into_iter().for_each(|position| batches[position].cut_at(&view.latest, cut));
         }
@@ -225,7 +225,7 @@ impl Order {
         let Some(batch) = self.batches.remove(namespace) else { return };
         let latest = view.latest.clone();
         for name in batch.changes.keys() {
-            // Prefer the latest version, which may have a newer status, unless it has a change after the cut.
+            // Prefer the latest version, which may have a newer status, unless it has a change for the next batch.
             let objects = if batch.later.contains_key(name) { &batch.objects } else { &latest };
             let may_serve_guard =
                 name.0.is_content() || [Kind::ClusterTrustBundle, Kind::ReferenceGrant].contains(&name.0);
@@ -241,7 +241,7 @@ impl Order {
             early::version_names(name).for_each(|version| early::serve(view, &version, None));
         }
         self.has_changed = true;
-        // A part of a frozen namespace is not safe to serve without the rest.
+        // Withhold a namespace in which a needed kind may not be read: a part of it is not safe to serve without the rest.
         if !std::mem::replace(&mut self.is_serving, true) {
             for (kind, key) in view.served.objects.names() {
                 if !view.freezing_kinds(&key.namespace).is_empty() {

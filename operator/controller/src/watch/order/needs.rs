@@ -1,4 +1,4 @@
-//! Finds the collections that can affect a change: what the object refers to, what refers to it, and the policies of all these.
+//! Finds the kinds and namespaces that can affect a change: the object's references, its referrers, and the policies of all.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering::Relaxed;
@@ -40,7 +40,7 @@ const TUNING_FIELDS: [&str; 8] = [
     "weight",
 ];
 
-/// Returns the collections of the guards that apply to the requests of a collection.
+/// Returns the collections (kind and namespace) of the policies that can protect the requests of a collection's objects.
 pub fn guards(collection: &Collection) -> impl Iterator<Item = Collection> {
     let kinds = match collection.kind {
         Kind::Gateway | Kind::ListenerSet => &GUARD_KINDS[..3],
@@ -58,8 +58,8 @@ pub fn targets(objects: &ObjectSet, (kind, key): &ObjectRef) -> Vec<ObjectRef> {
     targets.into_iter().map(|target| (target.kind, target.key)).chain(selected).collect()
 }
 
-/// Returns the objects that can affect the change of an object from the served version to that in `next`, each with whether they
-/// have to be listed.
+/// Returns the objects that can affect the change of an object from the version in force to that in `next`, each with whether
+/// they have to be listed.
 pub fn needs(view: &View, next: &ObjectSet, name: &ObjectRef) -> BTreeMap<Scope, bool> {
     let gateways = gateways_of([&view.served.objects, next], name);
     if gateways.as_ref().is_some_and(|all| all.iter().all(|gateway| is_foreign(view, gateway))) {
@@ -97,7 +97,7 @@ fn gateways_of(states: [&ObjectSet; 2], (kind, key): &ObjectRef) -> Option<BTree
     Some(gateways)
 }
 
-/// Returns whether a Gateway is known to be another controller's. If it becomes ours, its routes and guards are listed then.
+/// Returns whether a Gateway is known to be another controller's. If it becomes ours, its routes and policies are listed then.
 fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
     [&view.served.objects, &view.latest].iter().all(|objects| {
         let class = objects.gateways.get(gateway).map(|it| ObjectKey::new("", &it.spec.gateway_class_name));
@@ -106,7 +106,7 @@ fn is_foreign(view: &View, gateway: &ObjectKey) -> bool {
     })
 }
 
-/// Returns the same as [`needs`], as whole collections.
+/// Returns the collections that can affect the change of an object, each with whether it has to be listed.
 fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) -> BTreeMap<Collection, bool> {
     let (served, own) = (&view.served.objects, Collection::of(name));
     let (old, new) = (served.get(*kind, key), next.get(*kind, key));
@@ -118,7 +118,7 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
         _ => subjects.push(name.clone()),
     }
     let mut all = BTreeSet::from_iter(subjects.iter().flat_map(|it| view.index.referrers(it)).cloned());
-    // Include waiting referrers: an object that only they use must not be removed before their next edit arrives.
+    // Include held-back referrers: an object that only they use must not be removed before their next edit arrives.
     all.extend(
         subjects.iter().filter(|_| old.is_some()).flat_map(|it| view.latest_index.referrers(it)).cloned(),
     );
@@ -186,7 +186,7 @@ fn collections(view: &View, next: &ObjectSet, name @ (kind, key): &ObjectRef) ->
     // The object's own watch is ordered, so it needs no list, unless the edit names something missing and may be outdated.
     all.remove(&own);
     all.extend((old.is_some() && !missing.is_empty()).then_some(own));
-    // Edits that only tune need fewer lists. Policies are excluded: one that was served early equals its served version.
+    // Edits of only `TUNING_FIELDS` need fewer lists. Not so for policies: one that went ahead equals its version in force.
     if !is_data
         && !is_policy
         && old.zip(new).is_some_and(|(old, new)| essence(*kind, &old) == essence(*kind, &new))

@@ -1,4 +1,4 @@
-//! Reports the changes that wait, and serves the urgent changes of stuck batches.
+//! Reports the held-back changes, and applies the urgent changes of batches that an unreadable kind blocks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,16 +21,16 @@ use crate::watch::view::View;
 /// The changes that wait for unreadable kinds.
 #[derive(Debug, Default)]
 pub struct Overdue {
-    /// The versions that are not served.
+    /// The versions of objects that are held back from translation.
     pub objects: ObjectSet,
-    /// The served objects that keep an outdated version or policy, or that a waiting guard applies to.
+    /// The objects in force that keep an outdated version or policy, or that a held-back protecting policy applies to.
     pub affected: BTreeSet<ObjectRef>,
     /// The kinds that the changes wait for.
     pub kinds: BTreeSet<Kind>,
 }
 
 impl Order {
-    /// Returns when the oldest waiting change of each namespace arrived.
+    /// Returns when the oldest held-back change of each namespace arrived.
     pub fn waiting_since(&self) -> BTreeMap<String, Instant> {
         let oldest = |batch: &Batch| batch.changes.values().map(|change| change.since).min();
         self.batches
@@ -39,7 +39,8 @@ impl Order {
             .collect()
     }
 
-    /// Exports how many routes wait, and the oldest change's age. That skips isolated batches, so no tenant can raise the alert.
+    /// Exports the number of held-back routes, and the oldest change's age. The age skips namespaces that their own RBAC blocks,
+    /// so that no tenant can raise the alert.
     pub fn export(&self, latest: &ObjectSet, telemetry: &Telemetry) {
         let routes = self
             .batches
@@ -92,7 +93,7 @@ impl Order {
             if is_moving_again {
                 continue;
             }
-            // A version from before the cut must not replace a newer one that is served early.
+            // The batch's older version of an object must not replace a newer one that is applied early.
             if !batch.later.is_empty() {
                 batch.reopen(&view.latest, 0);
                 self.deadline = Some(Instant::now());
@@ -111,7 +112,7 @@ impl Order {
     }
 }
 
-/// Returns the served objects that a policy in `objects` names or selects.
+/// Returns the objects in force that a policy in `objects` names or selects.
 fn served_targets(view: &View, objects: &ObjectSet, policy: &ObjectRef) -> Vec<ObjectRef> {
     let selectors = objects.descendant(policy.0, &policy.1).map_or(&[][..], |it| it.target_selectors);
     let mut all = Vec::new();

@@ -1,4 +1,4 @@
-//! Finds the batches that wait for those of other namespaces.
+//! Finds the batches of held-back changes that have to wait for the batches of other namespaces.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -51,11 +51,11 @@ impl Hosts {
     }
 }
 
-/// Which batches wait for which. A batch is known by its position.
+/// Which batches of held-back changes wait for which. A batch is identified by its index.
 pub struct Waits {
     /// For each batch, the confirmed batches that wait for it, because one of its older changes can affect them.
     waiters: Vec<Vec<usize>>,
-    /// The batches that wait for a change after the cut of another batch.
+    /// The batches that wait for a change that another batch has left for its successor.
     pub beyond_cut: BTreeSet<usize>,
 }
 
@@ -67,7 +67,7 @@ struct Entry<'a> {
 }
 
 impl Waits {
-    /// Compares what the confirmed batches need with the changes of all others.
+    /// Compares the objects that can affect each confirmed batch with the changes of all other batches.
     pub fn new(batches: &[&mut Batch]) -> Self {
         let mut by_collection = BTreeMap::<Collection, Vec<Entry<'_>>>::new();
         let mut by_host = BTreeMap::<&String, Vec<Entry<'_>>>::new();

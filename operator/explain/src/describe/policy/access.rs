@@ -22,17 +22,17 @@ use crate::describe::unordered::comparable;
 pub struct Access {
     /// The protection of the requests that are not exempt.
     pub protection: Protection,
-    /// The policies that cover the place, in the order in which they are checked.
+    /// The policies that cover the rule or listener, in the order in which they are checked.
     pub policies: Vec<Covering>,
     /// The policy that is required or named, and is not in force.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unmet: Option<PolicyName>,
-    /// Why the `unmet` policy closes the place, if it is not just absent.
+    /// Why the `unmet` policy makes the rule or listener refuse all requests, if the policy is not just absent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<&'static str>,
 }
 
-/// A policy that covers a place.
+/// An AccessPolicy that covers a rule or a listener.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Covering {
@@ -41,7 +41,7 @@ pub struct Covering {
     /// The policy at a lower level that replaces this one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replaced_by: Option<PolicyName>,
-    /// What the policy checks at this place.
+    /// What the policy checks at this rule or listener.
     #[serde(flatten)]
     pub checked: Arc<Checked>,
 }
@@ -64,13 +64,13 @@ pub struct Checked {
 
 impl PartialEq for Checked {
     fn eq(&self, other: &Self) -> bool {
-        // `checks` is not compared: it describes the other two fields, but keeps lists in their written order.
+        // `checks` is not compared: it describes `value` and `accepted`, but keeps lists in their written order.
         self.value == other.value && self.accepted == other.accepted
     }
 }
 
 impl Access {
-    /// Returns whether no policy covers the place.
+    /// Returns whether no AccessPolicy covers the rule or listener.
     pub fn is_empty(&self) -> bool {
         self.policies.is_empty() && self.unmet.is_none()
     }
@@ -87,7 +87,7 @@ impl Access {
 }
 
 impl Covering {
-    /// Returns `shop/login`, `shop/login (audit)` or `shop/login (replaced by shop/keys)`.
+    /// Names the policy, as in `shop/login`, `shop/login (audit)` or `shop/login (replaced by shop/keys)`.
     pub fn label(&self) -> String {
         match &self.replaced_by {
             Some(lower) => format!("{} (replaced by {lower})", self.policy),
@@ -103,7 +103,7 @@ impl Policies<'_> {
         Place::of_rule(self.config, listener, rule).map(|place| self.access_of(&place)).unwrap_or_default()
     }
 
-    /// Returns what protects a route of layer 4 on a listener.
+    /// Returns what protects a TCP, TLS or UDP route on a listener.
     pub(crate) fn layer4_access(&self, listener: &str, route: &RouteName) -> Access {
         Place::of_layer4(self.config, listener, route).map(|place| self.access_of(&place)).unwrap_or_default()
     }
@@ -122,7 +122,7 @@ impl Policies<'_> {
         self.filters(listener, rule).into_iter().filter_map(key_set).collect()
     }
 
-    /// Returns what protects a place.
+    /// Returns the AccessPolicies that protect a rule or a listener.
     pub(crate) fn access_of(&self, place: &Place<'_>) -> Access {
         let covering = |guard: &Guard<'_>| Covering {
             policy: guard.name.clone(),
@@ -250,7 +250,7 @@ fn checks(policy: &AccessPolicy, accepted: &[String]) -> Vec<String> {
     lines
 }
 
-/// Returns `accept API keys of Secret keys in header x-api-key, name in x-client`.
+/// Describes an authentication method, as in `accept API keys of Secret keys in header x-api-key, name in x-client`.
 fn method(authentication: &Authentication, written: Option<&AuthenticationMethod>) -> String {
     let credential = match &authentication.method {
         Method::Basic(_) => {
@@ -297,7 +297,7 @@ fn provider(method: &AuthenticationMethod) -> Option<&ProviderSettings> {
     method.jwt.as_ref().and_then(|jwt| jwt.provider.as_ref()).or_else(of_login)
 }
 
-/// Returns `logins at https://login.example as client shop, scopes openid email, callback /oauth2/callback` and so on.
+/// Describes an OIDC login: `logins at https://login.example as client shop, scopes openid email, callback /oauth2/callback`.
 fn login(login: &Oidc, written: Option<&OidcSettings>) -> String {
     let Oidc { provider, client_id, callback_path, logout_path, session, .. } = login;
     let mut parts = vec![format!("logins at {provider} as client {client_id}")];
@@ -333,12 +333,12 @@ fn login(login: &Oidc, written: Option<&OidcSettings>) -> String {
     parts.join(", ")
 }
 
-/// Returns `client` or `client, key secret`.
+/// Names a Secret and its key, as in `client` or `client, key secret`.
 fn entry(EntryReference { name, key }: &EntryReference) -> String {
     key.as_ref().map_or_else(|| name.clone(), |key| format!("{name}, key {key}"))
 }
 
-/// Returns `sub ann or bob, method GET, PathPrefix /admin`.
+/// Describes an authorization rule, as in `sub ann or bob, method GET, PathPrefix /admin`.
 fn rule(AuthorizationRule { claims, headers, addresses, methods, paths }: &AuthorizationRule) -> String {
     let mut parts = Vec::from_iter(claims.iter().map(claim).chain(headers.iter().map(header)));
     parts.extend((!addresses.is_empty()).then(|| format!("network {}", addresses.join(" or "))));
@@ -347,7 +347,7 @@ fn rule(AuthorizationRule { claims, headers, addresses, methods, paths }: &Autho
     if parts.is_empty() { "every request".into() } else { parts.join(", ") }
 }
 
-/// Returns `email ending with @example.com`.
+/// Describes a condition on a claim, as in `email ending with @example.com`.
 fn claim(ClaimCondition { name, comparison, any_of }: &ClaimCondition) -> String {
     let how = match comparison {
         ClaimComparison::Exact => "",
@@ -358,7 +358,7 @@ fn claim(ClaimCondition { name, comparison, any_of }: &ClaimCondition) -> String
     format!("{name} {how}{}", any_of.join(" or "))
 }
 
-/// Returns `header x-country=DE or x-country~F.`.
+/// Describes a condition on a header, as in `header x-country=DE or x-country~F.`.
 fn header(HeaderCondition { name, any_of }: &HeaderCondition) -> String {
     let values = any_of.iter().map(|value| match value {
         ValueMatch::Exact(text) => format!("{name}={text}"),

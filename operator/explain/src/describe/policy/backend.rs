@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::value::{Described, duration, sentence, statuses};
 
-/// The names of the settings, in the order of the API.
+/// The names of the settings of a BackendPolicy, in the order of the API.
 pub const NAMES: [&str; 7] =
     ["loadBalancing", "health", "limits", "connection", "tls", "protocol", "fallback"];
 

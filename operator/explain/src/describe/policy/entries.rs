@@ -18,9 +18,9 @@ use crate::describe;
 pub struct Entry {
     /// The Gateway, as `namespace/name`.
     pub gateway: String,
-    /// The listeners.
+    /// The listeners on which the rule has these settings.
     pub listeners: Vec<ListenerName>,
-    /// The route.
+    /// The route of the rule; absent for the requests that match no rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub route: Option<RouteName>,
     /// The index of the rule; absent for a route that forwards connections or datagrams.
@@ -29,7 +29,7 @@ pub struct Entry {
     /// The name of the rule, if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule_name: Option<String>,
-    /// What applies to the rule.
+    /// The settings, filters and policies that apply to the rule.
     #[serde(flatten)]
     pub applied: Applied,
 }
@@ -43,7 +43,7 @@ pub struct Applied {
     pub backends: Vec<BackendEntry>,
     /// The HTTPFilters of the listener, the rule and its backendRefs, as `namespace/name`.
     pub filters: BTreeSet<String>,
-    /// The AccessPolicies.
+    /// The AccessPolicies that cover the rule.
     #[serde(skip_serializing_if = "Access::is_empty")]
     pub access: Access,
     /// The limits of RateLimitPolicies.
@@ -72,7 +72,7 @@ impl Entry {
 }
 
 impl Applied {
-    /// Returns whether nothing applies.
+    /// Returns whether no setting, filter or policy applies.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
@@ -140,7 +140,7 @@ impl Policies<'_> {
         }
     }
 
-    /// Returns those of these backends that have settings.
+    /// Returns the backends among `keys` that have settings from BackendPolicies.
     pub fn backend_entries<'k>(&self, keys: impl Iterator<Item = &'k BackendKey>) -> Vec<BackendEntry> {
         let entry = |key: &BackendKey| BackendEntry { backend: key.clone(), settings: self.of_backend(key) };
         BTreeSet::from_iter(keys).into_iter().map(entry).filter(|it| !it.settings.is_empty()).collect()

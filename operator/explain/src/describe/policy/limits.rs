@@ -58,7 +58,7 @@ impl CoveringLimit {
         self.settings.audits
     }
 
-    /// Returns `shop/api (HTTPRoute/orders)`.
+    /// Returns the limit's policy and its target, as in `shop/api (HTTPRoute/orders)`.
     pub fn origin(&self) -> String {
         format!("{} ({})", self.attached.policy, self.attached.target)
     }
@@ -80,7 +80,7 @@ impl CoveringLimit {
         own == others
     }
 
-    /// Returns `100 requests per 1m for each client.address`.
+    /// Describes the limit, as in `100 requests per 1m for each client.address`.
     pub fn summary(&self) -> String {
         let limit = self.limit();
         if limit.is_invalid() {

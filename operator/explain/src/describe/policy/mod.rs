@@ -1,4 +1,4 @@
-//! The settings that TrafficPolicies and BackendPolicies give rules and backends, each with its origin. All commands get them here.
+//! The settings that TrafficPolicies and BackendPolicies give rules and backends, with their origins. All commands use this.
 
 pub mod access;
 mod backend;
@@ -38,11 +38,11 @@ pub struct Setting {
     /// The policy that decides the setting; absent for a field of the rule itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub policy: Option<PolicyName>,
-    /// What that policy is attached to.
+    /// What the deciding policy is attached to.
     pub level: Level,
-    /// Whether that policy locks the setting against policies at lower levels.
+    /// Whether the deciding policy locks the setting against policies at lower levels.
     pub is_enforced: bool,
-    /// The other policies that apply here and have this setting, but are overridden.
+    /// The policies that also have this setting for the rule or backend, but are overridden.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub overrides: BTreeSet<PolicyName>,
 }
@@ -78,7 +78,7 @@ impl Setting {
         self.kind() == kind && (self.policy.as_deref() == Some(policy) || self.overrides.contains(policy))
     }
 
-    /// Returns `shop/defaults (Gateway, enforced)`, or `the rule's own field`.
+    /// Says where the setting comes from: `shop/defaults (Gateway, enforced)`, or `the rule's own field`.
     pub fn origin(&self) -> String {
         let Some(policy) = &self.policy else { return "the rule's own field".into() };
         let level = match self.level {
@@ -111,12 +111,12 @@ pub struct Policies<'a> {
     /// Caches each setting's description, since one policy can reach thousands of rules and hold whole error pages.
     described: RefCell<BTreeMap<(&'a str, TrafficField), Arc<Described>>>,
     backends: RefCell<BTreeMap<BackendKey, Vec<Setting>>>,
-    /// The checks of each AccessPolicy, by whether they are for layer 4 and whether only addresses count.
+    /// Caches the described checks of each AccessPolicy, by whether they are for layer 4 and whether only addresses count.
     checked: RefCell<BTreeMap<(PolicyName, bool, bool), Arc<Checked>>>,
 }
 
 impl<'a> Policies<'a> {
-    /// Prepares the search. `objects` are those that the configuration was translated from.
+    /// Prepares to look up settings. `objects` are those that the configuration was translated from.
     pub fn new(objects: &'a ObjectSet, gateway: &'a ObjectKey, config: &'a Config) -> Self {
         let (described, backends, checked) = Default::default();
         Self { gateway, config, objects, described, backends, checked }
@@ -160,7 +160,7 @@ impl<'a> Policies<'a> {
         TrafficField::ALL.into_iter().filter(applies).filter_map(&setting).collect()
     }
 
-    /// Returns the TrafficPolicy that decides one of these settings; `None` if none does.
+    /// Returns the TrafficPolicy that decides `field` among `settings`; `None` if none does.
     pub(crate) fn decider(
         &self,
         settings: &[Setting],

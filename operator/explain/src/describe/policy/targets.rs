@@ -1,4 +1,5 @@
-//! Finds in the objects what a configuration does not say: at which level a policy is attached, and which rules use an HTTPFilter.
+//! Finds in the objects what a configuration does not say: at which level a policy is attached, and which rules use an
+//! HTTPFilter.
 
 use std::collections::BTreeSet;
 
@@ -96,7 +97,8 @@ impl Policies<'_> {
             && (found.target_refs.iter().any(names) || found.target_selectors.iter().any(selects))
     }
 
-    /// Returns the section names that stand for the port of a backend: its name, and its number unless that is the name of a port.
+    /// Returns the section names that stand for the port of a backend: its name, and its number unless that is the name of a
+    /// port.
     fn port_sections(&self, BackendKey { kind, object, port, .. }: &BackendKey) -> Vec<String> {
         let ports = match kind {
             BackendKind::Service => {

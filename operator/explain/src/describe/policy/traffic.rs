@@ -97,7 +97,7 @@ fn retry(retry: &DefaultRetry) -> Described {
 
 fn compression(Compression { encodings, min_bytes, types, without_gzip }: &Compression) -> Described {
     let names = Vec::from_iter(encodings.iter().map(|it| it.as_str()));
-    // The order of the types has no meaning.
+    // The order of the content types has no meaning.
     let mut sorted = types.clone();
     sorted.sort();
     let of_types = (*types != Compression::DEFAULT_TYPES).then(|| format!(" of {}", sorted.join(", ")));

@@ -39,7 +39,7 @@ fn remove_nulls(value: &mut Value) {
     }
 }
 
-/// Joins the phrases that are there with commas; `None` if there is none.
+/// Joins the phrases that are not `None` with commas; `None` if there is none.
 pub(super) fn sentence(phrases: impl IntoIterator<Item = Option<String>>) -> Option<String> {
     Some(Vec::from_iter(phrases.into_iter().flatten()).join(", ")).filter(|text| !text.is_empty())
 }
@@ -68,7 +68,7 @@ pub(super) fn duration(duration: Duration) -> String {
     postern_config::durations::format(duration)
 }
 
-/// Returns `404, 500-599`.
+/// Lists ranges of status codes, as in `404, 500-599`.
 pub(super) fn statuses(ranges: &[StatusRange]) -> String {
     Vec::from_iter(ranges.iter().map(ToString::to_string)).join(", ")
 }

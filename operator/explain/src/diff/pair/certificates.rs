@@ -20,7 +20,7 @@ struct Offered {
 }
 
 impl Certificates {
-    /// Returns `None` if both listeners have the same certificates.
+    /// Collects the certificates of the old and the new listener; `None` if they are the same.
     pub(crate) fn new(takers: [&Taker<'_>; 2]) -> Option<Self> {
         let mut offered = takers.map(offered);
         offered[0].retain(|old| old.names.is_some() || !is_left_to_cluster(takers[1], &old.secret));

@@ -20,12 +20,12 @@ use crate::diff::{is_unread, trust};
 const OF_OPERATION: [&str; 6] =
     ["accessLog", "adminPort", "drainSeconds", "metricsPort", "shutdownDelaySeconds", "workers"];
 
-/// The facts of one version.
+/// All that the old or the new rule does to a logged request, as values that can be compared.
 pub(super) struct Facts<'t> {
     own: &'t Taker<'t>,
     other: &'t Taker<'t>,
     is_migration: bool,
-    /// The values of each aspect and path, in the order in which they apply.
+    /// The values by kind of difference and field path, in the order in which they apply.
     pub(super) values: BTreeMap<(Aspect, String), Vec<Value>>,
 }
 
@@ -45,7 +45,7 @@ impl<'t> Facts<'t> {
             self.add_fields(Aspect::Settings, "listener", rest);
         }
         let validations = [listener, self.other.place.listener].map(describe::client_validation);
-        // A required validation is a check, which `protection` compares.
+        // A required client certificate is an access check, which the module `protection` compares.
         if !validations.iter().flatten().any(|validation| validation.is_required()) {
             self.add(Aspect::Settings, "listener.clientValidation", self.resolved(&validations[0]));
         }

@@ -52,7 +52,7 @@ enum Aspect {
     Parameters,
 }
 
-/// How two rules differ, with the details of each aspect.
+/// How two rules differ, with the details of each kind of difference.
 #[derive(Clone, Debug, Default, Eq, Hash, PartialEq)]
 pub(crate) struct Differences(BTreeMap<Aspect, Vec<String>>);
 

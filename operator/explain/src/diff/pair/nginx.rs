@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::{Taker, take};
 
-/// The default of `proxy-body-size`.
+/// The default of ingress-nginx's `proxy-body-size`.
 pub(super) const BODY_LIMIT: u64 = 1 << 20;
 
 /// The headers that ingress-nginx removes, or fills in from the request. A name that ends with `-` is a prefix.

@@ -58,7 +58,7 @@ pub(crate) fn refuse_alike([old, new]: [&Taker<'_>; 2]) -> bool {
             taker.place.rule.map(timeouts),
         )
     };
-    // The stand-ins for two Secrets that were not read are equal, so the references to the Secrets are compared instead.
+    // The placeholders for two Secrets that were not read are equal, so the references to the Secrets are compared instead.
     let has_same_sources = |key: ObjectKey| {
         let policies = [old, new].map(|taker| taker.input.snapshot.objects.access_policies.get(&key));
         let [before, after] = policies.map(|policy| policy.map(|policy| &policy.spec.authentication));

@@ -1,4 +1,4 @@
-//! Tells whether the edits between two versions of the input touch a gap (an unread part) that both versions have.
+//! Tells whether the edits between two versions of the manifests touch an unread part that both versions have.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use super::Gap;
 use super::words::{self, Words};
 use crate::input::Input;
 
-/// The objects that differ.
+/// The objects that differ between the old and the new manifests.
 #[derive(Default)]
 pub(super) struct Edits {
     /// The names, hosts and targets of the edited objects.

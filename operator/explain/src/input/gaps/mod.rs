@@ -1,4 +1,4 @@
-//! Decides whether an input is complete enough for a verdict. Any unread part that may matter is a gap. All commands use this.
+//! Finds the parts of the files or the cluster that were not read ("gaps"), and decides which results they leave undecided.
 
 mod edits;
 pub mod parents;
@@ -15,62 +15,62 @@ use self::edits::Edits;
 use self::words::Words;
 use super::Input;
 
-/// A part of the input that was not read or not applied.
+/// A part of the files or the cluster that was not read or not applied.
 #[derive(Clone, Debug)]
 pub struct Gap {
-    /// The description of the gap. It quotes no content, which may be secret.
+    /// The description of the unread part. It quotes no content, which may be secret.
     pub fact: String,
-    /// What would close the gap.
+    /// What the user can do to have the part read.
     pub hint: &'static str,
     /// What the unread part can affect.
     pub reach: Reach,
     /// A hash of the unread content, independent of its location. `None` if two versions cannot be compared.
     pub digest: Option<u64>,
-    /// The setting whose value `digest` hashes. The gap counts as changed only between versions that both have this setting.
+    /// The setting whose value `digest` hashes. A change of the hash counts only between versions that both have this setting.
     pub setting: Option<String>,
     /// The Gateway or ListenerSet that was not read, or whose class was not.
     pub parent: Option<ObjectRef>,
-    /// The names of the objects that the gap changes, and of their targets.
+    /// The names of the objects that the unread part changes, and of their targets.
     pub objects: Words,
-    /// The names and hosts that the gap or those objects mention.
+    /// The names and hosts that the unread part, or the objects that it changes, mention.
     pub words: Words,
-    /// Whether the gap can also change the meaning of objects that it does not name.
+    /// Whether the unread part can also change the meaning of objects that it does not name.
     pub is_wide: bool,
-    /// Whether the gap can change which pods a Service leads to, so that the templates in the files do not tell.
+    /// Whether the unread part can change which pods a Service leads to, so that the pod templates in the files do not tell.
     pub changes_pods: bool,
-    /// The only hosts that the gap concerns. Empty if they are not known.
+    /// The only hosts that the unread part concerns. Empty if they are not known.
     pub hosts: Vec<Hostname>,
 }
 
-/// What a gap can do.
+/// What an unread part of the manifests can do to the objects that were read.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Reach {
-    /// The gap changes objects that were loaded, as a patch does.
+    /// The unread part changes objects that were loaded, as a patch does.
     Changes,
-    /// The gap adds Gateways, routes or policies, as a chart does.
+    /// The unread part adds Gateways, routes or policies, as a chart does.
     Adds,
-    /// Whether the gap concerns a Gateway is unknown, as with an encrypted file.
+    /// Whether the unread part concerns a Gateway is unknown, as with an encrypted file.
     Unknown,
-    /// The gap is the unread `parent` of routes, which are therefore in no routing table.
+    /// The unread part is the `parent` of routes, which are therefore in no routing table.
     Parent,
-    /// The gap is the class of the Gateway in `parent`, which matters only if another version names another class.
+    /// The unread part is the class of the Gateway in `parent`, which matters only if another version names another class.
     Class,
-    /// The gap sets what only a comparison shows, such as one more label in a selector.
+    /// The unread part sets what only a comparison shows, such as one more label in a selector.
     Details,
-    /// The files may be deployed differently from how they were read. Only a proof has to rule that out.
+    /// The files may be deployed differently from how they were read. Only an `every` test has to rule that out.
     Doubt,
 }
 
-/// What a verdict is about.
+/// What the result of a command is about, which decides whether an unread part of the manifests can affect it.
 #[derive(Clone, Copy)]
 pub enum Question<'a> {
-    /// The objects that were loaded.
+    /// The result is about the objects that were loaded.
     Objects,
-    /// Given requests, for this host or for any.
+    /// The result is about given requests, for this host or for any.
     Requests(Option<&'a Hostname>),
-    /// All that clients can reach.
+    /// The result is about all that clients can reach, as in `lint --open`.
     Openings,
-    /// All possible requests.
+    /// The result is about all possible requests, as in an `every` test.
     Proof {
         /// The only host of the requests, if they have one.
         host: Option<&'a Hostname>,
@@ -80,7 +80,7 @@ pub enum Question<'a> {
 }
 
 impl Gap {
-    /// Creates a gap without details on what it affects.
+    /// Records an unread part of the manifests, without details on what it affects.
     pub fn new(reach: Reach, fact: impl Into<String>, hint: &'static str) -> Self {
         let (digest, setting, parent, objects, words, hosts) = Default::default();
         Self {
@@ -123,12 +123,12 @@ impl fmt::Display for Gap {
     }
 }
 
-/// Returns the gaps that leave a question undecided.
+/// Returns the unread parts of the manifests that can affect the answer to a question.
 pub fn of<'i>(input: &'i Input, question: Question<'_>) -> Vec<&'i Gap> {
     distinct(input.gaps.iter().filter(|gap| gap.reaches(question)))
 }
 
-/// Returns the gaps that leave a comparison undecided: those that differ between the versions, and those that an edit touches.
+/// Returns the unread parts that leave a diff undecided: those that differ between the versions, or that an edit touches.
 pub fn between([old, new]: [&Input; 2]) -> Vec<&Gap> {
     let edits = LazyCell::new(|| Edits::new([old, new]));
     let touched =
@@ -136,7 +136,7 @@ pub fn between([old, new]: [&Input; 2]) -> Vec<&Gap> {
     distinct(differing([old, new]).chain(touched).chain(parents::edited([old, new])))
 }
 
-/// Returns the gaps that leave a replay undecided, with or without the manifests under which the log was written.
+/// Returns the unread parts that leave a replay undecided, with or without the manifests under which the log was written.
 pub(crate) fn of_replay<'i>(old: Option<&'i Input>, new: &'i Input) -> Vec<&'i Gap> {
     let of_requests = old.into_iter().chain([new]).flat_map(|version| of(version, Question::Requests(None)));
     let compared = old.into_iter().flat_map(|old| differing([old, new]));

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::{Gap, Reach};
 use crate::input::Input;
 
-/// Returns a gap for each parent that the objects of files lack.
+/// Reports each Gateway, ListenerSet or GatewayClass that objects in files name, and that the files lack.
 pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
     let mut gaps =
         find(objects, "is not in the input", "add its manifest to the files, or add --assume-gateways");
@@ -19,7 +19,7 @@ pub fn of_files(objects: &ObjectSet) -> Vec<Gap> {
     gaps
 }
 
-/// Returns a gap for each Gateway whose class the files lack. Such a class can have any controller and parameters.
+/// Reports each Gateway whose class the files lack. Such a class can have any controller and parameters.
 fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
     objects.gateways.iter().filter_map(|(key, gateway)| {
         let class = ObjectKey::new("", &gateway.spec.gateway_class_name);
@@ -30,7 +30,7 @@ fn classes(objects: &ObjectSet) -> impl Iterator<Item = Gap> {
     })
 }
 
-/// Returns the gaps of a cluster whose user may not read everything. A parent that is missing although it may be read is no gap.
+/// Reports the parents of routes that the cluster's user may not read. One that may be read and is missing does not count.
 pub fn of_cluster(objects: &ObjectSet, may_read: impl Fn(Kind, &str) -> bool) -> Vec<Gap> {
     let mut gaps =
         find(objects, "cannot be read", "get permission to list it, or use files that have its manifest");
@@ -72,8 +72,8 @@ pub fn missing(objects: &ObjectSet, parent: &ParentReference, namespace: &str) -
     objects.get(kind, &key).is_none().then_some((kind, key))
 }
 
-/// Returns the gaps of the parents that neither version has, if anything below them differs, and those of the Gateways that
-/// change their class. A parent that one version has was really added or removed.
+/// Returns the Gateways and ListenerSets that neither version has, if anything below them differs, and the Gateways that move
+/// from or to an unread class. A parent that one version has was really added or removed.
 pub(super) fn edited([old, new]: [&Input; 2]) -> Vec<&Gap> {
     let sets = [old, new].map(|input| &input.snapshot.objects);
     let is_unknown = |(kind, key): &ObjectRef| sets.iter().all(|objects| objects.get(*kind, key).is_none());

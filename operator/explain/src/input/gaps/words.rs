@@ -1,4 +1,4 @@
-//! Relates objects by the names that they mention. Namespaces are left out, since what was not applied may change them.
+//! Relates objects by the names that they mention. Namespaces are left out, since an unread patch may change them.
 
 use std::collections::BTreeSet;
 

@@ -13,21 +13,21 @@ use crate::lint::{FindingKind, Linted};
 /// How other policies interfere with one policy.
 #[derive(Eq, Ord, PartialEq, PartialOrd)]
 enum Clash<'c> {
-    /// The other policies write this header after this policy's rules have read it.
+    /// Other AccessPolicies write this header after this policy's rules have read it.
     LateWriter(&'c str),
-    /// The other policies would write this header for this policy's rules, but this policy replaces them.
+    /// Other AccessPolicies would write this header for this policy's rules, but this policy replaces them.
     ReplacedWriter(&'c str),
-    /// The other policies only audit, and so write this header after this policy's rules have read it.
+    /// Other AccessPolicies only audit, and so write this header after this policy's rules have read it.
     AuditingWriter(&'c str),
-    /// The other policies write this header before this policy denies any value of it, which may be meant for the client's own.
+    /// Other policies write this header before this policy denies any value of it, though it may mean the client's own value.
     DeniedWriter(&'c str),
-    /// The other policies are at the same level, and replace this credential. A rule can be meant for either value.
+    /// Other AccessPolicies at the same level replace this credential. An authorization rule can be meant for either value.
     ReplacedCredential(&'c str),
-    /// The other policies replace this policy's login, and identify nobody.
+    /// Other AccessPolicies replace this policy's login, and identify nobody.
     LiftedLogin,
 }
 
-/// Looks at the policies of each rule.
+/// Finds the AccessPolicies of each rule that undo each other.
 pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     let mut found = BTreeMap::<_, BTreeSet<_>>::new();
     for (_, _, place) in linted.input.translation.plans.values().flat_map(|plan| Place::all(&plan.config)) {
@@ -128,7 +128,7 @@ fn share_level(place: &Place<'_>, one: &Guard<'_>, other: &Guard<'_>) -> bool {
     levels.any(|level| level.contains(one.name) && level.contains(other.name))
 }
 
-/// Returns the policy that removes a login as a side effect. A policy without any check is skipped: it must be meant to.
+/// Returns the policy that removes a login as a side effect. A policy without any check is skipped: that must be its purpose.
 fn of_login<'c>(place: &Place<'c>, login: &Guard<'c>) -> Option<(Clash<'c>, &'c str)> {
     let other = place.enforced().find(|guard| Some(guard.name) == login.replaced_by)?;
     let has_check = other.policy.addresses.is_some() || !other.policy.checks_only_addresses();
@@ -142,7 +142,8 @@ fn identifies(policy: &AccessPolicy) -> bool {
     !policy.authentication.is_empty() || policy.external.as_ref().is_some_and(is_login)
 }
 
-/// Returns whether a service may be a login. It is taken for a firewall if it gets requests as they are and can write no header.
+/// Returns whether an authorization service may be a login. It counts as a firewall if it gets requests as they are and can write
+/// no header.
 pub(super) fn is_login(service: &ExternalCheck) -> bool {
     let ExternalCheck::Service(service) = service else { return true };
     service.written_request_headers().is_none_or(|names| !names.is_empty())

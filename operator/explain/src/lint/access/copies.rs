@@ -1,4 +1,4 @@
-//! Guards, their Secrets and protected routes that another definition with the same name replaces.
+//! Protecting policies, their Secrets and protected routes that another definition with the same name replaces.
 
 use std::path::Path;
 

@@ -12,7 +12,7 @@ use crate::lint::{Finding, FindingKind, Linted};
 
 const CLIENT_CRL: &str = "postern.dev/client-crl";
 
-/// Returns a warning for each such default. A Gateway gets none once it sets the field explicitly.
+/// Warns of each default that decides which requests pass. A Gateway gets no warning once it sets the field explicitly.
 pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
     let (mut warnings, mut removals) = (Vec::new(), BTreeSet::new());
     for (gateway, plan) in &linted.input.translation.plans {
@@ -41,7 +41,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Vec<Finding> {
     warnings
 }
 
-/// The field, the fact and the hint.
+/// A default that a Gateway relies on: its field, the message and the hint.
 type Reliance = (&'static str, String, &'static str);
 
 fn trusted_proxies(plan: &Plan) -> Option<Reliance> {
@@ -79,8 +79,8 @@ fn changed_service(linted: &Linted, gateway: &ObjectKey, plan: &Plan) -> Option<
     ))
 }
 
-/// Finds listeners that check revocation lists by default. The message must also be true without such lists, because the stand-in
-/// for an unread ConfigMap always has them.
+/// Finds listeners that check revocation lists by default. The message must also be true without such lists, because the
+/// placeholder for an unread ConfigMap always has them.
 fn revocation(linted: &Linted, gateway: &ObjectKey, config: &Config) -> Option<Reliance> {
     let listeners = &linted.input.snapshot.objects.gateways.get(gateway)?.spec.listeners;
     let silent = listeners.iter().filter(|listener| {

@@ -31,7 +31,7 @@ struct Problem {
     field: String,
     fact: String,
     hint: &'static str,
-    /// False if a service, or an object that the input lacks, can put it right.
+    /// Whether the problem is certain. It is not if an external service, or an object that the manifests lack, can put it right.
     is_certain: bool,
 }
 
@@ -47,7 +47,7 @@ struct Start<'a> {
     is_complete: bool,
 }
 
-/// Returns each problem once, with all hosts that have it.
+/// Returns each problem of a login once, with all hosts that have it.
 pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     let sites = Site::all(linted.input);
     let is_complete = linted.input.is_live() && !linted.input.is_partial;
@@ -66,7 +66,7 @@ pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     let of_logins = found.into_iter().filter_map(|((name, problem), hostnames)| {
         let (key, fact): (ObjectKey, _) =
             (name.parse().ok()?, problem.fact.replace(HOSTS, &first_few(hostnames)));
-        // The host of a sign-in page can be a covered one too.
+        // The host of a sign-in page can be covered by the policy too, so report each problem only once.
         seen.insert((name, fact.clone())).then(|| {
             (
                 linted.finding(
@@ -145,7 +145,7 @@ impl Start<'_> {
         resolve(&format!("{}://{}:{}", scheme(self.listener).as_str(), self.host, self.port()), location)
     }
 
-    /// Returns whether the policy gets the requests for a URL at a Gateway. Other findings report a closed listener or rule.
+    /// Returns whether the policy gets a URL's requests at a Gateway. Other findings report rules that refuse all requests.
     fn gets(&self, site: &Site<'_>, url: &str) -> bool {
         site.ask(url, Visitor::User, Some(self.port())).is_some_and(|landing| {
             let verdict = landing.verdict(self.name);
@@ -209,7 +209,7 @@ impl Start<'_> {
         problems.collect::<Option<Vec<_>>>()?.pop()
     }
 
-    /// Returns what keeps a visitor from any page, with whether that is certain.
+    /// Returns what keeps a client from getting any page at a URL, with whether that is certain.
     fn obstacle(&self, site: &Site<'_>, landing: &Landing, visitor: Visitor) -> Option<(String, bool)> {
         if landing.is_endless {
             return Some(("is redirected without end".into(), true));

@@ -1,4 +1,4 @@
-//! AccessPolicies that protect less than they seem to, and requirements that close a rule.
+//! AccessPolicies that protect less than they seem to, and rules that refuse all requests for lack of a required policy.
 
 pub(super) mod combined;
 pub(super) mod copies;
@@ -28,7 +28,7 @@ use crate::input::tables::pod_settings;
 const UNRELATED_PATHS: [&str; 3] = ["/qzjx", "/qzjx/", "/qzjx/vwkq"];
 const USE_HTTPS: &str = "attach the routes to an HTTPS listener and only redirect on this one, unless a load balancer in front terminates TLS";
 
-/// Looks at the policies that cover something, and at the rules that require one.
+/// Checks the AccessPolicies that cover a rule or listener, and the rules that require one.
 pub(super) fn check(linted: &Linted) -> Reported {
     let (mut policies, mut unmet) = (BTreeMap::new(), BTreeMap::<_, BTreeSet<_>>::new());
     let [mut cleartext, mut layer4, mut other_cas] = [(); 3].map(|()| BTreeMap::<_, BTreeSet<_>>::new());
@@ -156,7 +156,7 @@ fn is_local(hostname: &str) -> bool {
     hostname.rsplit('.').next() == Some("localhost")
 }
 
-/// Returns the fact and the hint for an exemption that holds for more than a few known paths.
+/// Returns the message and the hint for an exemption that holds for more than a few known paths.
 fn too_wide(Exemption { hostnames, request: exemption }: &Exemption) -> Option<(String, &'static str)> {
     match &exemption.path {
         PathMatch::PathPrefix(prefix) if prefix.trim_end_matches('/').is_empty() => {

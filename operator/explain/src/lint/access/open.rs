@@ -10,22 +10,22 @@ use crate::describe::access::{Place, Protection, hostnames, hosts};
 use crate::describe::strictness::{Requests, at_least, exemptions, may_apply};
 use crate::input::Input;
 
-/// A match of a rule, or a route of layer 4, on one listener.
+/// A match of a rule, or a TCP, TLS or UDP route, that clients can reach on one listener without credentials.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
     /// The Gateway, as `namespace/name`.
     pub gateway: String,
-    /// The listener.
+    /// The name of the listener.
     pub listener: String,
-    /// The hostnames of the route there.
+    /// The hostnames of the route on the listener.
     pub hostnames: Vec<String>,
     /// The rule, the route if it has no rules, or the service that has the `ownPathPrefix` of a policy.
     pub rule: String,
-    /// What the match asks for.
+    /// The conditions of the match, such as its path.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conditions: Option<String>,
-    /// The checks that remain.
+    /// The protection that the requests still have, such as a list of addresses.
     pub protection: Protection,
     /// The policy and its exemption, if only the exempt requests are open.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -37,7 +37,7 @@ pub struct Opening {
     pub failing_open: Vec<String>,
 }
 
-/// Lists the openings of the routes whose own namespace or whose Gateway's namespace is shown.
+/// Lists what clients can reach without credentials, for the routes whose own or whose Gateway's namespace is shown.
 pub fn list(input: &Input, shows: impl Fn(&str) -> bool) -> Vec<Opening> {
     let mut openings = Vec::new();
     for (gateway, plan) in &input.translation.plans {
@@ -79,7 +79,7 @@ fn failing_open(place: &Place<'_>) -> Vec<String> {
     lenient.map(|guard| guard.name.clone()).collect()
 }
 
-/// Lists the paths that policies send to their services: once for a listener that they cover, and otherwise for each route.
+/// Lists the `ownPathPrefix` paths that go to authorization services: once for a covered listener, or else for each route.
 fn own_prefixes(gateway: &ObjectKey, config: &Config, shows: &impl Fn(&str) -> bool) -> Vec<Opening> {
     let of_listeners = config
         .listeners

@@ -17,10 +17,10 @@ use crate::describe::{self, first_few, sample};
 use crate::lint::conditions::Reported;
 use crate::lint::{FindingKind, Linted};
 
-/// The kind, the field, the fact and the hint.
+/// A finding about an AccessPolicy: its kind, the field, the message and the hint.
 type Surprise = (FindingKind, &'static str, String, &'static str);
 
-/// Looks at the policies that cover something.
+/// Finds surprising settings in the AccessPolicies that cover a rule or listener.
 pub(in crate::lint) fn check(linted: &Linted) -> Reported {
     let plans = linted.input.translation.plans.values();
     let mut reported = Vec::new();

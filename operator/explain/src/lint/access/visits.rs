@@ -25,7 +25,7 @@ pub(super) enum Visitor {
     DataPlane,
 }
 
-/// A Gateway.
+/// A Gateway that the requests of a login can be sent to.
 pub(super) struct Site<'i> {
     input: &'i Input,
     pub gateway: &'i ObjectKey,
@@ -35,7 +35,7 @@ pub(super) struct Site<'i> {
     named: BTreeSet<&'i str>,
 }
 
-/// The last request of a visit.
+/// The last request of a chain of redirects, with what the pipeline did with it.
 pub(super) struct Landing {
     pub request: ExplainRequest,
     pub run: Explanation,
@@ -78,7 +78,7 @@ impl<'i> Site<'i> {
 
     /// Runs one request. Returns `None` if no HTTP listener gets it.
     ///
-    /// If the Gateway lacks the port of the URL, a proxy in front is assumed to lead to `usual_port`, and to end TLS if necessary.
+    /// If the Gateway lacks the URL's port, a proxy in front is assumed to lead to `usual_port`, and to end TLS if necessary.
     pub(super) fn ask(&self, url: &str, visitor: Visitor, usual_port: Option<u16>) -> Option<Landing> {
         let mut request = ExplainRequest::new(Method::GET, url, &[]).ok()?;
         if self.table.port(request.port).is_none() {
@@ -119,7 +119,7 @@ impl<'i> Site<'i> {
 }
 
 impl Landing {
-    /// Returns the verdict of a policy; `None` if it does not cover the request.
+    /// Returns what an AccessPolicy decided; `None` if it does not cover the request.
     pub(super) fn verdict(&self, policy: &str) -> Option<Verdict> {
         self.run.judgments.iter().find(|judgment| judgment.policy == policy).map(|judgment| judgment.verdict)
     }

@@ -24,7 +24,7 @@ pub(super) fn changed<'a>(
 }
 
 impl StatusWriter {
-    /// Publishes the warnings that the last state did not have. Rate-limited ones are retried, since no status has them.
+    /// Publishes an Ingress's new warnings as Events. Rate-limited ones are retried, since no status has them.
     pub(super) fn publish_warnings(&mut self, last: &DesiredState, desired: &DesiredState, name: &ObjectRef) {
         let waiting = self.unpublished.remove(name).unwrap_or_default();
         let (Some(outcome), Some(ingress), Some(resource)) = (

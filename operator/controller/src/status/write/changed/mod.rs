@@ -15,7 +15,7 @@ use super::compare::COUNT_INTERVAL;
 use crate::translate::DesiredState;
 
 impl StatusWriter {
-    /// Queues the objects that have changed since the last state, and those that are due for another comparison.
+    /// Queues the objects that have changed since the last desired state, and those that are due for another comparison.
     pub(super) fn queue_changed(&mut self, desired: Arc<DesiredState>) {
         self.log_failures();
         let (last, now) = (self.last.take().unwrap_or_default(), Instant::now());
@@ -41,7 +41,7 @@ impl StatusWriter {
         }
         self.wake_at = self.again.values().copied().min();
         self.counted_at.retain(|_, at| at.elapsed() < COUNT_INTERVAL);
-        // The watch may have returned a write before its response came, and never returns one to an object that was deleted at once.
+        // The watch may show a write before its response comes, and never shows one to an object that was deleted at once.
         self.in_flight.retain(|(kind, key), written| {
             let watched = desired.cluster.objects.get(*kind, key);
             watched.is_some_and(|object| written.is_newer_than(object.metadata()))

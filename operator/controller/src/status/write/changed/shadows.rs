@@ -6,7 +6,7 @@ use super::StatusWriter;
 use crate::translate::DesiredState;
 
 impl StatusWriter {
-    /// Returns the routes whose condition may have changed since the last call.
+    /// Returns the routes whose condition `postern.dev/Shadowed` may have changed since the last call.
     pub(super) fn changed_shadows(&mut self, desired: &DesiredState) -> Vec<RouteName> {
         let before = std::mem::replace(&mut self.last_shadowed, self.shadowed.clone());
         let Some(now) = &self.shadowed else { return Vec::new() };

@@ -121,7 +121,7 @@ impl StatusWriter {
     fn descendant(&mut self, desired: &DesiredState, kind: Kind, key: &ObjectKey) -> Option<StatusUpdate> {
         let AnyDescendant { kind, key, metadata, status, .. } =
             desired.cluster.objects.descendant(kind, key)?;
-        // The waiting version of an edited policy is served under a name that the cluster does not have.
+        // A held-back edit of a policy is enforced as a copy, under a name that the cluster does not have.
         if metadata.uid.is_none() && metadata.resource_version.is_none() {
             return None;
         }
@@ -131,7 +131,7 @@ impl StatusWriter {
         self.update(desired, Target { kind, key, metadata, status }, wanted)
     }
 
-    /// Returns until when a change has to wait, if at all.
+    /// Returns until when the write of a status change has to wait, if at all.
     fn deferral(&mut self, name: &ObjectRef, change: &StatusChange) -> Option<Instant> {
         let now = Instant::now();
         let due = if change.is_deferrable {

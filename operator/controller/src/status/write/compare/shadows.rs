@@ -9,7 +9,7 @@ use postern_translate::{SHADOWED, shadows};
 use super::StatusWriter;
 
 impl StatusWriter {
-    /// Adds the condition. A new leader keeps the present one until it has analyzed all routes, so that a restart writes nothing.
+    /// Adds `postern.dev/Shadowed`. A new leader keeps the present one until it has seen all routes, so restarts write nothing.
     pub(super) fn with_shadows(
         &self,
         name: &RouteName,
@@ -26,7 +26,7 @@ impl StatusWriter {
         wanted
     }
 
-    /// Returns the messages of the condition that we have written into a status.
+    /// Returns the messages of the condition `postern.dev/Shadowed` that we have written into a status.
     pub(in crate::status::write) fn written_shadows(
         &self,
         status: Option<&RouteStatus>,

@@ -9,7 +9,7 @@ use crate::status::conditions::WAITING;
 use crate::status::waiting::{REASON, affected_message};
 use crate::translate::DesiredState;
 
-/// A status that can have the condition.
+/// A status that can have the condition `postern.dev/Waiting`.
 pub(super) trait Mark: Clone {
     fn mark(&mut self, condition: Condition);
 }
@@ -32,7 +32,7 @@ impl Mark for RouteStatus {
     }
 }
 
-/// Adds the condition if the object is affected by changes that wait.
+/// Adds `postern.dev/Waiting` if changes that concern the object are held back because a kind cannot be read.
 pub(super) fn with_waiting<S: Mark>(
     desired: &DesiredState,
     target: &Target<'_, S>,
