@@ -10,7 +10,7 @@ use postern_translate::nearest::nearest;
 
 use super::Input;
 
-/// What a command needs at least.
+/// The least that a command's input must contain for the command to have something to examine.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Needs {
     /// Any object to validate, such as a route without its Gateway.
@@ -25,7 +25,7 @@ pub enum Needs {
 pub struct Unexamined {
     message: Message,
 
-    /// Whether the errors of invalid objects are all that the user can act on.
+    /// Whether `message` is left out if the input has invalid objects, because their errors already say what to fix.
     is_explained: bool,
 }
 

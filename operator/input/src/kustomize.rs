@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::program;
 use super::source::{InputFile, io_message, read_regular};
 
-/// What follows the folder in the name of a build.
+/// The suffix after the folder in the file name under which messages show the output of Kustomize.
 pub const BUILT: &str = " (built)";
 /// The programs that are tried, in order, each with its command.
 const BUILDERS: [[&str; 2]; 2] = [["kustomize", "build"], ["kubectl", "kustomize"]];
@@ -22,13 +22,13 @@ const MAX_INPUTS: usize = 10_000;
 /// Fields whose strings are not paths. Such a string could match the name of a log file that is always open for writing.
 const TEXT_FIELDS: [&str; 8] =
     ["annotations", "commonAnnotations", "commonLabels", "images", "labels", "literals", "name", "namespace"];
-/// Why nothing can be built.
+/// The error message for a machine that has no program to build kustomizations.
 pub const NOT_INSTALLED: &str = "neither kustomize nor kubectl is installed";
 
 /// Returns the objects that the kustomization in a folder builds. Fails with the message of the program, or if none is installed.
 pub fn build(folder: &Path) -> Result<InputFile, Message> {
     let shown = folder.display();
-    // Kustomize would download anything else.
+    // Kustomize would take anything but a local folder for a URL, and download it.
     if !folder.is_dir() {
         let fact = format!("cannot build `{shown}`: there is no such folder");
         return Err(Message::new(fact).hint("-k takes a local folder with a kustomization.yaml"));
@@ -46,7 +46,7 @@ pub fn build(folder: &Path) -> Result<InputFile, Message> {
     })
 }
 
-/// Runs the first program that is installed, and returns its command with the result.
+/// Builds a folder with `kustomize`, or else with `kubectl`. Returns the command and its result; `None` if both are missing.
 pub fn run(folder: &Path, flags: &[&str]) -> Option<(String, io::Result<String>)> {
     BUILDERS.into_iter().find_map(|[name, verb]| {
         // The dot keeps a name from being taken for an option or a repository.
@@ -58,7 +58,7 @@ pub fn run(folder: &Path, flags: &[&str]) -> Option<(String, io::Result<String>)
 
 /// The local files that a build may read, whether or not they exist.
 pub struct Inputs {
-    /// All files.
+    /// The paths of all files that the build may read.
     pub paths: BTreeSet<PathBuf>,
     /// The files that a `secretGenerator` reads.
     pub secrets: BTreeSet<PathBuf>,

@@ -79,7 +79,7 @@ pub fn analyze(versions: &[Texts], options: &Options, namespace: &str) -> Result
             .zip(versions)
             .for_each(|(reading, texts)| reading.compare_with_serve(texts, options));
     }
-    // A Secret that only the working tree has is assumed to be the same in a revision, so that it is no change.
+    // A Secret that only one of two versions has is copied to the other, so that it does not show as a change.
     if let ([old, new], true) = (&mut readings[..], options.assume_secrets) {
         add_secrets(&old.loaded, &mut new.loaded);
         add_secrets(&new.loaded, &mut old.loaded);
@@ -138,14 +138,14 @@ pub fn sources(files: &Files) -> Result<Sources, Failure> {
     }
     let (reading, is_incomplete) = read_versions(&[files], manifest::DEFAULT_NAMESPACE)?.remove(0);
     reading.warnings.iter().for_each(|it| Notice::warning(it).print());
-    // A conversion must not lose a guard in a file that it cannot read.
+    // An encrypted file may hold access restrictions, which `from-ingress` and `from-envoy-gateway` must not silently lose.
     let is_incomplete = is_incomplete || reading.has_encrypted_files;
     Ok(Sources { placed: reading.placed, loaded: Some(reading.loaded), is_incomplete })
 }
 
 /// The texts of manifests, for commands that read kinds which are not translated.
 pub struct Sources {
-    /// The texts.
+    /// The texts, each with the namespace and the variables that it is deployed with.
     pub placed: Vec<Placed>,
     /// The objects of files, whose streams cannot be read a second time. `None` for a cluster.
     pub loaded: Option<Loaded>,

@@ -12,12 +12,12 @@ use postern_translate::unread::Effect;
 /// How many similar lines are printed one by one.
 const FEW: usize = 3;
 
-/// Says why files with an error at this place are not served.
+/// Says why `serve` refuses files that have an error at this position, in a document that may protect requests.
 pub fn unknown_scope(place: &Origin) -> String {
     format!("the document with the error at {place} may protect requests, and its scope cannot be read")
 }
 
-/// Returns a warning if invalid objects were replaced by stand-ins that refuse requests.
+/// Returns a warning if invalid objects were replaced by placeholders that refuse requests.
 pub fn refusals(loaded: &Loaded) -> Option<Notice> {
     let mut closing = loaded.rejections.iter().filter(|rejection| {
         matches!(&rejection.effect, Effect::StandIn(it) if loaded.objects.get(it.kind(), &it.key()).as_ref() == Some(it))
@@ -93,13 +93,13 @@ pub(super) fn count(number: usize, one: &str, many: &str) -> String {
     format!("{number} {}", if number == 1 { one } else { many })
 }
 
-/// Returns an error without its place and its hint.
+/// Formats an error without its position in the file and without its hint.
 pub fn fact(ManifestError { object, path, message, .. }: &ManifestError) -> String {
     let subject = [object.as_deref().unwrap_or_default(), path].into_iter().filter(|part| !part.is_empty());
     subject.map(|part| format!("{part}: ")).collect::<String>() + message
 }
 
-/// Returns an error with its place and its hint.
+/// Formats an error with its position in the file and its hint.
 pub fn error(error: &ManifestError) -> Notice {
     let ManifestError { source, line, column, hint, .. } = error;
     Notice { hint: hint.clone(), ..Notice::error(format!("{source}:{line}:{column}: {}", fact(error))) }
@@ -127,7 +127,7 @@ fn unset_variables(errors: &[ManifestError]) -> Vec<Notice> {
     uses.into_iter().map(message).collect()
 }
 
-/// Returns what a file is called that was skipped for a reason, and what several are called.
+/// Returns the singular and the plural noun for files that were skipped for a reason.
 fn nouns(reason: Skip) -> (&'static str, &'static str) {
     match reason {
         Skip::NoManifest => ("file that is not a manifest", "files that are not manifests"),
@@ -150,7 +150,7 @@ fn skipped(skipped: &Skipped) -> String {
     format!("{}: ignored a {}{routing}", skipped.origin, nouns(skipped.reason).0)
 }
 
-/// `skipped` is sorted by reason.
+/// Counts the ignored objects and the skipped files in one line. `skipped` must be sorted by reason.
 fn summary(ignored: &[&Ignored], skipped: &[Skipped]) -> String {
     let objects = count(ignored.iter().map(|it| it.count).sum(), "object", "objects");
     let kinds = format!("{objects} of {}", count(ignored.len(), "other kind", "other kinds"));

@@ -15,7 +15,7 @@ use super::secret_files::SecretFile;
 use super::source::{io_message, read_at_most};
 
 const HEADING: &str = "Options for repositories";
-/// The largest file of variables. They come from ConfigMaps and Secrets, which are no larger.
+/// The size limit of a `--var-file`. Variables come from ConfigMaps and Secrets, which are no larger.
 const MAX_VARIABLES_BYTES: u64 = 1 << 20;
 
 /// How manifests are read.

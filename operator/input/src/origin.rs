@@ -48,7 +48,7 @@ impl Origin {
         }
     }
 
-    /// Works like [`Self::load_all`], and notes where `serve` would read the files differently, since users rely on the verdict.
+    /// Works like [`Self::load_all`], and notes where `serve` would read the files differently, since users rely on the check.
     pub fn load_to_check(&self, connection: Option<&Connection>) -> Result<Input, Failure> {
         let mut files = self.files.clone();
         files.options.compares_with_serve = true;
@@ -126,7 +126,7 @@ impl Origin {
         self.namespace.as_deref()
     }
 
-    /// Selects the namespace that is asked for, if any.
+    /// Narrows the input to the namespace of `--namespace`, if that option is given.
     pub fn narrow(&self, mut input: Input) -> Input {
         if let Some(only) = self.namespace() {
             input.select(only);

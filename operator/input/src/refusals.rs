@@ -1,4 +1,4 @@
-//! Translates the result of a conversion, to find what the operator would refuse whatever else a cluster has.
+//! Translates the output of `from-ingress` or `from-envoy-gateway`, to find what the operator would refuse in any cluster.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ use crate::conditions::is_unhealthy;
 /// The reasons of conditions that no additional object could resolve.
 const REASONS: [&str; 3] = ["IncompatibleFilters", "UnsupportedProtocol", "UnsupportedValue"];
 
-/// Returns the kind, the name and the message of each refusal, once the `converted` objects have joined the others.
+/// Adds the `converted` objects to `objects`, and returns the kind, name and message of each that translation refuses.
 pub fn after(mut objects: ObjectSet, converted: &[&Value]) -> BTreeSet<(String, ObjectKey, String)> {
     for value in converted {
         Kind::find(text(&value["kind"]))

@@ -13,7 +13,7 @@ use postern_translate::kinds::ObjectSet;
 
 use super::source::{io_message, too_large};
 
-/// The largest file. A whole Secret of Kubernetes is no larger.
+/// The size limit of a `--secret` file. A whole Secret of Kubernetes is no larger.
 const MAX_SECRET_BYTES: u64 = 1 << 20;
 
 /// A `--secret NAMESPACE/NAME:KEY=FILE` argument, with the content of the file.
@@ -50,7 +50,7 @@ impl fmt::Debug for SecretFile {
 }
 
 impl SecretFile {
-    /// Sets the entry, and creates the Secret unless the manifests have it.
+    /// Sets the file's content as an entry of the Secret, and creates the Secret unless the manifests have it.
     pub fn add_to(&self, objects: &mut ObjectSet) {
         let mut secret = Arc::unwrap_or_clone(objects.secrets.get(&self.secret).cloned().unwrap_or_default());
         secret.metadata.namespace = Some(self.secret.namespace.clone());

@@ -164,11 +164,11 @@ impl Files {
     }
 }
 
-/// The bytes that may still be read.
+/// The bytes of manifests that may still be read before the total size limit is reached.
 pub(super) struct Total(u64);
 
 impl Total {
-    /// Starts to count.
+    /// Starts with `MAX_TOTAL_BYTES`, or without a limit for `--no-size-limit`.
     pub(super) fn new(options: &Options) -> Self {
         Self(if options.no_size_limit { u64::MAX } else { MAX_TOTAL_BYTES })
     }
@@ -178,7 +178,7 @@ impl Total {
         self.0.checked_sub(bytes as u64).map(|left| self.0 = left).is_some()
     }
 
-    /// Counts a file. Fails with a message if all of them exceed the limit.
+    /// Counts a file. Fails with a message if the files so far exceed the total size limit.
     pub(super) fn add(&mut self, file: &InputFile) -> Result<(), String> {
         if self.admits(file.text.as_ref().map_or(0, String::len)) {
             return Ok(());

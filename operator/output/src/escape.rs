@@ -1,6 +1,6 @@
 //! Escapes control characters in user text, which could otherwise forge or hide what a terminal shows.
 
-/// The codes of our own styles, which stay as they are.
+/// The escape codes of Postern's own text styles, which are not escaped.
 const STYLES: [&str; 6] = ["\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[31m", "\x1b[32m", "\x1b[33m"];
 
 /// Escapes control characters in a text of several lines.

@@ -19,12 +19,12 @@ pub enum Verdict {
 }
 
 impl Verdict {
-    /// Returns the verdict of a command on an input.
+    /// Returns the outcome of a command. Incomplete input takes precedence over findings.
     pub fn of(input: &Input, has_findings: bool) -> Self {
         if input.is_incomplete { Self::Incomplete } else { Self::findings(has_findings) }
     }
 
-    /// Returns `Findings` if there are any.
+    /// Returns `Findings` if the command has found any problem, and otherwise `Success`.
     pub fn findings(any: bool) -> Self {
         if any { Self::Findings } else { Self::Success }
     }

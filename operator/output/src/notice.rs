@@ -1,4 +1,4 @@
-//! Messages that do not end a command. Loaders return them, and commands print them or show them on the page.
+//! Messages that do not end a command. Commands print them, or show them on the page of `postern ui`.
 
 use std::fmt::{self, Display};
 

@@ -5,7 +5,7 @@ use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The time until the line appears, and between its updates.
+/// The time until the progress line appears, and between its updates.
 const INTERVAL: Duration = Duration::from_secs(1);
 /// Returns to the start of the line, and erases it.
 const ERASE: &str = "\r\x1b[K";

@@ -11,7 +11,7 @@ use postern_common::lock;
 
 /// The bytes that may wait for each output.
 const MAX_QUEUED: usize = 4 << 20;
-/// A reader has stalled if it takes longer than this for one message.
+/// A reader of the output counts as stalled if it takes longer than this for one message.
 const PATIENCE: Duration = Duration::from_millis(250);
 /// The longest wait for a reader that is only slow.
 const LONGEST_FLUSH: Duration = Duration::from_secs(1);
@@ -36,7 +36,7 @@ struct State {
     writing_since: Option<Instant>,
 }
 
-/// Standard error, through its queue once that is started. Each write is one message.
+/// Standard error, which is written through a queue after `start` was called. Each write is one message.
 pub struct Stderr;
 
 /// Starts the threads that write. From then on, the process has to [`flush`] before it ends.
@@ -47,7 +47,7 @@ pub fn start() -> io::Result<()> {
     Ok(())
 }
 
-/// Writes to standard output. While both readers keep up, the text has its place among the messages on standard error.
+/// Writes to standard output. While the readers of both outputs keep up, the text stays in order with standard error.
 pub fn stdout(text: &str) {
     STDERR.flush();
     STDOUT.push(text.as_bytes());

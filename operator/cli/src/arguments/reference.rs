@@ -8,7 +8,7 @@ use clap::{Arg, Command, CommandFactory};
 use super::Cli;
 
 const PAGE: &str = "../../docs/reference/cli.md";
-/// Characters in a line of prose, as on all pages.
+/// The most characters in a line of prose, as on all pages of the manual.
 const WIDTH: usize = 130;
 
 const INTRODUCTION: &str = "\
@@ -279,7 +279,7 @@ fn is_shared(option: &[String; 3], shared: &[Shared]) -> bool {
     shared.iter().any(|group| group.rows.contains(option))
 }
 
-/// Returns the arguments of a command that the page lists, positional ones first.
+/// Returns the arguments of a command that the reference lists, positional ones first.
 fn listed(command: &Command) -> Vec<&Arg> {
     let is_listed = |argument: &&Arg| {
         !argument.is_hide_set() && !["help", "version"].contains(&argument.get_id().as_str())

@@ -55,7 +55,7 @@ const SHORT_HELP: &str = "\
 /// The options that `-h` shows, in their order.
 const USUAL: [&str; 8] = ["filename", "dev", "backend", "production", "state", "acme", "admin", "ingress"];
 
-/// Puts an option among the usual ones, or leaves it to `--help`.
+/// Shows an option in `-h` if it is in `USUAL`, and otherwise only in `--help`.
 fn rank(option: clap::Arg) -> clap::Arg {
     if let Some(place) = USUAL.iter().position(|usual| option.get_id() == *usual) {
         return option.display_order(place);
@@ -226,7 +226,7 @@ async fn serve(mut args: Args) -> Result<Verdict, Failure> {
         }
     }
     save(&mut reloader);
-    // The next process may need the folder while this one drains.
+    // The next process may need the `--state` folder while this one drains.
     drop((reloader.acme.take(), state));
     systemd::notify("STOPPING=1");
     postern_output::stderr("shutting down: waiting for open requests; a second signal aborts them");

@@ -31,7 +31,7 @@ pub struct Args {
     output: Format,
 }
 
-/// Prints the tables. The verdict is `Findings` if an object did not load.
+/// Prints the routing tables. Returns `Findings` if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let input = args.origin.load()?;
     let gateway = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;

@@ -23,11 +23,11 @@ use self::served::Served;
 pub struct Finding {
     /// File and line of the object that has the setting.
     pub origin: Option<String>,
-    /// The kind, namespace and name of that object.
+    /// The kind, namespace and name of the object that has the setting.
     pub object: String,
-    /// The field.
+    /// The path of the field that has the setting.
     pub path: String,
-    /// What Postern serves without the setting.
+    /// The objects that Postern serves without applying the setting.
     pub served: Vec<Target>,
     /// Whether the setting may keep requests out. That is assumed of every setting that is not known.
     pub is_guard: bool,
@@ -77,7 +77,8 @@ pub fn load(connection: Option<&Connection>, input: &Input, namespace: Option<&s
     Report { findings, unread: reading.unread }
 }
 
-/// Returns the findings of [`load`] and those about filters and unseen targets as `lint` reports them. `shows` selects them by namespace.
+/// Returns the findings of [`load`], and those about filters and about policies whose targets are missing from the files, as
+/// `lint` reports them. `shows` selects them by namespace.
 pub fn for_lint(input: &Input, loaded: Vec<Finding>, shows: impl Fn(&str) -> bool) -> Vec<lint::Finding> {
     let convert = |finding| {
         let Finding { origin, object, path, fact, hint, .. } = finding;

@@ -1,4 +1,4 @@
-//! Guards of other implementations whose targets are not in the files, so that no condition names them.
+//! Access policies of other implementations whose targets are not in the files, so that no condition names them.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use postern_translate::manifest::{Foreign, TARGET_FIELDS};
 use super::policies::replacement;
 use super::served::{Served, list};
 
-/// Returns a finding for each such guard, unless it has a served target and so is reported already.
+/// Returns a finding for each access policy with a target outside the files, unless it is reported for a target of Postern.
 pub fn check(input: &Input) -> Vec<lint::Finding> {
     let objects = &input.snapshot.objects;
     // If all Gateways belong to other controllers, `lint` fails because it has examined nothing, and says how to adopt them.

@@ -1,4 +1,4 @@
-//! What the commands that convert have in common: verdicts as lines, fields and counts, and manifests with comments.
+//! The output that `from-ingress` and `from-envoy-gateway` share: whether each setting is supported, and commented manifests.
 
 use std::fmt::{self, Display};
 
@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use clap::builder::styling::Style;
 
-/// The number of verdicts of each kind.
+/// The number of settings that are kept, not needed, changed and not supported.
 #[derive(Default, Serialize)]
 pub struct Counts {
     kept: usize,
@@ -41,7 +41,7 @@ impl Display for Counts {
     }
 }
 
-/// Returns the name of a verdict for programs, and its text.
+/// Returns the JSON name and the message for whether a setting is supported.
 pub fn fields(verdict: &Verdict) -> (&'static str, &str) {
     match verdict {
         Verdict::Kept => ("kept", ""),
@@ -64,7 +64,7 @@ pub fn plain_line(object: &dyn Display, subject: &str, verdict: &Verdict) -> Str
     format!("{object}: {subject}: {name}{rest}")
 }
 
-/// Returns the color and the name of a verdict for people, and what follows it.
+/// Returns the color, the words and the explanation with which a report says whether a setting is supported.
 fn words(verdict: &Verdict) -> (Style, &'static str, String) {
     match verdict {
         Verdict::Kept => (GOOD, "kept", String::new()),

@@ -1,14 +1,14 @@
-//! Says that a verdict is undecided, and what would decide it.
+//! Says that a command's result is undecided because some input was not read or applied, and how to fix that.
 
 use postern_explain::gaps::Gap;
 use postern_output::escape::escape_line;
 use postern_output::notice::Notice;
 use postern_output::{Format, WARN, paint};
 
-/// The most gaps that are listed.
+/// The most unread or unapplied parts of the input that are listed.
 const SHOWN: usize = 10;
 
-/// Returns a message for each of the first gaps, and one for the rest.
+/// Returns a warning for each of the first unread or unapplied parts of the input, and one for the rest.
 pub fn notices(gaps: &[&Gap]) -> Vec<Notice> {
     lines(gaps).map(|line| Notice::warning(format!("undecided: {line}"))).collect()
 }
@@ -18,7 +18,7 @@ pub fn text(gaps: &[&Gap]) -> String {
     lines(gaps).map(|line| format!("{}: {}\n", paint(WARN, "undecided"), escape_line(&line))).collect()
 }
 
-/// Writes the gaps to standard error if the output format has no place for them.
+/// Warns of unread or unapplied input on standard error, if the output is JSON or YAML and so cannot say it.
 pub fn warn(format: Format, gaps: &[&Gap]) {
     if format != Format::Text {
         notices(gaps).iter().for_each(Notice::print);

@@ -11,12 +11,12 @@ use postern_explain::logs::{self, FormatError, Line, Logged, Parser, Proxy, Text
 use super::Record;
 use super::inference::Inference;
 
-/// Reads the log of one configuration. Without one, it knows the default formats.
+/// Reads the access log of one Gateway configuration. Without a configuration, it reads the default log formats.
 #[derive(Default)]
 pub struct Decoder {
     parser: Parser,
     inference: Inference,
-    /// Why the lines of the template cannot be read.
+    /// Why lines in the Gateway's custom log format cannot be parsed.
     pub failure: Option<FormatError>,
 }
 

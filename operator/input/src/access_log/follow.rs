@@ -47,7 +47,7 @@ impl<'a> Lines<'a> {
         self.lost.take()
     }
 
-    /// Sends the lines of all data planes, also of those that start later. Returns why it cannot go on.
+    /// Sends the log lines of all data planes, including those that start later. Returns only on a failure.
     pub async fn follow(&self) -> Failure {
         let params = pods::of_gateway(self.gateway);
         let (mut names, mut logs) = (BTreeSet::new(), FuturesUnordered::new());
@@ -90,7 +90,7 @@ impl<'a> Lines<'a> {
         }
     }
 
-    /// Sends lines until the quota is used up, and returns how many lines the pause will skip; `None` if the log ends first.
+    /// Sends a pod's lines until its quota is used up. Returns how many lines the pause will skip, or `None` if the log ends.
     async fn read(&self, pod: &str) -> kube::Result<Option<u64>> {
         let container = Some(CONTAINER.into());
         let params = LogParams { container, follow: true, tail_lines: Some(0), ..LogParams::default() };

@@ -1,4 +1,4 @@
-//! Finds the rules that can have taken a request whose line names none. The default line of ingress-nginx has not even a host.
+//! Infers which rules may have served a request whose log line names no rule. ingress-nginx's default format lacks even the host.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,9 +10,9 @@ use postern_config::{Config, Hostname, Route, RouteName, RouteRule};
 use postern_explain::describe;
 use postern_explain::logs::Record;
 
-/// The most routes among which the rule of a line is looked for.
+/// The most routes that are searched for the rule that served a logged request.
 const MAX_ROUTES: usize = 64;
-/// The most tables that are kept. Clients choose the hosts.
+/// The most route tables that are cached. There is one for each host, and clients choose the hosts.
 const MAX_TABLES: usize = 1_000;
 
 /// The rules and hosts that fit a log line. Both are empty if no rule fits, or if too many routes do.
@@ -20,11 +20,11 @@ const MAX_TABLES: usize = 1_000;
 pub struct Inferred {
     /// Routes, each with the index of a rule.
     pub rules: BTreeSet<(RouteName, usize)>,
-    /// The host of the line, or else the hostnames of those rules.
+    /// The host of the log line, or else the hostnames of the rules that fit the line.
     pub hosts: Vec<String>,
 }
 
-/// The routes of a Gateway.
+/// Searches the routes of a Gateway for the rules that fit a log line.
 #[derive(Default)]
 pub struct Inference {
     config: Arc<Config>,
@@ -38,7 +38,7 @@ impl Inference {
         Self { config, tables: BTreeMap::new() }
     }
 
-    /// Returns what fits a request. `backend` is its `$proxy_upstream_name`.
+    /// Returns the rules and hosts that fit a logged request. `backend` is its `$proxy_upstream_name`.
     pub fn of(&mut self, record: &Record<'_>, backend: Option<&str>) -> Inferred {
         if self.tables.len() >= MAX_TABLES {
             self.tables.clear();
@@ -75,7 +75,7 @@ impl Inference {
     }
 }
 
-/// Returns the rules with the backend, up to the first one that matches whatever the headers and the query were.
+/// Returns the matching rules that have the logged backend, up to the first that matches regardless of headers and query.
 fn possible<'t>(listener: &'t ListenerTable<bool>, host: &str, record: &Record<'_>) -> Vec<&'t Rule<bool>> {
     let method = record.method.as_deref().and_then(|method| method.parse::<Method>().ok());
     let request = Request {
@@ -103,7 +103,7 @@ fn possible<'t>(listener: &'t ListenerTable<bool>, host: &str, record: &Record<'
     rules
 }
 
-/// Builds a table of only the routes with a backend and a host, since an explanation looks at every rule.
+/// Builds a table of only the routes that fit a backend and a host, because `explain` visits every rule of a table.
 fn narrow_table(config: &Config, backend: Option<&str>, host: Option<&str>) -> RouteTable<bool> {
     let fits = |name: &RouteName, rule: &RouteRule| {
         backend.is_none_or(|backend| has_backend(config, name, rule, backend))

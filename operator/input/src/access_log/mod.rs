@@ -1,4 +1,4 @@
-//! The access log of data planes, for `watch-request` and the page.
+//! The access log of data planes, for `watch-request` and `postern ui`.
 
 pub mod decoder;
 pub mod follow;
@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use postern_config::RouteName;
 use serde::Deserialize;
 
-/// A line of the access log. The fields are those of docs/reference/telemetry.md. What a template lacks is empty.
+/// A line of the access log, with the fields of docs/reference/telemetry.md. Fields that a custom log format lacks are empty.
 #[derive(Debug, Default, Deserialize)]
 #[expect(missing_docs, reason = "the reference describes each field")]
 pub struct Record {
@@ -40,7 +40,7 @@ pub struct Record {
     pub cache_reason: Option<String>,
     #[serde(default)]
     pub tries: u32,
-    /// This and the other times are in seconds.
+    /// The duration of the request. All durations of a line are in seconds.
     pub duration: Option<f64>,
     #[serde(rename = "duration.connect")]
     pub connect: Option<f64>,
@@ -50,7 +50,7 @@ pub struct Record {
     /// The rules that may have taken the request, if the line does not name its rule.
     #[serde(skip)]
     pub inferred: Option<inference::Inferred>,
-    /// All other fields of the line, including logged headers.
+    /// The fields of the line that this struct does not name, including logged headers.
     #[serde(flatten)]
     others: BTreeMap<String, serde_json::Value>,
 }

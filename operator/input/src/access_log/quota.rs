@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use k8s_openapi::jiff::Timestamp;
 
-/// The time for which lines are counted, and the pause after too many.
+/// The period over which log lines are counted, and the length of the pause after too many.
 pub const PERIOD: Duration = Duration::from_secs(2);
 
-/// The lines of the current period.
+/// Counts the log lines of the current period against a limit.
 pub struct Quota {
     limit: u64,
     since: Timestamp,

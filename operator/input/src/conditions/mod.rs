@@ -13,7 +13,7 @@ pub fn findings(statuses: &Statuses) -> Vec<Finding> {
     postern_explain::conditions::findings(statuses, &|_, condition| is_unhealthy(condition))
 }
 
-/// Returns whether the condition reports a problem, or does not know of one yet. A warning is no problem.
+/// Returns whether the condition reports a problem or is `Unknown`. A condition that is only a warning does not count.
 pub fn is_unhealthy(condition: &Condition) -> bool {
     is_healthy(condition) != Some(true) && warning_of(condition).is_none()
 }

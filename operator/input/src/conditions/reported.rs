@@ -18,8 +18,8 @@ use super::{Finding, subject, summary};
 /// The route that shadows another may be in a namespace that the user cannot read.
 const OBSERVED: [&str; 5] = ["AddressesAssigned", "Programmed", "SupportedVersion", SHADOWED, WAITING];
 
-/// Returns what the statuses of Gateways tell: their addresses, and which generations are served. Gateways that the command has
-/// `supplied` count as served.
+/// Reads the addresses and the served generations of Gateways from their statuses. The `supplied` Gateways, which the command has
+/// added for Ingresses, count as served.
 pub fn observed(objects: &ObjectSet, supplied: &[ObjectRef]) -> Observed {
     let sets = listener_sets(objects, |set| last_programmed_generation(&set.status.as_ref()?.conditions));
     let observe = |(key, gateway): (&ObjectKey, &Arc<Gateway>)| {
@@ -50,7 +50,7 @@ pub fn ours(snapshot: &Snapshot) -> Statuses {
     reported
 }
 
-/// Adds what only the cluster can tell to the computed statuses, and returns a finding wherever the cluster disagrees.
+/// Completes the computed statuses with the conditions that only the cluster knows, and returns a finding for each mismatch.
 pub fn compare(wanted: &mut Statuses, snapshot: &Snapshot) -> Vec<Finding> {
     let reported = ours(snapshot);
     stamp::pair(wanted, &reported, &mut complete);
@@ -98,7 +98,7 @@ fn behind(wanted: &[Condition], reported: &[Condition]) -> Option<String> {
     }
 }
 
-/// Returns the first condition in the cluster that is not the one that follows from the objects.
+/// Describes the first condition in the cluster that differs from the computed condition of the same type.
 fn disagreement(wanted: &[Condition], reported: &[Condition]) -> Option<String> {
     let differs = |said: &&Condition| {
         wanted.iter().any(|condition| condition.kind == said.kind && !is_same(condition, said))

@@ -39,7 +39,7 @@ pub fn present(objects: &ObjectSet) -> Statuses {
     }
 }
 
-/// Sets the transition times of all conditions, given the statuses before.
+/// Sets the transition times of all conditions, by comparing them with the `old` statuses.
 pub fn stamped(mut new: Statuses, old: &Statuses, now: Timestamp) -> Statuses {
     pair(&mut new, old, &mut |conditions, old| set_transition_times(conditions, old, now));
     new
@@ -48,7 +48,7 @@ pub fn stamped(mut new: Statuses, old: &Statuses, now: Timestamp) -> Statuses {
 /// A function that changes conditions, given those that the same object, listener or parent had before.
 type Change<'a> = &'a mut dyn FnMut(&mut Vec<Condition>, &[Condition]);
 
-/// Changes all conditions, given the statuses before.
+/// Calls `change` on each list of conditions in `new`, with the corresponding list in `old`.
 pub fn pair(new: &mut Statuses, old: &Statuses, change: Change<'_>) {
     for (name, status) in &mut new.gateway_classes {
         let old = old.gateway_classes.get(name).map_or(&[][..], |old| &old.conditions);

@@ -28,7 +28,7 @@ pub(super) fn complete(
         chosen.or(counterparts.first().cloned()).unwrap_or_else(|| ObjectKey::new("default", "ingress"));
     let mut needed =
         drop_in.map(|settings| adopt(options, settings, &common, doubts, objects)).unwrap_or_default();
-    // Options that name the Gateway of a class are those of an operator, and an operator supplies no IngressClass.
+    // Options that name the Gateway of a class mirror an operator's flags, and an operator adds no IngressClass.
     let is_exact =
         options.given().is_some_and(|given| given.classes.values().any(|class| class.gateway.is_some()));
     let given = objects.ingress_classes.clone();
@@ -75,11 +75,11 @@ fn adopt(
 
 /// The inputs that decide which Gateway serves an Ingress without a class of ours.
 struct Completion<'a> {
-    /// The classes of the input.
+    /// The IngressClasses that the manifests or the cluster have.
     given: &'a Objects<IngressClass>,
-    /// The Gateway for the Ingresses that have no other.
+    /// The Gateway for Ingresses that have no Gateway of their own class or namespace.
     common: &'a ObjectKey,
-    /// The Gateways of a conversion. `from-ingress` makes one in each namespace, unless it is asked for a shared one.
+    /// The Gateways that `from-ingress` has written: one in each namespace, unless it was asked for a shared one.
     counterparts: &'a [ObjectKey],
 }
 

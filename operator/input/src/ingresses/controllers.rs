@@ -20,12 +20,12 @@ use super::{installation, namespaces};
 /// The end of the name that the chart and the manifests of ingress-nginx give its ConfigMap.
 const USUAL_NAME: &str = "ingress-nginx-controller";
 
-/// The controllers that have been seen, by the names of their workloads. None is forgotten: while `serve` runs, a damaged file must
-/// not take away the guards of a ConfigMap.
+/// The ingress-nginx controllers seen so far, by the names of their workloads. None is forgotten: while `serve` runs, a damaged
+/// file must not remove the access restrictions in a controller's ConfigMap.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Controllers {
     all: BTreeMap<ObjectKey, Controller>,
-    /// The ConfigMap with the usual name, which counts where there is no workload.
+    /// The ConfigMap whose name ends with `USUAL_NAME`. It is used if the manifests have no workload of ingress-nginx.
     usual: Option<ObjectKey>,
 }
 
@@ -67,7 +67,7 @@ impl Controllers {
         }
     }
 
-    /// Returns the controllers in the order in which they get their classes.
+    /// Returns the controllers in the order in which they claim IngressClasses: that of the class `nginx` comes first.
     fn in_order(&self) -> Vec<(&ObjectKey, &Controller)> {
         let mut all = Vec::from_iter(&self.all);
         all.sort_by_key(|(_, controller)| !controller.classes.iter().any(|name| name == NGINX_CLASS));
@@ -97,7 +97,7 @@ impl Controllers {
                 settings.common = ClassSettings { gateway: None, has_classless: None, ..found.clone() };
             }
             for name in classes {
-                // An entry of the command line already serves that annotation, so it needs no class and no Gateway of its own.
+                // A class of the command line already has this class annotation, so the name needs no class and no Gateway.
                 let is_annotation = |class: &ClassSettings| class.class_annotation.as_ref() == Some(name);
                 if !settings.classes.contains_key(name) && settings.classes.values().any(is_annotation) {
                     continue;

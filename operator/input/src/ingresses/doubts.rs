@@ -1,5 +1,5 @@
-//! Withholds a supplied Gateway if an IngressClass fails to name a Gateway of the files: its Ingresses would be served without
-//! the policies and TLS settings of the intended Gateway. A likely typo in the name of a class gets only a hint.
+//! Keeps a default Gateway from being added if an IngressClass fails to name a Gateway of the files: its Ingresses would be
+//! served without the policies and TLS settings of the intended Gateway. A likely typo in the name of a class gets only a hint.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +15,7 @@ use postern_translate::snapshot::Settings;
 
 use super::IngressOptions;
 
-/// The Gateways that must not be supplied, each with its warning.
+/// The missing Gateways that must not be added for Ingresses, because the files likely have a mistake. Each has its warning.
 #[derive(Default)]
 pub(super) struct Doubts {
     /// Whether Gateways are withheld at all. False for a cluster, which may have objects that the user cannot read.
@@ -67,7 +67,7 @@ impl Doubts {
         Some(unknown)
     }
 
-    /// Returns the Gateway for a class, named after the `common` Gateway. If that one is withheld, it is returned instead.
+    /// Returns the Gateway for a class, named after the `common` Gateway. Returns `common` itself if that must not be added.
     pub(super) fn derive(&self, common: &ObjectKey, class: &str) -> ObjectKey {
         match self.is_withheld(common) {
             true => common.clone(),
@@ -81,7 +81,7 @@ impl Doubts {
         self.near_misses.extend(hint.filter(|hint| self.is_active && !self.near_misses.contains(hint)));
     }
 
-    /// Removes the withheld Gateways from the `needed` ones, and returns the warnings.
+    /// Removes the Gateways that must not be added from `needed`, and returns the warnings.
     pub(super) fn withhold(self, needed: &mut BTreeSet<ObjectKey>) -> Vec<Notice> {
         let warnings = Vec::from_iter(needed.iter().filter_map(|key| self.gateways.get(key)).cloned());
         needed.retain(|key| !self.is_withheld(key));

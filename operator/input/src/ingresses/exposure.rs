@@ -8,8 +8,8 @@ use postern_translate::ingress::fields::{self, gateway_of, is_below};
 use postern_translate::kinds::ObjectSet;
 use postern_translate::{Plan, relations, unread};
 
-/// Returns the first protected Ingress that has no Gateway and that other routes expose, with a message. No stand-in can refuse
-/// its requests, since the Gateway at which they arrive is not known.
+/// Returns the first protected Ingress that has no Gateway and that other routes expose, with a message. No placeholder route can
+/// refuse its requests, since the Gateway at which they arrive is not known.
 pub fn find(objects: &ObjectSet, plans: &SharedMap<ObjectKey, Plan>) -> Option<(ObjectKey, String)> {
     let classes = &objects.ingress_classes;
     let (key, _) = objects.ingresses.iter().find(|(key, ingress)| {

@@ -14,7 +14,7 @@ use super::container::{modsecurity_mounts, version};
 use crate::operator_flags;
 use crate::operator_flags::ingress::plain_path;
 
-/// The flags that have become settings, each with what to do if its value is in doubt.
+/// The flags of ingress-nginx that were read into settings, each with advice if its value is in doubt.
 pub type ReadFlags = BTreeMap<&'static str, Result<(), String>>;
 
 struct Reader<'a> {
@@ -55,7 +55,7 @@ impl Reader<'_> {
         self.arguments.is_on(flag, false)
     }
 
-    /// Reads a flag that names an object. A doubtful name counts too, so that Ingresses keep the guards of their ConfigMap.
+    /// Reads a flag that names an object. A malformed name counts too, so that Ingresses keep their ConfigMap's access rules.
     fn object(&mut self, flag: &'static str) -> Option<ObjectKey> {
         let value = self.arguments.get(flag)?;
         let fix = |_| format!("`{value}` is not NAMESPACE/NAME: correct the setting in the values");

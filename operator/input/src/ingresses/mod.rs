@@ -62,7 +62,7 @@ pub struct IngressOptions {
 pub struct Supplied {
     /// The added objects that have a status, by kind and name.
     pub objects: Vec<ObjectRef>,
-    /// What was not added because the files likely have a mistake. Always empty for a cluster.
+    /// Warnings about Gateways and classes in which the files likely have a mistake. Always empty for a cluster.
     pub warnings: Vec<Notice>,
 }
 
@@ -109,8 +109,8 @@ impl IngressOptions {
         options
     }
 
-    /// Returns the options of an operator with `--ingress-drop-in`, these classes and the same waivers. `admitted` has the
-    /// namespaces of each Gateway that does not admit all.
+    /// Returns the options of an operator with `--ingress-drop-in`, these classes and the `--ingress-waive` of `self`. `admitted`
+    /// has the namespaces of each Gateway that does not admit all.
     pub fn planning(
         &self,
         classes: Vec<(String, ClassSettings)>,
@@ -127,7 +127,7 @@ impl IngressOptions {
         Some(self.controllers.follow(loaded)).filter(|_| given.config_maps().is_empty())
     }
 
-    /// Returns the settings for annotations that the command line has.
+    /// Returns the settings for Ingress annotations that the command line gives.
     fn given(&self) -> Option<snapshot::Annotations> {
         let given = self
             .annotations
@@ -173,7 +173,7 @@ pub fn translate_with(translator: &mut Translator, snapshot: &mut Snapshot) -> T
     translation
 }
 
-/// Removes the objects that Ingresses were converted into.
+/// Removes the routes and policies that were generated from Ingresses.
 pub fn remove_converted(objects: &mut ObjectSet) {
     for (kind, key) in objects.names().into_iter().filter(|(_, key)| key.is_converted()) {
         objects.remove(kind, &key);

@@ -37,7 +37,7 @@ pub(super) fn class(name: &str, gateway: &ObjectKey, is_default: bool, objects: 
 }
 
 /// Adds those of the `needed` Gateways that are missing, with HTTP and HTTPS for the namespaces that their controllers watch.
-/// Returns what it has added that has a status.
+/// Returns the added objects that have a status.
 pub(super) fn gateways(
     options: &IngressOptions,
     needed: &BTreeSet<ObjectKey>,
@@ -85,7 +85,7 @@ pub(super) fn gateways(
     added
 }
 
-/// Returns the Secret for the HTTPS listener of a supplied Gateway, and adds that Secret or the grant for it.
+/// Returns the Secret for the HTTPS listener of an added Gateway, and adds that Secret or the ReferenceGrant for it.
 fn certificate(named: Option<&ObjectKey>, gateway: &ObjectKey, objects: &mut ObjectSet) -> ObjectKey {
     let Some(secret) = named else {
         let [chain, key] = &*SELF_SIGNED;

@@ -44,7 +44,7 @@ pub struct Connection {
     pub runtime: Runtime,
     /// The client.
     pub client: Client,
-    /// The namespace of the context.
+    /// The default namespace of the kubeconfig's context.
     pub namespace: String,
     /// The controller name of the command line.
     pub controller_name: Option<String>,
@@ -53,7 +53,7 @@ pub struct Connection {
 }
 
 impl Access {
-    /// Returns whether the command line has one of these options.
+    /// Returns whether the command line has `--kubeconfig`, `--context` or `--controller-name`.
     pub fn is_set(&self) -> bool {
         self.kubeconfig.is_some() || self.context.is_some() || self.controller_name.is_some()
     }
@@ -63,7 +63,7 @@ impl Access {
         Ok(Connection { ingresses: ingresses.for_cluster(), ..self.connect(Some(READ_TIMEOUT))? })
     }
 
-    /// Prepares a connection; nothing is sent yet. Answers that never end need one without a `read_timeout`.
+    /// Prepares a connection; nothing is sent yet. Endless responses, such as followed logs, need a `read_timeout` of `None`.
     ///
     /// Fails if there is no kubeconfig, or if it does not say how to reach a cluster.
     pub fn connect(&self, read_timeout: Option<Duration>) -> Result<Connection, Failure> {
@@ -96,7 +96,7 @@ impl Access {
         let read = self.kubeconfig.as_ref().map_or_else(Kubeconfig::read, Kubeconfig::read_from);
         let loaded = async { kubeconfig::config(read?, context).await };
         let mut config = match loaded.await {
-            // A pod has a cluster without a kubeconfig.
+            // Inside a pod, the cluster can be reached without a kubeconfig.
             Err(error) if self.kubeconfig.is_none() && context.is_none() => {
                 Config::incluster().map_err(|_| error)?
             }

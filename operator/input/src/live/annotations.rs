@@ -1,4 +1,4 @@
-//! Reads the ConfigMaps that the annotations of a cluster's Ingresses name, and stands in for their Secrets.
+//! Reads the ConfigMaps that the annotations of a cluster's Ingresses name, and adds placeholders for the Secrets that they name.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use super::access::unanswered;
 use super::{MAX_CONCURRENT, Reading, credentials, is_forbidden, stand_ins};
 use crate::ingresses;
 
-/// Returns the objects of a kind that Ingresses or their settings name, and that are not at hand.
+/// Returns the objects of a kind that Ingresses or their settings name, and that `objects` lacks.
 fn missing(kind: Kind, objects: &ObjectSet, settings: &Settings) -> BTreeSet<ObjectKey> {
     let (ingresses, reference_grants) = (objects.ingresses.clone(), objects.reference_grants.clone());
     let referrers = ObjectSet {
@@ -37,7 +37,7 @@ impl Reading {
             return Ok(());
         };
         let (kind, mut asked) = (Kind::ConfigMap, BTreeSet::new());
-        // The ConfigMap with the settings can name others.
+        // Two rounds are needed, because the ConfigMap of ingress-nginx can name further ConfigMaps.
         for _ in 0..2 {
             let mut keys = missing(kind, &self.objects, &self.settings);
             keys.retain(|key| asked.insert(key.clone()));
@@ -73,7 +73,7 @@ pub fn add_secrets(snapshot: &mut Snapshot, exists: &dyn Fn(&ObjectKey) -> bool)
     if keys.is_empty() {
         return keys;
     }
-    // Only the converted policies tell which entries a Secret with passwords needs.
+    // Only the policies that are generated from the annotations tell which entries a Secret with passwords needs.
     let mut converted = snapshot.clone();
     // With `--ingress-drop-in`, an Ingress whose Secret is missing gets no policy.
     add_missing_secrets(&mut converted.objects, &keys);

@@ -1,4 +1,4 @@
-//! Stands in for the passwords, keys and client secrets of AccessPolicies and Claims filters, because no Secret of a cluster is read.
+//! Makes placeholders for the credentials of AccessPolicies and Claims filters, because no Secret of a cluster is read.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ const KEY_SET: &str =
 /// A client secret, which is long enough for a session key too.
 const UNREAD: &str = "a-value-that-was-not-read-from-the-secret";
 
-/// The entries that have to be made up.
+/// The entries of Secrets that need placeholder values.
 #[derive(Default)]
 pub struct Needed {
     /// The values of the entries of each Secret.
@@ -29,7 +29,7 @@ pub struct Needed {
 }
 
 impl Needed {
-    /// Finds the Secrets that policies and filters name, unless they are at hand or the cluster says that they cannot be used.
+    /// Finds the Secrets that policies and filters name, unless `objects` has them or a status reports them as unusable.
     pub fn find(objects: &ObjectSet) -> Self {
         let mut needed = Self::default();
         for object in objects.descendants() {
@@ -59,7 +59,7 @@ impl Needed {
         self.secrets.retain(|key, _| is_kept(key));
     }
 
-    /// Adds the Secrets, or the entries to the objects that already stand in for a certificate, a CA or a Credential.
+    /// Adds the placeholder Secrets, or their entries to an existing placeholder for a certificate, a CA or a Credential.
     pub fn add(self, objects: &mut ObjectSet) {
         for (key, entries) in self.secrets {
             let metadata = json!({ "namespace": key.namespace, "name": key.name });

@@ -34,7 +34,7 @@ const VENDORS: [&str; 12] = [
 /// The consequence that a warning names if policies cannot be read.
 pub const MAY_BE_OPEN: &str = "routes may be shown or served without the protection of such a policy";
 
-/// The objects that were found, and what could not be read.
+/// The objects of other Gateway API implementations that were found in a cluster, and what could not be read.
 #[derive(Default)]
 pub struct Reading {
     /// The objects.
@@ -106,7 +106,7 @@ async fn discover(client: &Client) -> (Vec<(ApiResource, Scope)>, Vec<(String, k
         VENDORS.iter().any(|domain| name.ends_with(domain))
             || name.contains("gateway") && !name.ends_with("k8s.io")
     };
-    // A group can have other kinds in each version.
+    // Every version is asked, because each version of an API group can have different kinds.
     let versions = groups.iter().filter(|group| is_searched(&group.name)).flat_map(|group| {
         group.versions.iter().map(move |version| async move {
             (group, version, client.list_api_group_resources(&version.group_version).await)

@@ -14,10 +14,10 @@ const PAGE: u32 = 500;
 /// The most kinds that a message names.
 const MAX_NAMED: usize = 12;
 
-/// How much of a kind may be read.
+/// The restriction under which a kind was listed, if not all of its objects could be read.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Limit {
-    /// The objects of one namespace.
+    /// Only the objects of this namespace may be read.
     Namespace(String),
     /// No object may be read.
     Nothing,

@@ -59,11 +59,11 @@ struct Reading {
     absent_kinds: BTreeMap<Kind, Absence>,
     /// The settings of the operator, with the channel and the releases of the CRDs that may be read.
     settings: Settings,
-    /// What the user should know about the choice of that operator.
+    /// Warnings about which of the cluster's operators was chosen, and about its settings.
     operator_warnings: Vec<String>,
     /// The kinds of which not everything may be read.
     limits: BTreeMap<Kind, Limit>,
-    /// Which guards of other implementations cannot be read.
+    /// Warnings about the access policies of other Gateway API implementations that cannot be read.
     unread_guards: Vec<String>,
     /// Secrets that statuses in the cluster report as invalid.
     invalid_certificates: BTreeSet<ObjectKey>,
@@ -73,15 +73,15 @@ struct Reading {
     references: BTreeSet<Reference>,
     /// The references into other namespaces, except those that statuses in the cluster report as not permitted.
     crossings: Vec<Crossing>,
-    /// The references to Services, which may be aliases, unless the cluster says that they cannot be followed.
+    /// The references to Services, which may be ExternalName aliases, except those that the cluster's statuses refuse.
     service_references: Vec<Crossing>,
-    /// References to what may not be read.
+    /// The references to objects that the user may not read.
     unreadable: BTreeSet<Reference>,
     /// Objects that cannot be used, with the reason.
     left_out: Vec<String>,
     /// What the command line says about Ingresses.
     ingresses: IngressOptions,
-    /// The objects that were supplied for Ingresses, and so have no status in the cluster.
+    /// The Gateways and classes that the command has added for Ingresses, and that therefore have no status in the cluster.
     supplied: Vec<ObjectRef>,
 }
 
@@ -425,7 +425,7 @@ impl Reading {
         }
     }
 
-    /// Returns the Services whose endpoints may not be read. Any other without EndpointSlices has none.
+    /// Returns the Services whose endpoints the user may not read. Any other Service without EndpointSlices has no endpoints.
     fn unknown_endpoints(&self) -> BTreeSet<slices::ServiceKey> {
         let made_up = [BackendKind::Service, BackendKind::ServiceImport].into_iter().flat_map(|kind| {
             let references = self.unreadable.iter().filter(move |reference| reference.kind == kind.into());

@@ -42,7 +42,7 @@ impl Operators {
         Ok(Self(deployments.iter().map(operator).collect()))
     }
 
-    /// Returns whether any of them serves Ingresses.
+    /// Returns whether any operator of the cluster serves Ingresses.
     pub fn serve_ingresses(&self) -> bool {
         self.0.iter().flat_map(|it| &it.settings).any(|settings| settings.hosts.ingresses)
     }
@@ -114,7 +114,7 @@ fn arguments(deployment: &Deployment) -> &[String] {
 /// Parses arguments as the operator does. Flags that this program does not know are those of another release, and are skipped.
 fn parse(arguments: &[String]) -> Result<snapshot::Settings, String> {
     let command = Settings::augment_args(Command::new("operator")).args_override_self(true);
-    // The image may come from the environment of the pod.
+    // `--image` is required, but a real operator may get it from the environment of its pod.
     let mut known = vec!["operator", "--image=unknown"];
     let mut is_known = false;
     for argument in arguments {

@@ -19,14 +19,14 @@ use serde_json::{Value, json};
 pub struct Crossing {
     /// The kind of the object that refers.
     pub from: Kind,
-    /// The namespace of that object.
+    /// The namespace of the object that has the reference.
     pub namespace: String,
     /// The object that is referred to.
     pub to: Reference,
 }
 
-/// Returns the references of an object that may need a stand-in. The Secrets and ConfigMaps of annotations are left out, because they
-/// depend on the settings. So are the references of Services and ConfigMaps, which count only if something uses those.
+/// Returns the references of an object that may need a placeholder. The Secrets and ConfigMaps of annotations are left out, since
+/// they depend on the settings. So are the references of Services and ConfigMaps, which count only if those are used.
 pub fn references(object: &AnyObject) -> BTreeSet<Reference> {
     if matches!(object, AnyObject::ConfigMap(_) | AnyObject::Service(_)) {
         return BTreeSet::new();
@@ -36,7 +36,7 @@ pub fn references(object: &AnyObject) -> BTreeSet<Reference> {
     relations.references.into_iter().chain(services).collect()
 }
 
-/// Adds an object for each reference, as far as its kind can be made up. The Secrets of authentication methods are left to
+/// Adds a placeholder for each reference, if its kind can have one. The Secrets of authentication methods are left to
 /// [`super::credentials`].
 pub fn add<'a>(objects: &mut ObjectSet, unreadable: impl Iterator<Item = &'a Reference>) {
     let mut all: BTreeMap<(Kind, &ObjectKey), BTreeSet<&Need>> = BTreeMap::new();
@@ -119,7 +119,7 @@ fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
     let mut ports = Vec::<Value>::new();
     for need in needs {
         match need {
-            // Which transport is meant depends on the route.
+            // The port is added for both TCP and UDP, because the route decides which is meant.
             Need::Port(port) => ports.extend(["tcp", "udp"].map(|transport| {
                 json!({ "name": format!("{transport}-{port}"), "port": port, "protocol": transport.to_uppercase() })
             })),
@@ -139,7 +139,7 @@ fn ports(needs: &BTreeSet<&Need>) -> Vec<Value> {
     ports
 }
 
-/// Removes the filters that refer to objects of this kind from anywhere in a value. Nothing can stand in for those objects.
+/// Removes the filters that refer to objects of this kind from anywhere in a value, since such objects can have no placeholder.
 pub fn remove_own_filters(value: &mut Value, kind: Kind) {
     match value {
         Value::Array(items) => {

@@ -8,9 +8,9 @@ use postern_translate::snapshot::{self, ClassSettings};
 
 use super::{object, service_port};
 
-/// The group of the options that turn Ingresses on.
+/// The clap group of the options that turn Ingresses on.
 pub const WITH_INGRESSES: &str = "with_ingresses";
-/// The group of the options that turn their annotations on.
+/// The clap group of the options that turn the annotations of Ingresses on.
 const WITH_ANNOTATIONS: &str = "with_annotations";
 
 /// The options for the annotations of Ingresses. They need an option `--ingress` beside them.
@@ -42,7 +42,7 @@ pub struct Annotations {
 }
 
 impl Annotations {
-    /// Returns options with `--ingress-drop-in` and the same waivers, which serve only these classes.
+    /// Returns options with `--ingress-drop-in` and the `--ingress-waive` of `self`, which serve only the given IngressClasses.
     pub fn only_for(&self, ingress_class: Vec<(String, ClassSettings)>) -> Self {
         let ingress_waive = self.ingress_waive.clone();
         Self { ingress_drop_in: true, ingress_class, ingress_waive, ..Self::default() }
@@ -70,7 +70,7 @@ impl Annotations {
     }
 }
 
-/// Reads the name of a key, a directive or an annotation.
+/// Reads a value of `--ingress-waive`: the name of a ConfigMap key, an nginx directive or an annotation.
 fn waived(text: &str) -> Result<String, &'static str> {
     let is_name =
         !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_./".contains(&byte));

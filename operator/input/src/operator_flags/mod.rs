@@ -175,7 +175,7 @@ pub enum LogFormat {
     Json,
 }
 
-/// Reads a list of peers. A misspelt field would be dropped, and a selector without a field selects everything.
+/// Reads NetworkPolicy peers, and refuses unknown fields: they would be dropped, and an empty selector selects everything.
 fn peers(text: &str) -> Result<Value, String> {
     let given: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
     let known: Vec<NetworkPolicyPeer> =
@@ -250,7 +250,7 @@ impl Settings {
         &self.channel_service[..end]
     }
 
-    /// Returns the host names that the channel's certificate must cover.
+    /// Returns the host names that the certificate of the operator's gRPC server for data planes must cover.
     pub fn channel_names(&self) -> Vec<String> {
         let host = self.channel_service.rsplit_once(':').map_or(&*self.channel_service, |(host, _)| host);
         let mut names = vec![host.to_owned()];
@@ -260,7 +260,7 @@ impl Settings {
         names
     }
 
-    /// Returns the name of the Lease.
+    /// Returns the name of the Lease for leader election.
     pub fn lease(&self) -> &str {
         self.lease.as_deref().unwrap_or_else(|| self.own_name())
     }

@@ -66,7 +66,7 @@ impl<'p> Logs<'p> {
         let templates =
             plans.flat_map(|plan| plan.config.access_log.values()).filter_map(|log| log.template.as_ref());
         for format in BTreeSet::from_iter(templates.map(|template| template.request.as_str())) {
-            // The lines of a format without a path are reported as unreadable.
+            // The error for a format without the request's path is ignored, because its lines are reported as unreadable later.
             _ = self.parser.add_format(format);
         }
         self

@@ -1,4 +1,4 @@
-//! Reads access logs and the manifests that they were written under, for `replay`, `diff --traffic` and the page.
+//! Reads access logs and the manifests that they were written under, for `replay`, `diff --traffic` and `ui`.
 
 mod merge;
 

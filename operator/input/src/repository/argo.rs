@@ -12,10 +12,10 @@ use super::tree::Tree;
 
 /// The prefix of the `apiVersion` of Argo CD's kinds.
 pub const GROUP: &str = "argoproj.io/";
-/// The most Applications of one matrix. A larger one is not evaluated.
+/// The most Applications of one `matrix` generator. A larger matrix is not evaluated.
 const MAX_APPLICATIONS: usize = 10_000;
 
-/// The values of the expressions in a template.
+/// The values of the `{{...}}` expressions in the template of an ApplicationSet.
 type Parameters = BTreeMap<String, String>;
 
 /// Returns the document if it is an Application, or the Applications that an ApplicationSet generates. A generator that cannot be
@@ -107,7 +107,7 @@ fn of_git(tree: &Tree, file: &Path, git: &Value) -> Option<Vec<Parameters>> {
     Some(found.into_values().flatten().collect())
 }
 
-/// Returns the parameters of a directory, in the forms for both kinds of templates.
+/// Returns the parameters that a Git generator gives for a directory, under their names with and without `goTemplate`.
 fn of_directory(directory: &Path) -> Parameters {
     let path = directory.to_string_lossy();
     let name = path.rsplit('/').next().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Stands in for the Services, Secrets and ConfigMaps that a repository has encrypted, or leaves to Helm and to controllers.
+//! Adds placeholders for the Services, Secrets and ConfigMaps that a repository has encrypted, or leaves to Helm and controllers.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use crate::live::{credentials, stand_ins};
 use crate::messages::count;
 
 /// Adds a placeholder for each referenced object that is missing from the files but generated in the cluster, and returns their
-/// names. Their content is made up, so they must never be served.
+/// names. The placeholders have dummy content, so they must never be served.
 pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
     if generated.is_empty() {
         return Assumed::new();
@@ -32,7 +32,7 @@ pub fn add(objects: &mut ObjectSet, generated: &Generated) -> Assumed {
     found.into_iter().map(|it| (it.kind, it.key)).collect()
 }
 
-/// Returns warnings about the objects: one for all, or one for each.
+/// Returns one warning about all objects that are assumed to exist, or one for each with `lists_all`.
 pub fn warnings(assumed: &Assumed, lists_all: bool) -> Vec<String> {
     if lists_all {
         return assumed.iter().map(|(kind, key)| format!("assumed that {kind} {key} exists")).collect();

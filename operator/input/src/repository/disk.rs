@@ -24,11 +24,11 @@ struct Folder {
 
 /// A Git repository.
 pub struct Git {
-    /// Its top folder.
+    /// The top folder of the repository.
     pub top: PathBuf,
-    /// The URLs of its remotes, as [`address`] returns them.
+    /// The URLs of the repository's remotes, as [`address`] returns them.
     remotes: Vec<String>,
-    /// The full names of its own branches, and of those that it has fetched.
+    /// The full names of the repository's local and remote-tracking branches.
     branches: Vec<String>,
 }
 
@@ -67,7 +67,7 @@ impl Disk {
         copy.unwrap_or_else(|| location.to_owned())
     }
 
-    /// Returns the text of any file.
+    /// Returns the text of a file, which need not be a manifest.
     pub fn text(&self, file: &Path) -> Option<String> {
         read_regular(&self.path(file)).ok()
     }

@@ -15,7 +15,7 @@ pub const MARKS: [&str; 2] = ["toolkit.fluxcd.io", argo::GROUP];
 
 /// A deployed object with its file.
 pub struct Document {
-    /// The file.
+    /// The file that contains the object.
     pub source: Arc<Source>,
     /// The object.
     pub value: Value,
@@ -35,7 +35,7 @@ pub fn of(placed: &[Placed]) -> Vec<Document> {
     documents
 }
 
-/// Returns the documents of a text that stands in a field or in a file that is not loaded.
+/// Parses the YAML documents of a text that is embedded in a field, or is in a file that is not loaded as a manifest.
 pub fn parse(text: &str) -> Vec<Value> {
     manifest::documents(&Source { name: String::new(), text: text.into() })
 }

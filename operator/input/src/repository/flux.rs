@@ -21,7 +21,7 @@ pub struct Substitution {
     pub values: Variables,
     /// The variables that are encrypted or in Secrets, as written. They are not substituted, to keep them out of the output.
     pub hidden: Variables,
-    /// Whether a source is not in the input, so that any other variable may have a value.
+    /// Whether a ConfigMap or Secret of `substituteFrom` is missing from the files, so that unlisted variables may have values.
     pub is_partial: bool,
 }
 

@@ -1,4 +1,4 @@
-//! Makes up the Gateways that routes name and that the input lacks, because a Helm chart or another repository has them.
+//! Adds placeholders for the Gateways that routes name and that the files lack, because a chart or another repository has them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,7 +8,7 @@ use postern_translate::kinds::{Kind, ObjectSet};
 use postern_translate::manifest::{self, Generated, Source};
 use serde_json::{Value, json};
 
-/// The class of these Gateways and the name of their Secret. A class that is not in the input counts as ours.
+/// The class of the placeholder Gateways and the name of their Secret. A class that is not in the input counts as ours.
 const ASSUMED: &str = "assumed";
 /// The first port for listeners whose usual port is taken.
 const SPARE_PORT: u16 = 10_000;
@@ -16,7 +16,7 @@ const SPARE_PORT: u16 = 10_000;
 /// A listener that a route asks for: whether it leaves the name open, the name, the port, and the protocol.
 type Wanted = (bool, String, Option<u16>, &'static str);
 
-/// Adds the Gateways, with a listener for each name and port that their routes use. Returns their names.
+/// Adds the Gateways that routes name and `objects` lacks, with a listener for each name and port in use. Returns their names.
 pub fn assume(objects: &mut ObjectSet, generated: &mut Generated) -> BTreeSet<ObjectKey> {
     let mut named = BTreeMap::<ObjectKey, BTreeSet<Wanted>>::new();
     for route in objects.routes() {

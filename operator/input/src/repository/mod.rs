@@ -63,7 +63,7 @@ pub struct Texts {
     folders: Vec<PathBuf>,
     /// The files that git-crypt has encrypted.
     encrypted: Vec<Encrypted>,
-    /// The objects of earlier versions of the texts.
+    /// A cache of the objects that were parsed from earlier versions of the files.
     cache: Option<Rc<RefCell<Cache>>>,
 }
 
@@ -84,19 +84,19 @@ impl Encrypted {
     }
 }
 
-/// Texts and their objects.
+/// The texts of manifests, and the objects that were loaded from them.
 pub struct Reading {
-    /// The texts.
+    /// The texts, each with the namespace and the variables that it is deployed with.
     pub placed: Vec<Placed>,
     /// The objects in the texts.
     pub loaded: Loaded,
-    /// What else the user should know.
+    /// Warnings about how the files were read.
     pub warnings: Vec<String>,
     /// Why kustomizations or releases could not be rendered.
     pub failures: Vec<String>,
     /// Whether files of git-crypt were left out.
     pub has_encrypted_files: bool,
-    /// What was not read or not applied.
+    /// The parts of the repository that were not read or not applied, such as patches and charts.
     pub gaps: Vec<Gap>,
 }
 
@@ -141,7 +141,7 @@ impl Texts {
         self.texts.iter().map(place).collect()
     }
 
-    /// Opens the folders if other files than manifests can matter, which takes time for a revision.
+    /// Opens the folders on disk only if files other than manifests can matter, because checking out a Git revision is slow.
     fn disk(&self, options: &Options) -> Result<Disk, Failure> {
         let has_tools = |(source, _): &(Arc<Source>, ArgumentKind)| {
             source.name.ends_with("Chart.yaml")
@@ -154,7 +154,7 @@ impl Texts {
         }
     }
 
-    /// Fails if a root is not among the folders, or if they deploy too much.
+    /// Returns the texts as Flux, Argo CD and Kustomize deploy them. Fails if a `--root` is missing, or they deploy too much.
     fn as_deployed(&self, disk: &Disk, options: &Options) -> Result<(Vec<Placed>, Rendering), Failure> {
         let found = self.texts.iter().filter(|(_, kind)| *kind == ArgumentKind::Folder);
         let tree = Tree::new(found.map(|(source, _)| source));
@@ -234,7 +234,7 @@ impl Reading {
         reading
     }
 
-    /// Returns whether the layout of the repository has changed how a manifest is read.
+    /// Returns whether a kustomization, Flux, Argo CD or a chart has changed how any manifest is read.
     fn has_layout(&self, options: &Options) -> bool {
         let variables = options.variables();
         self.placed.iter().map(|it| &it.placement).any(|it| {
@@ -322,7 +322,7 @@ pub fn analyze(
     Ok(warned(written, warning))
 }
 
-/// Adds a warning about all versions.
+/// Adds a warning that concerns all versions to the first one, so that it is printed once.
 fn warned(mut readings: Vec<Reading>, warning: &str) -> Vec<Reading> {
     readings.iter_mut().take(1).for_each(|it| it.warnings.push(warning.into()));
     readings

@@ -17,7 +17,7 @@ impl Scratch {
         Ok(Self(folder))
     }
 
-    /// Returns its absolute path, which has no links.
+    /// Returns the folder's absolute path, which has no symbolic links.
     pub fn path(&self) -> &Path {
         &self.0
     }

@@ -49,7 +49,7 @@ fn skip_templates(templates: Vec<&mut Placed>) {
 }
 
 impl Reading {
-    /// Records a gap for the first object that `serve` would read differently, in addition, or not at all.
+    /// Records the first object that `serve` would read differently, in addition, or not at all, as a reason to doubt results.
     pub fn compare_with_serve(&mut self, texts: &Texts, options: &Options) {
         if !self.has_layout(options) {
             return;

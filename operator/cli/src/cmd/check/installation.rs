@@ -18,7 +18,7 @@ use postern_translate::workload::GATEWAY_LABEL;
 use super::report::{Check, Problem, count};
 use super::{rights, watches};
 
-/// The objects that run Postern's pods.
+/// The Deployments and DaemonSets that run Postern's pods.
 pub struct Workloads {
     /// The operators.
     pub operators: Vec<Deployment>,
@@ -73,7 +73,7 @@ fn gateway_api(input: &Input) -> Check {
         return Check::skipped(NAME, "you lack permission to get CustomResourceDefinitions");
     };
     let releases: BTreeSet<&str> = crds.values().map(String::as_str).collect();
-    // Before v1.7, both channels are treated as the standard one.
+    // Before Gateway API v1.7, the experimental channel is treated as the standard one, so no channel is named.
     let is_older = releases.iter().any(|release| minor_version(release).is_some_and(|minor| minor < 7));
     let channel = match settings.channel {
         Channel::Experimental => ", experimental channel",

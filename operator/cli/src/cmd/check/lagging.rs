@@ -5,7 +5,7 @@ use postern_translate::{LAGGING_PODS, warning_of};
 
 use super::report::{Check, Problem, count};
 
-/// Returns a failed check if pods lag in the namespaces that are shown.
+/// Returns a failed check if a Gateway in the selected namespaces has pods that may serve an old configuration.
 pub fn check(input: &Input, shows: impl Fn(&str) -> bool) -> Option<Check> {
     let gateways = input.translation.statuses.gateways.iter().filter(|(key, _)| shows(&key.namespace));
     let problems = Vec::from_iter(gateways.filter_map(|(key, status)| {

@@ -40,7 +40,7 @@ pub struct Args {
     output: Format,
 }
 
-/// Prints the checks. The verdict is `Findings` if one has failed or an object did not load.
+/// Prints the checks. Returns `Findings` if one has failed or an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let shows = |namespace: &str| args.origin.shows(namespace);
     let connection = args.origin.connect()?;

@@ -68,7 +68,7 @@ fn classes(input: &Input, causes: &Causes<'_>) -> Check {
     Check::new(NAME, if seen.is_empty() { "none" } else { &seen }, problems)
 }
 
-/// Checks the conditions of some objects.
+/// Checks the status conditions of the objects that `is_wanted` selects.
 fn conditions(
     name: &'static str,
     input: &Input,
@@ -81,7 +81,7 @@ fn conditions(
     Check::new(name, format!("{} handled by Postern", objects.len()), problems(causes, is_wanted))
 }
 
-/// Returns the problems of some objects.
+/// Returns a problem for each unhealthy condition of the objects that `is_wanted` selects.
 fn problems(causes: &Causes<'_>, is_wanted: impl Fn(&Conditions<'_>) -> bool) -> Vec<Problem> {
     let wanted = causes.iter().filter(|(of, _)| is_wanted(of));
     wanted.map(|(of, condition)| Problem::new(subject(of), with_advice(of, condition))).collect()

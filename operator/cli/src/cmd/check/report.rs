@@ -35,7 +35,7 @@ pub enum CheckResult {
 pub struct Problem {
     /// The object that the problem is about.
     pub subject: String,
-    /// The fact, then what to do.
+    /// What is wrong, followed by what to do.
     pub message: String,
 }
 

@@ -26,9 +26,9 @@ struct Right {
     group: String,
     /// The plural name of the resource, followed by `/status` for the status subresource.
     resource: String,
-    /// Empty for all namespaces.
+    /// The namespace in which the permission is needed; empty for all namespaces.
     namespace: String,
-    /// Empty for all objects.
+    /// The name of the object for which the permission is needed; empty for all objects.
     name: String,
     verb: &'static str,
 }
@@ -65,8 +65,8 @@ fn account(deployment: &Deployment) -> String {
     format!("system:serviceaccount:{}:{name}", deployment.namespace().unwrap_or_default())
 }
 
-/// Returns the rights without which something is not served. Kinds that the operator can do without are left out, unless
-/// the cluster has policies, filters or backends of that kind.
+/// Returns the RBAC permissions without which something is not served. Kinds that the operator can do without are left out,
+/// unless the cluster has policies, filters or backends of that kind.
 fn needed(found: &Discovered, input: &Input, settings: &Settings) -> BTreeSet<Right> {
     let namespaces: BTreeSet<&str> = input
         .translation
@@ -116,7 +116,7 @@ fn needed(found: &Discovered, input: &Input, settings: &Settings) -> BTreeSet<Ri
     rights
 }
 
-/// Returns which of the rights an account does not have. Fails if the API server does not say.
+/// Returns which of the RBAC permissions an account lacks. Fails if the API server does not say.
 async fn denied<'a>(
     client: &Client,
     account: &str,
@@ -159,7 +159,7 @@ async fn is_permitted(
     Ok(answer.status.is_some_and(|status| status.allowed))
 }
 
-/// Returns a problem for each resource.
+/// Returns a problem for each resource on which an account lacks permissions.
 fn described(account: &str, denied: &BTreeSet<&Right>) -> Vec<Problem> {
     let mut verbs: BTreeMap<[&str; 4], Vec<&str>> = BTreeMap::new();
     for Right { group, resource, namespace, name, verb } in denied {

@@ -15,10 +15,10 @@ use super::report::{Check, Problem};
 const NAME: &str = "watches";
 /// The age in seconds above which a watch is stale, as in the chart's alert. A working watch is renewed every 30 seconds.
 const MAX_AGE: u64 = 120;
-/// The longest that a change may wait, in seconds. With a slow API server, it waits for a few lists of up to 30 seconds each.
+/// The most seconds that a change may wait in the operator. With a slow API server, it waits for a few lists of up to 30 s each.
 const MAX_WAIT: u64 = 120;
 
-/// The metrics of the running replicas.
+/// The metrics of the operator's running replicas.
 #[derive(Default)]
 struct Scrape {
     metrics: Vec<(ObjectKey, String)>,
@@ -56,7 +56,7 @@ impl Scrape {
         self.judge(NAME, format!("{with_ages} of {} operator replicas checked", self.replicas), stale)
     }
 
-    /// Returns `None` if no replica reports its waiting changes.
+    /// Checks how long changes wait in the operator before they are served. Returns `None` if no replica reports that metric.
     fn waiting_changes(&self) -> Option<Check> {
         let seen = match self.metrics.iter().filter_map(|(_, text)| longest_wait(text)).max()? {
             0 => "no change is waiting".to_owned(),

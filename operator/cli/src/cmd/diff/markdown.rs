@@ -12,7 +12,7 @@ const INCOMPLETE: &str =
 const UNDECIDED: &str =
     "## Undecided\n\nA part of the input was not read, so differences can be missing or wrong.\n";
 
-/// The sections in their order, with their headings.
+/// The sections of the Markdown output in their order, with their headings.
 const SECTIONS: [(Concern, &str); 3] = [
     (Concern::Protection, "Protection may be lost"),
     (Concern::NotCompared, "Not compared"),

@@ -6,14 +6,14 @@ use postern_translate::manifest::Variables;
 
 /// The shortest value that is masked. Shorter ones, such as `80`, keep no secret, and occur in any output by chance.
 const SHORTEST: usize = 4;
-/// From this length on, a value is replaced inside of a word too.
+/// From this length on, a variable's value is masked even inside a word.
 const DISTINCT: usize = 8;
 
-/// The ways in which values can be printed, longest first, each with what replaces it.
+/// The spellings in which the values of variables can be printed, longest first, each with the name that replaces it.
 pub struct Mask(Vec<(String, String)>);
 
 impl Mask {
-    /// Collects the spellings of the values.
+    /// Collects the spellings of the variables' values, such as their JSON and shell escapes.
     pub fn new(variables: &Variables) -> Self {
         let mut spellings = Vec::new();
         for (name, value) in variables.iter().map(|(name, value)| (name, value.trim())) {

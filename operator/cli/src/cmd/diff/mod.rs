@@ -84,8 +84,8 @@ pub struct Args {
     log_options: LogOptions,
 }
 
-/// Prints the differences. The verdict is `Findings` if there are any, if some requests could not be compared, or if an object did
-/// not load.
+/// Prints the differences. Returns `Findings` if there are any, if some requests could not be compared, or if an object did not
+/// load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     check_stdin(args.traffic.iter().chain(&args.old).chain(&args.new).chain(&args.filename))?;
     let logs = (!args.traffic.is_empty()).then(|| args.log_options.open(&args.traffic)).transpose()?;

@@ -8,7 +8,7 @@ use postern_input::replay::Logs;
 use postern_output::failure::{Failure, Message};
 use postern_output::notice::Notice;
 
-/// Counts and sorts the changes. Returns whether all logs were read to their end. Fails if they have no request.
+/// Sorts the changes by the logged requests that they affect. Returns whether all logs were read in full. Fails without requests.
 pub fn rank(
     views: &mut [GatewayView],
     versions: [&Input; 2],

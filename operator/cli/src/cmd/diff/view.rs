@@ -30,11 +30,11 @@ pub struct Block {
 /// The kinds of differences that Markdown keeps apart.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Concern {
-    /// Protection may be lost.
+    /// Requests may lose protection, such as a required login or TLS.
     Protection,
-    /// There may be further differences.
+    /// Some requests could not be compared, so there may be further differences.
     NotCompared,
-    /// All other differences.
+    /// A difference that weakens no protection.
     Other,
 }
 
@@ -97,7 +97,7 @@ fn access(AccessChange { headline, removed, added, reach }: &AccessChange) -> St
     )
 }
 
-/// Renders a change of trust. The text begins like `backend shop/app:443: TLS -> cleartext`.
+/// Renders a change of something that a Gateway trusts, such as a backend's TLS: `backend shop/app:443: TLS -> cleartext`.
 fn trust(TrustChange { subject, summary, removed, added, .. }: &TrustChange) -> String {
     format!("  {subject}: {}\n{}", paint(TITLE, summary), changed_lines(removed, added))
 }

@@ -44,8 +44,8 @@ pub struct Args {
     output: Format,
 }
 
-/// Prints the objects, and on standard error what becomes of each field. The verdict is `Findings` if some requests will not be
-/// handled as before, or if an object did not load.
+/// Prints the objects, and on standard error what becomes of each field. Returns `Findings` if some requests will not be handled
+/// as before, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let input = read::read(&args.origin)?;
     let options = Options {

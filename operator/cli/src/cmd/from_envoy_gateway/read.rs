@@ -1,4 +1,4 @@
-//! Reads the input of a conversion. Reading fails if an object of Envoy Gateway may be missing, since it could protect requests.
+//! Reads the input of `from-envoy-gateway`. Fails if an object of Envoy Gateway may be missing, since it could protect requests.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +10,7 @@ use postern_output::notice::Notice;
 use postern_translate::kinds::ObjectSet;
 use postern_translate::manifest::{self, ENVOY_GATEWAY, Foreign, Placed, Treatment};
 
-/// The input of a conversion.
+/// The objects that `from-envoy-gateway` has read.
 pub struct Read {
     /// The objects that Postern reads.
     pub objects: ObjectSet,
@@ -82,7 +82,7 @@ fn unrendered<'a>(texts: &'a [Placed], read: &[Foreign]) -> BTreeSet<&'a str> {
     let kinds = ["ClientTrafficPolicy", "EnvoyExtensionPolicy", "EnvoyPatchPolicy", "SecurityPolicy"];
     let names_guard =
         |line: &str| line.trim().strip_prefix("kind: ").is_some_and(|kind| kinds.contains(&kind));
-    // ReferenceGrants and CRDs name these kinds, too.
+    // ReferenceGrants and CRDs name the policy kinds without being policies.
     let only_refers = |text: &str| {
         text.lines().any(|line| ["kind: ReferenceGrant", "kind: CustomResourceDefinition"].contains(&line))
     };

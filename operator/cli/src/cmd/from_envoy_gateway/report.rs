@@ -1,4 +1,4 @@
-//! Prints a conversion: the objects with comments on what was not converted exactly, the verdicts, and a summary.
+//! Prints the result of `from-envoy-gateway`: the objects with comments on differences, what becomes of each field, a summary.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,18 +9,18 @@ use serde_json::{Value, json};
 
 use crate::views::conversion::{self, Counts};
 
-/// The numbers of objects in the input, and of verdicts.
+/// The number of objects in the input, and of their fields that are kept, not needed, changed or not supported.
 #[derive(Serialize)]
 pub struct Summary {
     objects: usize,
-    /// The objects with which all requests are handled as before.
+    /// The number of objects whose requests are all handled as by Envoy Gateway.
     whole: usize,
     #[serde(flatten)]
     counts: Counts,
 }
 
 impl Summary {
-    /// Counts the verdicts.
+    /// Counts the objects, and how many of their fields are kept, not needed, changed or not supported.
     pub fn new(findings: &[Finding]) -> Self {
         let mut is_whole = BTreeMap::new();
         for Finding { object, verdict, .. } in findings {
@@ -47,7 +47,7 @@ pub fn json(written: &[Written], findings: &[Finding]) -> Value {
     json!({ "objects": objects, "verdicts": Vec::from_iter(verdicts), "summary": Summary::new(findings) })
 }
 
-/// Returns the manifests. A verdict about a difference is a comment on the first object converted from its source, or at the end.
+/// Returns the manifests. A difference from Envoy Gateway is a comment on the first object made from its source, or at the end.
 pub fn yaml(written: &[Written], findings: &[Finding]) -> Result<String, Failure> {
     let mut comments = BTreeMap::<&str, BTreeSet<String>>::new();
     for Finding { object, subject, verdict, .. } in findings.iter().filter(|it| !it.verdict.is_same()) {

@@ -1,12 +1,12 @@
-//! The verdicts about what differs for all Ingresses. No edit of the input removes them, so they count neither for the summary
-//! nor for the exit code.
+//! The differences from ingress-nginx that apply to all Ingresses. No edit of the input removes them, so they count neither for
+//! the summary nor for the exit code.
 
 use postern_convert::Verdict;
 use serde::Serialize;
 
 use crate::views::conversion;
 
-/// The subject of a general difference, and its description.
+/// The subject of a difference from ingress-nginx that applies to all Ingresses, and its description.
 type Difference = (&'static str, &'static str);
 
 /// What differs for routes of a Gateway that exists already. Default retries would replace those of its policies.
@@ -112,7 +112,7 @@ pub(super) const OF_ROUTES: &[Difference] = &[
 const INTERNAL_REDIRECTS: Difference =
     ("X-Accel-Redirect", "it is not followed: the client gets the response that had it");
 
-/// A verdict in the JSON output.
+/// A difference from ingress-nginx in the JSON output.
 #[derive(Serialize)]
 pub(super) struct Entry {
     subject: &'static str,
@@ -120,19 +120,19 @@ pub(super) struct Entry {
     message: &'static str,
 }
 
-/// Returns the verdicts for the JSON output.
+/// Returns the differences as entries of the JSON output.
 pub(super) fn entries(differences: &[Difference]) -> Vec<Entry> {
     differences.iter().map(|&(subject, message)| Entry { subject, verdict: "changed", message }).collect()
 }
 
-/// Returns the lines of the report.
+/// Returns a line of the report for each difference.
 pub(super) fn lines(differences: &[Difference]) -> impl Iterator<Item = String> {
     differences
         .iter()
         .map(|&(subject, what)| conversion::line(&"all Ingresses", subject, &Verdict::Changed(what.into())))
 }
 
-/// Returns one line that sums up the general differences, for a report in which they would hide those of this installation.
+/// Sums up the differences of all Ingresses in one line, for a report in which they would hide those of this installation.
 pub(super) fn overview(differences: &[Difference]) -> String {
     let what = "X-Accel-Redirect is followed only within an Ingress, among others: `-o json` describes them under `ingresses.general`";
     let subject = format!("{} differences", differences.len());

@@ -1,4 +1,4 @@
-//! Gives the verdicts for Ingresses that are served as they are, instead of converting them.
+//! Reports which annotations are supported if Postern serves Ingresses directly, instead of printing routes for them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,16 +13,16 @@ use postern_translate::snapshot::{ClassSettings, Snapshot};
 
 use super::{Args, general, report};
 
-/// The verdicts about the Ingresses that Postern would serve, and about the ConfigMaps of their classes.
+/// Whether the annotations of the Ingresses that Postern would serve, and the ConfigMap keys of their classes, are supported.
 pub(super) struct Judged {
     ingresses: BTreeSet<ObjectKey>,
     pub(super) findings: Vec<Finding>,
-    /// The number of Ingresses of each class that were not judged.
+    /// The number of Ingresses of each class that the report leaves out.
     pub(super) skipped: Skipped,
 }
 
 impl Judged {
-    /// Judges the Ingresses that are shown and wanted.
+    /// Checks the Ingresses that `--namespace` and `is_wanted` select.
     pub(super) fn new(
         input: &Input,
         origin: &Origin,
@@ -44,13 +44,13 @@ impl Judged {
         judged
     }
 
-    /// Counts the verdicts.
+    /// Counts the Ingresses, and how many of their settings are kept, not needed, changed or not supported.
     pub(super) fn summary(&self) -> report::Summary {
         report::Summary::new(&self.ingresses, &self.findings, &self.skipped)
     }
 }
 
-/// Prints the verdicts. The result is `Findings` if some requests are not handled as by ingress-nginx.
+/// Prints whether each annotation is supported. Returns `Findings` if some requests are not handled as by ingress-nginx.
 pub(super) fn run(args: &Args) -> Result<Verdict, Failure> {
     let settings = ClassSettings {
         gateway: args.gateway.clone(),

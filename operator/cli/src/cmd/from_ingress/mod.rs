@@ -47,7 +47,7 @@ const OF_CONVERSION: [&str; 9] = [
     "udp_services",
 ];
 
-/// The options that shape the converted objects.
+/// The options that shape the routes and policies that `from-ingress` prints.
 const OF_OBJECTS: [&str; 4] = ["class", "create_gateway", "no_defaults", "portable"];
 
 const DROP_IN: &str =
@@ -108,7 +108,7 @@ pub struct Args {
     udp_services: Option<ObjectKey>,
 }
 
-/// Prints the objects, and on standard error what becomes of the annotations. The verdict is `Findings` if some requests will not be
+/// Prints the objects, and on standard error what becomes of the annotations. Returns `Findings` if some requests will not be
 /// handled as before, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if !args.controller.is_empty() {

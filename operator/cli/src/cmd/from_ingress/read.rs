@@ -47,7 +47,7 @@ impl Input {
         }
         let mut loaded = manifest::load(&sources);
         loaded.ignored.retain(|ignored| ignored.kind != Kind::Ingress);
-        // Both readers report a malformed Ingress.
+        // Both `ingresses` and `manifest::load` report a malformed Ingress, so duplicates are dropped.
         let is_new = |error: &ManifestError| !loaded.errors.iter().any(|it| it.object == error.object);
         let errors = Vec::from_iter(errors.into_iter().filter(is_new));
         loaded.errors.extend(errors);

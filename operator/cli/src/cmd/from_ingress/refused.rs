@@ -1,4 +1,4 @@
-//! Checks converted objects as an API server and the operator would, so that no verdict says "kept" of an object that is refused.
+//! Checks the objects made from Ingresses as an API server and the operator would, so that no refused object is reported as kept.
 
 use std::collections::{BTreeMap, BTreeSet};
 

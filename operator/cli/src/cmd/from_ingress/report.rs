@@ -1,4 +1,4 @@
-//! Prints a conversion: the objects with comments on what was not converted exactly, the verdicts, and a summary.
+//! Prints the result of `from-ingress`: the objects with comments on differences, whether each annotation is kept, and a summary.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,13 +20,13 @@ const MAX_LISTED_IN_FULL: usize = 10;
 /// How many objects a line of the report names.
 const MAX_NAMED: usize = 3;
 
-/// The numbers of Ingresses and of verdicts.
+/// The number of Ingresses, and of their settings that are kept, not needed, changed or not supported.
 #[derive(Serialize)]
 pub struct Summary {
     ingresses: usize,
-    /// The Ingresses whose requests are all handled as before.
+    /// The number of Ingresses whose requests are all handled as by ingress-nginx.
     whole: usize,
-    /// The Ingresses with a path that responds with 500.
+    /// The number of Ingresses with a path that responds with 500.
     failing: usize,
     #[serde(flatten)]
     verdicts: Counts,
@@ -35,7 +35,7 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Counts the verdicts about the Ingresses that were converted.
+    /// Counts the given Ingresses and the findings about them.
     pub fn new(ingresses: &BTreeSet<ObjectKey>, findings: &[Finding], skipped: &Skipped) -> Self {
         let having = |is_wanted: fn(&Verdict) -> bool| {
             let found =
@@ -69,8 +69,8 @@ pub fn lines(findings: &[Finding]) -> Vec<String> {
     findings.iter().map(|it| conversion::line(&it.ingress, &it.subject, &it.verdict)).collect()
 }
 
-/// Returns one line for all findings that are equal but for their object. The worst verdicts come first, and what is kept takes one
-/// line for each object.
+/// Returns one line for all findings that are equal but for their object. The most severe findings come first, and the settings
+/// that are kept take one line for each object.
 pub(super) fn grouped<'a>(findings: impl Iterator<Item = &'a Finding>) -> Vec<String> {
     let mut groups = BTreeMap::<(&str, &Verdict), (usize, BTreeSet<&ObjectKey>)>::new();
     let mut kept = BTreeMap::<&ObjectKey, Vec<&str>>::new();

@@ -145,7 +145,7 @@ pub fn texts(apps: &[App]) -> Result<[String; 2], String> {
     ])
 }
 
-/// Returns the YAML for these hosts. Hosts with the same URL share a Service, so that a proof about the Service covers them all.
+/// Returns the YAML for these hosts. Hosts with the same URL share a Service, so that one `every` test for it covers them all.
 pub(super) fn parts(apps: &[App], Taken { mut names, mut services }: Taken) -> Parts {
     names.extend(RESERVED.map(String::from));
     let mut parts = Parts::default();

@@ -26,7 +26,7 @@ pub(super) fn annotations<'a>(input: &Input, findings: impl Iterator<Item = &'a 
     errors.chain(findings).collect()
 }
 
-/// Returns an error for each gap: a part of the input that was not read or applied.
+/// Returns an error for each part of the input that was not read or applied.
 pub(super) fn undecided(gaps: &[&Gap]) -> String {
     gaps.iter().map(|gap| command("error", None, "Undecided", &gap.to_string())).collect()
 }

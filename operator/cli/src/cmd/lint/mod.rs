@@ -70,7 +70,7 @@ impl Output {
     }
 }
 
-/// Prints the findings. The verdict is `Findings` if there are any, or if an object did not load.
+/// Prints the findings. Returns `Findings` if there are any, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if args.open && args.output == Output::Github {
         let message = Message::new("--open lists no findings, so it has no annotations");
@@ -118,7 +118,7 @@ pub fn examine(
 }
 
 impl Args {
-    /// Prints a list, and returns the verdict. An empty list says "nothing found" only if something was examined.
+    /// Prints a list, and returns the command's outcome. An empty list says "nothing found" only if something was examined.
     fn finish(
         &self,
         input: &Input,

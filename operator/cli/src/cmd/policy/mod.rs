@@ -51,11 +51,11 @@ pub struct Args {
 /// The object that `--affected-by` names.
 struct Asked {
     kind: Kind,
-    /// `namespace/name`
+    /// The object as `namespace/name`.
     name: String,
 }
 
-/// Prints the settings. The verdict is `Findings` if an object did not load.
+/// Prints the policy settings of each rule. Returns `Findings` if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let input = args.origin.load()?;
     let gateway = args.gateway.as_ref().map(|name| name.find(&input, args.origin.namespace())).transpose()?;

@@ -1,4 +1,4 @@
-//! Writes the files with tests and verdicts. No file is overwritten: a misplaced option could take a log's name as its value.
+//! Writes the files of `--write-tests` and `--write-verdicts`. None is overwritten: a misplaced option could take a log's name.
 
 use std::fmt;
 use std::fs::File;
@@ -32,7 +32,7 @@ impl<'p> NewFile<'p> {
         Ok(Self { path, writer: Ok(BufWriter::new(file)) })
     }
 
-    /// Writes the verdict about a line of the log, unless the line is not a request.
+    /// Writes whether a logged request is the same, different, undecided or unreadable. Skips lines that are not about requests.
     pub fn add_verdict(&mut self, place: Place<'_>, line: &Line<'_>, verdict: Option<Verdict>) {
         let word = match verdict {
             Some(Verdict::Same) => "same",

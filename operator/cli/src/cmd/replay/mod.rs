@@ -1,4 +1,4 @@
-//! `postern replay`: decides the requests of access logs under manifests, and compares with what was logged.
+//! `postern replay`: routes the requests of access logs with the given manifests, and compares the results with what was logged.
 
 mod files;
 mod view;
@@ -70,7 +70,7 @@ pub struct Args {
     log_options: LogOptions,
 }
 
-/// Prints the report. The verdict is `Findings` if a request is different, or if an object did not load.
+/// Prints the report. Returns `Findings` if a request would be handled differently than logged, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     check_stdin(args.logs.iter().chain(&args.against).chain(&args.origin.files().filename))?;
     let logs = args.log_options.open(&args.logs)?;

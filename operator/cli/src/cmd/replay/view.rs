@@ -11,7 +11,7 @@ const SHOWN: usize = 20;
 const FOR_NGINX: &str = "add `$scheme $host $upstream_addr` to the log_format of nginx, and pass that with --log-format. \
     Until then, --log-host and --log-scheme find the requests that the gateway would refuse or redirect";
 
-/// Renders the lists, and then the totals, which stay on the screen.
+/// Renders the report. The totals come after the lists, so that they stay on the screen.
 pub fn text(report: &Report, shows_all: bool) -> String {
     let Counts { same, different, undecided, unreadable, other } = report.lines;
     let mut text = String::new();

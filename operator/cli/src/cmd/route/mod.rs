@@ -95,7 +95,7 @@ pub struct Args {
     output: Format,
 }
 
-/// Prints the explanation. The verdict is `Findings` unless the request is forwarded or redirected.
+/// Prints how the request is routed. Returns `Findings` unless it is forwarded or redirected.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let request = args.request()?;
     let input = args.origin.load()?;

@@ -1,4 +1,4 @@
-//! Renders an explanation as text.
+//! Renders the result of `postern route` as text.
 
 use postern_dataplane::dry_run::{Judgment, Verdict};
 use postern_explain::describe::Share;
@@ -11,7 +11,7 @@ use postern_output::{BAD, DIM, GOOD, TITLE, WARN, paint};
 use super::trace::list;
 use crate::views::policies::{add_rows, limits};
 
-/// The most candidates for other hosts that are listed one by one.
+/// The most candidate rules for other hosts than the request's that are listed one by one.
 const MAX_OF_OTHER_HOSTS: usize = 3;
 
 /// Renders text for people.
@@ -183,7 +183,7 @@ fn title(asked: &Asked) -> String {
     }
 }
 
-/// Renders the verdicts of AccessPolicies.
+/// Renders what each AccessPolicy decides about the request.
 fn access_lines(judged: &Judged) -> String {
     let mut columns = Columns::new(2);
     judged.policies.iter().for_each(|it| columns.row([&it.policy, &short(it), &it.because]));

@@ -50,7 +50,7 @@ pub struct Args {
     output: Format,
 }
 
-/// Prints the statuses. The verdict is `Findings` if an object did not load or a condition reports a problem.
+/// Prints the statuses. Returns `Findings` if an object did not load or a condition reports a problem.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     if args.watch {
         return watch::run(args);
@@ -81,7 +81,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
 }
 
 impl Args {
-    /// Returns whether a finding is about an object that is left in the narrowed input.
+    /// Returns whether a finding is about an object that `--namespace` and the command's arguments select.
     fn shows(&self, input: &Input, finding: &foreign::Finding) -> bool {
         let is_selected = |it: &foreign::Target| {
             it.kind != Kind::Service && input.snapshot.objects.get(it.kind, &it.key).is_some()
@@ -96,7 +96,7 @@ impl Args {
         foreign: &[foreign::Finding],
         text: impl FnOnce() -> String,
     ) -> Result<(), Failure> {
-        // JSON and YAML print a `List` of objects, which has no place for these findings, so they go to standard error.
+        // The `List` that JSON and YAML print cannot hold findings about other implementations, so those go to standard error.
         for finding in foreign.iter().filter(|_| self.output != Format::Text) {
             let line = format!("{}: {}", finding.object, finding.message());
             if finding.is_guard { Notice::error(line).print() } else { Notice::warning(line).print() }

@@ -21,7 +21,7 @@ fn with_leading_kind(selectors: &[Selector]) -> Vec<Selector> {
     }
 }
 
-/// Removes the objects and statuses that no selector matches, and the objects that Ingresses are converted into. Without
+/// Removes the objects and statuses that no selector matches, and the objects that were generated from Ingresses. Without
 /// selectors, all others stay.
 ///
 /// Fails if a name matches no object of the namespaces that are shown. The input is narrowed even then.

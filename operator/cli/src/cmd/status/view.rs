@@ -123,7 +123,7 @@ fn route_table<'a>(
         for ParentStatus { parent_ref, conditions, .. } in answered {
             table.row([&name, &parent_name(parent_ref, &route.key.namespace), &hostnames], conditions);
         }
-        // The remaining parentRefs have no entry in the status, so their rows have no conditions.
+        // A parentRef without an entry in the route's status gets a row without conditions.
         for reference in route
             .parent_refs
             .iter()

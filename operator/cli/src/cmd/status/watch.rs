@@ -48,7 +48,7 @@ fn follow_cluster(connection: &Connection, printer: &mut Printer<'_>) -> Result<
     }
 }
 
-/// Prints only what differs from the last time.
+/// Prints the status only if it differs from what was printed last.
 struct Printer<'a> {
     args: &'a Args,
     /// The last text, and the statuses if they are printed in full.
@@ -71,7 +71,7 @@ impl Printer<'_> {
         let statuses = (args.output != Format::Text).then(|| input.translation.statuses.clone());
         foreign.retain(|finding| args.shows(&input, finding));
         let mut text = args.text(&input, &args.problems(&input), &foreign);
-        // Without this line, the last problem would remain the last output after it is fixed.
+        // Without `no problems`, the last problem would remain the last output after it is fixed.
         if args.quiet && text.is_empty() && !input.has_errors && warning.is_none() {
             text = "no problems\n".into();
         }

@@ -8,18 +8,18 @@ use postern_explain::expect::{self, Case};
 use serde::Deserializer as _;
 use serde::de::{IgnoredAny, SeqAccess, Visitor};
 
-/// An item of the list.
+/// One test in a file of tests.
 pub enum Test {
-    /// One request.
+    /// A test of one request.
     Request(Box<Case>),
-    /// A statement about all requests of some kind.
+    /// An `every` test: a statement about all requests of some kind.
     Every(Box<Entry>),
 }
 
-/// Reads each item as the kind that its keys suggest. An untagged enum would lose the place and the cause of a mistake.
+/// Reads each test as the kind that its keys suggest. An untagged enum would lose the position and the cause of a mistake.
 struct ByKeys(Vec<BTreeMap<String, IgnoredAny>>);
 
-/// Reads a list of tests. Fails with a message that names the place.
+/// Reads a list of tests. Fails with a message that has the position of the mistake.
 pub fn parse(text: &str) -> Result<Vec<Test>, String> {
     let tests = serde_saphyr::from_str(text)
         .and_then(|keys| {

@@ -89,7 +89,7 @@ pub struct Args {
 #[derive(Serialize)]
 struct Report {
     tests: Vec<Outcome>,
-    /// The rules that take the request of a test, or one that an entry with `every` selects.
+    /// The route rules that serve the request of a test, or a request that an `every` test selects.
     covered: Vec<String>,
     /// The rules that no test covers.
     uncovered: Vec<String>,
@@ -102,22 +102,22 @@ struct Report {
 #[derive(Serialize)]
 struct Outcome {
     file: String,
-    /// The request, or what an entry with `every` selects.
+    /// The test's request, or the requests that an `every` test selects.
     request: String,
     /// The rule that takes the request.
     #[serde(skip_serializing_if = "Option::is_none")]
     rule: Option<String>,
     /// What is not as expected. Empty if the test passes.
     differences: Vec<Difference>,
-    /// The requests that refute an entry with `every`.
+    /// The requests that make an `every` test fail.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     counterexamples: Vec<Counterexample>,
-    /// The checks on which the proof of an entry with `every` rests.
+    /// The access checks on which a passing `every` test depends.
     #[serde(rename = "restsOn", skip_serializing_if = "BTreeSet::is_empty")]
     grounds: BTreeSet<String>,
 }
 
-/// Runs the tests. The verdict is `Findings` if one of them fails, or if an object did not load.
+/// Runs the tests. Returns `Findings` if one of them fails, or if an object did not load.
 pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let mut cases = Vec::new();
     for path in &args.tests {
@@ -136,7 +136,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         let hint = format!("`{} test --help` shows the format of tests", plugin::program());
         return Err(Failure::Unreadable(Message::new("nothing was examined: there is no test").hint(hint)));
     }
-    // A Gateway in any namespace can lead to a backend, so proofs need all of them.
+    // A Gateway in any namespace can lead to a backend, so `every` tests need all Gateways.
     let whole = args.origin.load_to_check(args.origin.connect()?.as_ref())?;
     let input = args.origin.narrow(whole.clone());
     let has_requests = cases.iter().any(|(_, case)| matches!(case, Test::Request(_)));
@@ -148,7 +148,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
         tests.push(match case {
             Test::Request(case) => judge(&input, file, &case)?,
             Test::Every(entry) => {
-                // Finding the covered rules takes as long as the proof, and coverage is shown only if a test is a request.
+                // Finding the rules that an `every` test covers takes as long as running the test, and coverage is shown only if
+                // there is also a test of a single request.
                 if has_requests {
                     tested.extend(every::rules(&whole, &entry));
                 }
@@ -222,7 +223,7 @@ fn rules(input: &Input) -> BTreeSet<String> {
 }
 
 impl Outcome {
-    /// Returns the command that sends the counterexample to a part of a test, with any further conditions as a shell comment.
+    /// Returns a command that sends the counterexample to a part of an `every` test, with further conditions as a shell comment.
     fn command(&self, part: &str) -> Option<String> {
         let Counterexample { command, conditions, .. } =
             self.counterexamples.iter().find(|example| example.part == part)?;

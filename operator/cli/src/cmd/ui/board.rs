@@ -1,4 +1,4 @@
-//! The latest model, which one task publishes and the page's requests read.
+//! The latest snapshot (`Model`) of what `postern ui` shows, which one task publishes and the page's requests read.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -28,20 +28,20 @@ pub struct Subject {
     pub is_read_once: bool,
 }
 
-/// The latest model, with its version and any failure to read a newer one.
+/// The latest snapshot of what the page shows, with its version and any failure to read a newer one.
 #[derive(Clone)]
 pub struct Posted {
-    /// Increases with every change. It begins at 1.
+    /// The version, which begins at 1 and increases with every change.
     pub version: u64,
-    /// The last model that could be read.
+    /// The last snapshot of the files or the cluster that could be read.
     pub model: Arc<Model>,
-    /// Why no newer model could be read.
+    /// Why the files or the cluster could not be read again.
     pub failure: Option<Notice>,
 }
 
 /// The state that the server shares with the tasks that read files, clusters and metrics.
 pub struct Board {
-    /// What is shown.
+    /// The name of the files or the cluster that the page shows.
     pub subject: Subject,
     /// The live traffic, if there are data planes.
     pub traffic: Option<Arc<Traffic>>,
@@ -52,7 +52,7 @@ pub struct Board {
 }
 
 impl Board {
-    /// Creates a board with its first model.
+    /// Creates the shared state with the first snapshot of the files or the cluster.
     pub fn new(subject: Subject, model: Model, traffic: Option<Arc<Traffic>>) -> Self {
         if let Some(traffic) = &traffic {
             traffic.configure(&model.input.translation);
@@ -61,12 +61,12 @@ impl Board {
         Self { subject, traffic, logs: None, posted, last_asked: Mutex::new(Instant::now()) }
     }
 
-    /// Returns the latest state.
+    /// Returns the latest snapshot with its version.
     pub fn current(&self) -> Posted {
         self.posted.borrow().clone()
     }
 
-    /// Replaces the model. After a failure, the last model stays.
+    /// Publishes a new snapshot to the page. If reading it has failed, the last snapshot stays and the failure is shown.
     pub fn publish(&self, read: Result<Model, Notice>) {
         let Posted { model, failure: last_failure, .. } = self.current();
         let (model, failure) = match read {
@@ -83,12 +83,12 @@ impl Board {
         self.posted.send_modify(|posted| *posted = Posted { version: posted.version + 1, model, failure });
     }
 
-    /// Increases the version without a new model, so that open pages fetch their data again.
+    /// Increases the version without a new snapshot, so that open pages fetch their data again.
     pub fn announce(&self) {
         self.posted.send_modify(|posted| posted.version += 1);
     }
 
-    /// Returns the state as soon as its version is not the known one, or unchanged after some seconds.
+    /// Returns the latest snapshot as soon as its version differs from `known`, or unchanged after some seconds.
     pub async fn next(&self, known: u64) -> Posted {
         *self.last_asked.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
         let mut receiver = self.posted.subscribe();

@@ -1,4 +1,4 @@
-//! Reads files or a cluster into a model, and again whenever they change.
+//! Reads files or a cluster into a snapshot (`Model`) for `postern ui`, and again whenever they change.
 
 use std::time::{Duration, Instant};
 
@@ -16,10 +16,10 @@ use super::board::Board;
 use super::model::{Model, Reports};
 use crate::foreign;
 
-/// How long a model of a cluster is kept while its routing stays the same. `lint` also looks at other objects.
+/// How long the page keeps a cluster's snapshot while its routing stays the same. `lint` also looks at other objects.
 const REFRESH: Duration = Duration::from_secs(30);
 
-/// Where the models come from.
+/// Reads the files or the cluster that the page shows.
 pub struct Reader {
     source: Source,
     namespace: Option<String>,
@@ -66,7 +66,7 @@ impl Reader {
         Ok(Self { source: Source::Cluster(Box::new(Cluster { connection, applied })), namespace })
     }
 
-    /// Returns whether the models show a cluster without applied manifests, so that its traffic matches their rules.
+    /// Returns whether the page shows a cluster without applied manifests, so that the cluster's traffic matches the rules shown.
     pub fn is_plain_cluster(&self) -> bool {
         matches!(&self.source, Source::Cluster(cluster) if cluster.applied.is_none())
     }
@@ -79,7 +79,7 @@ impl Reader {
         }
     }
 
-    /// Returns the current model. Fails if the files make no sense together, or if the API server does not respond.
+    /// Reads a snapshot for the page. Fails if the files make no sense together, or if the API server does not respond.
     pub fn read(&mut self) -> Result<Model, Failure> {
         match &mut self.source {
             Source::Files(manifests) => manifests.read(self.namespace.clone()),

@@ -1,4 +1,4 @@
-//! One version of everything that the page shows.
+//! One version of everything that the page of `postern ui` shows.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
@@ -14,7 +14,7 @@ use postern_output::notice::{Notice, Severity};
 use crate::foreign;
 use crate::views::undecided;
 
-/// The objects at one instant. A model never changes, so its large views are computed once, when the page first asks for them.
+/// The objects at one instant. They never change, so each large view of them is computed once, when the page first asks for it.
 #[derive(Default)]
 pub struct Model {
     /// The objects and their translation, with only the Gateways that are shown.
@@ -39,7 +39,7 @@ pub struct Model {
     pub findings: OnceLock<Bytes>,
     /// The output of `diff`, as JSON.
     pub changes: OnceLock<Bytes>,
-    /// The older version as `replay` reads it: with its Ingresses, and with the objects that it refers to.
+    /// The older manifests as `replay` reads them: with their Ingresses, and with the objects that they refer to.
     pub logged_under: OnceLock<Result<Option<Input>, Notice>>,
 }
 
@@ -67,7 +67,7 @@ impl Model {
         unexamined(version, needs, self.namespace.as_deref()).map(|it| it.into_failure().into())
     }
 
-    /// Returns why a comparison with an older version or a log can miss differences: its gaps, and the first errors.
+    /// Returns why a comparison with an older version or a log can miss differences: unread input, and the first errors.
     pub fn doubts(&self, old: Option<&Input>, gaps: &[&Gap]) -> Vec<Notice> {
         let mut doubts = undecided::notices(gaps);
         let mut versions = old.into_iter().chain([&*self.input]);

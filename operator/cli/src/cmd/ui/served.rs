@@ -25,7 +25,7 @@ pub struct Prepared {
 pub struct Page(Arc<Board>);
 
 impl Prepared {
-    /// Prepares the page for the files of this name.
+    /// Prepares the page. `name` names the served files in its title.
     pub fn new(name: String) -> Self {
         Self { name, traffic: Arc::default() }
     }
@@ -69,7 +69,7 @@ impl Page {
 
 fn model(Served { mut input, lines, outdated, bound }: Served) -> Model {
     if input.snapshot.settings.annotations.is_some() {
-        // This adds the policies that annotations are converted into, which explanations refer to.
+        // This adds the policies that are generated from Ingress annotations, which the page's explanations refer to.
         ingresses::translate(&mut input.snapshot);
     }
     Model { bound, ..Model::new(input, None, Reports::new(lines, &outdated), None) }

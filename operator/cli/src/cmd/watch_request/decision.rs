@@ -8,13 +8,13 @@ use postern_explain::describe::{self, rule_of};
 use postern_input::access_log::Record;
 use postern_output::{TITLE, paint};
 
-/// The rule that took a request, and the next one that would have.
+/// The rule that served a request, and the next rule in precedence that also matches it.
 #[derive(Debug)]
 pub struct Decision {
     rule: String,
-    /// What its match asks for.
+    /// What the rule's match requires of a request.
     conditions: String,
-    /// The next rule, and why the first one precedes it.
+    /// The next rule that matches, and why the serving rule takes precedence over it.
     next: Option<(String, Advantage)>,
 }
 

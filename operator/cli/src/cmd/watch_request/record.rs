@@ -134,7 +134,7 @@ impl FromStr for Header {
     }
 }
 
-/// Status codes.
+/// A range of HTTP status codes, written as `503` or `5xx`.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Statuses(RangeInclusive<u16>);
 

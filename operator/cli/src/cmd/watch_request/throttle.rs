@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-/// The requests of the current second.
+/// Counts the requests that were shown in the current second, and those that were skipped.
 pub struct Throttle {
     rate: u32,
     second: Option<Instant>,

@@ -13,7 +13,7 @@ use crate::repository::render::{Overlay, Rendering};
 use crate::repository::tree::{is_kustomization, location};
 use crate::repository::unapplied::Layer;
 
-/// The cost of one run of Kustomize, in visits of files.
+/// How many file visits one run of Kustomize counts as, towards `MAX_VISITS`.
 const VISITS_OF_BUILD: usize = 40;
 
 impl Layout<'_> {
@@ -22,7 +22,7 @@ impl Layout<'_> {
         &mut self.walk.rendering
     }
 
-    /// Adds the manifests of charts. Fails if they deploy too much.
+    /// Adds the manifests that Helm has rendered. Fails if following what they deploy exceeds `MAX_VISITS`.
     pub fn add(&mut self, rendered: Vec<Placed>) -> Result<(), Failure> {
         for Placed { source, placement } in rendered {
             self.walk.output(source, &Context { placement, ..Context::default() });
@@ -76,7 +76,7 @@ impl Walk<'_> {
         }
     }
 
-    /// Records the settings in a file that are not applied to the `members`, which are files or folders.
+    /// Records Kustomize settings that were not applied to their `members`, which are files or folders, since nothing was built.
     pub(super) fn leave_unbuilt(
         &mut self,
         file: &Path,

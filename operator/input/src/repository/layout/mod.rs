@@ -20,7 +20,7 @@ use super::render::{Overlay, Rendering};
 use super::tree::{Tree, is_kustomization, join, location};
 use crate::options::Options;
 
-/// The most times that files are reached. Overlays of overlays can multiply them.
+/// The most file visits while following kustomizations. Overlays of overlays can multiply the visits.
 const MAX_VISITS: usize = 200_000;
 /// The longest chain of files that deploy each other.
 const MAX_CHAIN: usize = 64;
@@ -48,9 +48,9 @@ pub struct Layout<'a> {
 #[derive(Clone, Default, Eq, Ord, PartialEq, PartialOrd)]
 struct Context {
     placement: Placement,
-    /// The variables that a patch gives to the Flux Kustomizations here.
+    /// The variables that a parent's patch gives to the Flux Kustomizations in the file.
     for_children: Option<Arc<Substitution>>,
-    /// Whether a replacement sets the `targetNamespace` of the Flux Kustomizations here to their own namespace.
+    /// Whether a Kustomize replacement sets the `targetNamespace` of the file's Flux Kustomizations to their own namespace.
     targets_own_namespace: bool,
     /// The tool that deploys the file, if any.
     deployer: Option<Deployer>,
@@ -71,7 +71,7 @@ struct Walk<'a> {
     tree: &'a Tree,
     disk: &'a Disk,
     variable_sources: Arc<VariableSources>,
-    /// The variables of the command line, which take precedence.
+    /// The variables of the command line, which take precedence over those of Flux.
     variables: Option<Arc<Variables>>,
     /// The file or folder at which the walk has begun.
     entry: PathBuf,
@@ -80,13 +80,14 @@ struct Walk<'a> {
     visits: usize,
     /// The contexts in which each file is deployed.
     deployed: BTreeMap<PathBuf, BTreeSet<Context>>,
-    /// The files that another one deploys.
+    /// The files that are deployed by another file.
     reached: BTreeSet<PathBuf>,
     /// The files that kustomizations read without deploying them.
     inputs: BTreeSet<PathBuf>,
     /// The folders of the files that kustomizations list. The other files in them are not deployed.
     listed_folders: BTreeSet<PathBuf>,
-    /// The folders that Flux or Argo CD deploy, including those of Flux's kustomizations. Unreached files there are not deployed.
+    /// The folders that Flux or Argo CD deploy, including those of Flux's kustomizations. A file in such a folder that nothing
+    /// lists is not deployed.
     closed_folders: BTreeSet<PathBuf>,
     /// Whether kustomizations are built.
     builds: bool,
@@ -95,9 +96,9 @@ struct Walk<'a> {
     outputs: Vec<Placed>,
 }
 
-/// Follows everything that the `roots` deploy. Without any, it begins at each file that deploys others and is not deployed itself.
+/// Follows everything that the `roots` deploy. Without any, begins at each file that deploys others and is not deployed itself.
 ///
-/// Fails if that is too much.
+/// Fails if the files exceed `MAX_VISITS` or `MAX_CHAIN`.
 pub fn find<'a>(
     tree: &'a Tree,
     disk: &'a Disk,
@@ -147,7 +148,7 @@ fn has_deployer(text: &str) -> bool {
 }
 
 impl Layout<'_> {
-    /// Returns a file once for each way in which it is deployed.
+    /// Returns one copy of a file for each combination of namespace and variables with which it is deployed.
     pub fn place(&self, Placed { source, placement: written }: Placed) -> Vec<Placed> {
         let (walk, file) = (&self.walk, location(Path::new(&source.name)));
         let contexts = walk.deployed.get(&file);
@@ -239,7 +240,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Deploys a file or a folder.
+    /// Follows a deployed file, or the files that a deployed folder contributes.
     fn path(&mut self, path: &Path, context: &Context) {
         self.files_of(path).iter().for_each(|file| self.file(file, context));
     }

@@ -11,7 +11,7 @@ use super::{Document, Surroundings, Unrendered};
 use crate::repository::argo;
 use crate::repository::tree::join;
 
-/// Returns a release for each source of a document that is a chart. Sources with unfilled expressions become gaps instead.
+/// Returns a release for each chart source of a document. Sources with unfilled `{{...}}` are reported elsewhere as unread.
 pub(super) fn releases(
     surroundings: &Surroundings<'_>,
     document: &Document,
@@ -72,7 +72,7 @@ fn chart(surroundings: &Surroundings<'_>, document: &Document, source: &Value) -
     }
 }
 
-/// Finds a file in the input. `$SOURCE/` and `/` stand for the top of the repository, and other paths begin at the chart.
+/// Finds a Helm values file. `$SOURCE/` and `/` stand for the top of the repository, and other paths begin at the chart.
 fn value_file(
     surroundings: &Surroundings<'_>,
     document: &Document,

@@ -28,15 +28,15 @@ pub enum Chart {
 pub struct Release {
     /// The name of the release.
     pub name: String,
-    /// The namespace of its objects.
+    /// The namespace of the release's objects.
     pub namespace: String,
     /// The chart to render.
     pub chart: Chart,
-    /// The files of the input with values. Later values replace earlier ones, here and in the next two fields.
+    /// The values files. Later values replace earlier ones, in the order `files`, `values`, `parameters`.
     pub files: Vec<PathBuf>,
-    /// Texts with values.
+    /// Helm values as YAML or JSON texts.
     pub values: Vec<String>,
-    /// Single values, as options of Helm.
+    /// Single values, as `--set` and `--set-string` options of Helm.
     pub parameters: Vec<String>,
     /// The `kustomize` of each post-renderer, as JSON.
     pub post_renderers: Vec<String>,
@@ -96,7 +96,7 @@ impl Release {
         // After `--`, no name in a manifest can pass for an option.
         match &self.chart {
             Chart::Folder(folder) => {
-                // A revision need not have the folder of `--chart`.
+                // A Git revision may lack the folder that `--chart` names, so the working tree is the fallback.
                 let path =
                     Some(disk.path(folder)).filter(|path| path.exists()).unwrap_or_else(|| folder.clone());
                 command.args(["--dependency-update", "--"]).arg(&self.name).arg(path)

@@ -37,7 +37,7 @@ fn read(surroundings: &Surroundings<'_>, document: &Document) -> Result<Release,
         let (name, key) =
             (text(&reference["name"]), reference["valuesKey"].as_str().unwrap_or("values.yaml"));
         let values = match find(surroundings, document, reference) {
-            // A Secret is skipped, because its values would appear in the output. It is reported as a gap.
+            // A Secret is skipped, because its values would appear in the output. The module `unapplied` reports it as unread.
             _ if reference["kind"] == Kind::Secret => continue,
             Err(_) if reference["optional"] == true => continue,
             found => found?.value["data"][key].as_str(),
@@ -73,7 +73,7 @@ fn values_files(
     for path in paths.iter().skip(is_default_first.into()).map(text) {
         match surroundings.tree.file_from_top(&owner.file(), path) {
             Some(file) => files.push(file),
-            // A remote chart may well have the file.
+            // A missing file is ignored only for a local chart, because a remote chart may well have it.
             None if template["ignoreMissingValuesFiles"] == true && matches!(chart, Chart::Folder(_)) => {}
             None => return Err(Unrendered(format!("the values file `{path}` is not in the input"))),
         }

@@ -23,7 +23,7 @@ use super::unapplied::Layer;
 use crate::options::Options;
 use crate::source::io_message;
 
-/// What follows the file in the name of a release's output.
+/// The text between the file and the release in the name under which messages show a release's output.
 pub const RELEASE: &str = " (release ";
 /// The most releases of one input. Charts can install further releases without end.
 const MAX_RELEASES: usize = 2000;
@@ -40,7 +40,7 @@ impl From<io::Error> for Unrendered {
     }
 }
 
-/// What has been rendered so far.
+/// The record of which kustomizations and Helm releases have been rendered, have failed, or were not built.
 #[derive(Default)]
 pub struct Rendering {
     /// A message for each kustomization or release whose objects are missing.

@@ -16,15 +16,15 @@ use crate::repository::tree::join;
 /// The settings that have the same form in a kustomization.
 const COPIED: [&str; 6] =
     ["commonAnnotations", "commonLabels", "namePrefix", "nameSuffix", "namespace", "patches"];
-/// Flux lets a kustomization read files outside its folder.
+/// The flags of `kustomize build`. The load restrictor is off, because Flux lets a kustomization read outside its folder.
 const FLAGS: [&str; 2] = ["--load-restrictor=LoadRestrictionsNone", "--enable-helm"];
 
-/// A kustomization that is in no file.
+/// A kustomization that exists only as fields of a Flux or Argo CD object.
 #[derive(Default)]
 pub struct Overlay {
-    /// Its fields.
+    /// The fields of the kustomization.
     pub settings: Map<String, Value>,
-    /// The folders of its components.
+    /// The folders of the kustomization's components.
     pub components: Vec<PathBuf>,
 }
 
@@ -35,7 +35,7 @@ impl Overlay {
         let common = &spec["commonMetadata"];
         settings
             .extend(common.get("annotations").map(|pairs| ("commonAnnotations".to_owned(), pairs.clone())));
-        // Unlike `commonLabels`, these stay out of selectors.
+        // Flux's `commonMetadata.labels` become `labels`, which unlike `commonLabels` stay out of selectors.
         settings.extend(common.get("labels").map(|pairs| ("labels".to_owned(), json!([{ "pairs": pairs }]))));
         settings.retain(|_, value| !value.is_null());
         let components = items(&spec["components"]).iter().filter_map(Value::as_str);

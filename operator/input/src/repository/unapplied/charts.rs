@@ -1,4 +1,4 @@
-//! Finds the Helm charts and values that were not rendered, and that show a sign of Gateways, routes or policies.
+//! Finds the Helm charts and values that were not rendered, and that may contain Gateways, routes or policies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -19,7 +19,7 @@ use crate::repository::render::RELEASE;
 /// Strings of which every text that installs a chart contains at least one.
 const MARKS: [&str; 4] = ["HelmChart", "HelmRelease", "argoproj.io/", "helmChart"];
 
-/// Returns a gap for each unrendered chart, release and values file that may have routing objects.
+/// Reports each unrendered chart, release and values file that may have routing objects.
 pub(super) fn find(search: &Search<'_>) -> Vec<Located> {
     let skipped = |reason: Skip| {
         let files =
@@ -103,7 +103,7 @@ fn release<'d>(search: &Search<'_>, file: &Path, document: &'d Value) -> Option<
     }
 }
 
-/// Returns whether charts usually have their routes under a key.
+/// Returns whether a key of Helm values is one under which charts usually configure routes.
 pub(super) fn is_key_of_routes(key: &str) -> bool {
     ["httpRoute", "parentRefs", "route"].iter().any(|usual| key.eq_ignore_ascii_case(usual))
 }
@@ -140,7 +140,7 @@ fn hosts(values: &Value) -> Option<Vec<Hostname>> {
     are_all.then(|| lists.into_iter().flat_map(words::strings).map(|host| host.parse().ok()).collect())?
 }
 
-/// Returns the gap of a chart in the input, which has this template of a routing object.
+/// Reports an unrendered local chart. `template` names one of its templates that has a routing object.
 fn of_chart(search: &Search<'_>, template: &str, folder: &Path) -> Gap {
     let (mut content, mut kinds) = (Vec::new(), BTreeSet::new());
     for file in search.tree.below(folder) {

@@ -1,4 +1,4 @@
-//! Finds the fields of the objects of Flux and Argo CD that are not applied.
+//! Finds the fields of Flux and Argo CD objects that affect what is deployed, and that Postern does not apply.
 
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Gap, Reach, words};
@@ -17,7 +17,7 @@ pub(super) struct Deployer<'a> {
     pub search: &'a Search<'a>,
     pub document: &'a Document,
     pub fields: &'static Fields,
-    /// The object's name and its paths. Either one identifies the same object in another version.
+    /// The object's name and the paths that it deploys. Either identifies the object in another version of the repository.
     pub names: Vec<String>,
     /// How far the effect of a field that is not applied can reach.
     pub reach: Reach,
@@ -25,7 +25,7 @@ pub(super) struct Deployer<'a> {
     pub gaps: &'a mut Vec<Gap>,
 }
 
-/// Returns the gaps of all objects of Flux and Argo CD, and of the folders that they deploy.
+/// Reports what Postern does not apply or read of all Flux and Argo CD objects, and of the folders that they deploy.
 pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
     let (mut gaps, mut folders) = (Vec::new(), Folders::default());
     for document in &search.documents {
@@ -100,7 +100,7 @@ impl Deployer<'_> {
         let (tree, file) = (&self.search.tree, self.document.file());
         for source in argo::sources(application) {
             let is_chart = argo::is_chart(tree, &file, source);
-            // Without `--render`, a chart is a gap anyway if it may have routes.
+            // Without `--render`, a chart that may have routes is already reported as unrendered.
             let matters = !is_chart
                 || text(&source["path"]).contains("{{")
                 || self.search.options.render && self.reach == Reach::Adds;
@@ -130,7 +130,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records the unknown and the compared fields of a `spec`.
+    /// Records the fields of a `spec` that Postern does not know, and those that matter only if they differ between versions.
     pub fn spec(&mut self, spec: &Value) {
         let set = self.fields.set_in(spec);
         for (path, _, value) in set.iter().filter(|(_, effect, _)| *effect == Effect::Unknown) {
@@ -171,7 +171,7 @@ impl Deployer<'_> {
         self.note(self.reach, field, "is not applied", self.fields.hint, value);
     }
 
-    /// Records a gap in a field, which may change any object that is deployed.
+    /// Records that a field was not applied, and that it may change any deployed object.
     pub fn note(&mut self, reach: Reach, field: &str, predicate: &str, hint: &'static str, content: &Value) {
         let gap = Gap::new(reach, format!("{} {predicate}", self.describe(field)), hint);
         self.gaps.push(Gap { digest: Some(digest((field, content, &self.names))), is_wide: true, ..gap });

@@ -1,4 +1,4 @@
-//! What each field of a kustomization can do. A field that is not listed here can change any of its resources.
+//! What each field of a kustomization can change. A field that this module does not know can change any of its resources.
 
 use postern_convert::json::{items, text};
 use postern_explain::gaps::{Reach, words};
@@ -27,7 +27,7 @@ const HARMLESS: [&str; 11] = [
 ];
 
 impl Step<'_> {
-    /// Records the gaps of one entry of the field, or of its only value.
+    /// Records what one entry of a kustomization's field, or the field's only value, would change if it were built.
     pub fn examine(&mut self, entry: &Value) {
         match self.field {
             field if HARMLESS.contains(&field) => {}

@@ -1,4 +1,4 @@
-//! Finds where Flux and Argo CD deploy other files of a folder than those that were read.
+//! Finds the folders in which Flux and Argo CD deploy a different set of files than Postern has read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
@@ -28,20 +28,20 @@ const SKIPS: [&str; 4] = [
     "kustomize.toolkit.fluxcd.io/reconcile",
     "kustomize.toolkit.fluxcd.io/ssa",
 ];
-/// The values of those annotations and labels with which an object is deployed as usual.
+/// The values of the annotations and labels in `SKIPS` with which an object is deployed as usual.
 const USUAL: [&str; 3] = ["enabled", "merge", "override"];
 /// The comment with which a file tells Argo CD to skip it.
 const SKIPS_FILE: &str = "+argocd:skip-file-rendering";
 const LEFT_OUT: &str = "--exclude the files that it leaves out";
 
-/// What is known about the deployed folders once all deployers are examined.
+/// The facts about deployed folders that are collected from all Flux and Argo CD objects.
 #[derive(Default)]
 pub(super) struct Folders {
-    /// Whether a deployer may deploy files that the layout has not followed.
+    /// Whether a Flux or Argo CD object may deploy files that the module `layout` has not followed.
     pub may_be_any: bool,
     /// The top folders of the repositories that Flux deploys from.
     tops: BTreeSet<PathBuf>,
-    /// The charts that Flux takes from those repositories.
+    /// The folders of the charts that Flux deploys from Git repositories.
     charts: BTreeSet<PathBuf>,
     /// How messages name each ignore list of a source, by the folder that the list applies to and its text.
     ignores: BTreeMap<(PathBuf, String), String>,
@@ -124,14 +124,14 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records a file of a folder that was read, and that the deployer may not take.
+    /// Records a file that Postern has read, but that Flux or Argo CD may not deploy.
     fn left_out(&mut self, field: &str, folder: &Path, file: &Path) {
         let path = file.strip_prefix(folder).unwrap_or(file).display().to_string();
         self.note(Reach::Adds, field, &format!("may leave out `{path}`"), LEFT_OUT, &path.as_str().into());
     }
 
-    /// Records the files with guards that a deployer of a whole repository skips, unless another deployer takes them. The module
-    /// `layout` follows only paths below the top folder, so it does not notice these.
+    /// Records the files with access or rate limit policies that a Flux or Argo CD object for a whole repository skips, unless
+    /// another deploys them. The module `layout` follows only paths below the top folder, so it does not notice these files.
     fn left_out_of_top(&mut self, field: &str, top: &Path, is_taken: impl Fn(&Path) -> bool) {
         let search = self.search;
         let deployed = deployed_files(search);
@@ -146,7 +146,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records a file of a plain folder that is hidden, or is a kustomization under a name that is not read.
+    /// Records a hidden manifest, or a kustomization under a name that Postern does not read, in a folder of plain manifests.
     fn unread_manifest(&mut self, field: &str, folder: &Path, file: &Path) {
         let is_hidden = file.strip_prefix(folder).is_ok_and(|path| path.iter().any(is_hidden));
         if file.ends_with("Kustomization") || is_hidden && is_kustomization(file) {
@@ -156,7 +156,7 @@ impl Deployer<'_> {
         }
     }
 
-    /// Records a file that only the deployer reads, unless its text shows that it does not matter.
+    /// Records a file that Flux or Argo CD reads and Postern does not, unless its text shows that it does not matter.
     fn unread(&mut self, field: &str, folder: &Path, file: &Path, matters: fn(&str) -> bool) {
         let text = self.search.disk.text(file);
         if text.as_deref().is_none_or(matters) && !self.search.excludes(file) {
@@ -199,7 +199,7 @@ impl Search<'_> {
 }
 
 impl Folders {
-    /// Returns the gaps for files and objects that were read, but may not be deployed.
+    /// Reports the files and objects that were read, but that Flux or Argo CD may not deploy.
     pub fn gaps(self, search: &Search<'_>) -> Vec<Gap> {
         let mut gaps = skipped(search);
         if search.options.root.is_empty() && !self.may_be_any {
@@ -209,7 +209,7 @@ impl Folders {
         gaps
     }
 
-    /// Returns a gap for each `.sourceignore` and `ignore` that matches a file of Flux.
+    /// Reports each `.sourceignore` and `spec.ignore` that matches a file that Flux would deploy.
     fn ignored(mut self, search: &Search<'_>) -> Vec<Gap> {
         let of_flux =
             search.rendering.deployed.iter().filter(|(_, tool)| matches!(tool, layout::Deployer::Flux(_)));
@@ -238,7 +238,7 @@ impl Folders {
     }
 }
 
-/// Returns the annotation or label with which an object asks its deployer to leave it out.
+/// Returns the annotation or label with which an object asks Flux, Argo CD or Helm to leave it out.
 pub(super) fn skip_mark(metadata: &Value) -> Option<&'static str> {
     SKIPS.into_iter().find(|key| {
         let mut values =
@@ -247,7 +247,7 @@ pub(super) fn skip_mark(metadata: &Value) -> Option<&'static str> {
     })
 }
 
-/// Returns a gap for each deployed routing object that asks to be left out.
+/// Reports each deployed routing object that asks Flux, Argo CD or Helm to leave it out.
 fn skipped(search: &Search<'_>) -> Vec<Gap> {
     let (loaded, mut gaps) = (&search.reading.loaded, Vec::new());
     let releases =
@@ -272,7 +272,7 @@ fn deployed_files(search: &Search<'_>) -> BTreeSet<PathBuf> {
     search.rendering.deployed.iter().map(|(source, _)| location(Path::new(&source.name))).collect()
 }
 
-/// Returns a gap for each routing object that neither Flux nor Argo CD deploys, in a folder of which they deploy other files.
+/// Reports each routing object that neither Flux nor Argo CD deploys, in a folder of which they deploy other files.
 fn unreached(search: &Search<'_>) -> Vec<Gap> {
     const HINT: &str = "name the folders that are applied by other means with --root";
     let deployed = deployed_files(search);
@@ -286,7 +286,7 @@ fn unreached(search: &Search<'_>) -> Vec<Gap> {
         let file = location(Path::new(&origin.source));
         let is_reached = deployed.contains(&file) || origin.source.contains(RELEASE);
         if is_routing(kind.as_str()) && !is_reached && folders.iter().any(|folder| file.starts_with(folder)) {
-            // A proof must not rest on a guard that may not be deployed.
+            // An `every` test must not pass because of an AccessPolicy or RateLimitPolicy that may not be deployed.
             let reach = if GUARD_KINDS.contains(kind) { Reach::Unknown } else { Reach::Details };
             let fact = format!("neither Flux nor Argo CD deploys {kind} {} at {origin}", object_name(key));
             gaps.push(Gap { digest: Some(digest(name)), ..Gap::new(reach, fact, HINT) });

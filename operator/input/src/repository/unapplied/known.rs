@@ -1,4 +1,4 @@
-//! The fields of the objects of Flux and Argo CD whose effect is known. Any other field is a gap.
+//! The fields of Flux and Argo CD objects whose effect is known. Any other field is reported as not applied.
 
 use postern_convert::json::text;
 use serde_json::Value;
@@ -7,11 +7,11 @@ use serde_json::Value;
 pub(super) struct Fields {
     kind: &'static str,
     group: &'static str,
-    /// The advice on how to get a verdict that an object of this kind leaves undecided.
+    /// The advice for users whose test or diff stays undecided because of an object of this kind.
     pub hint: &'static str,
-    /// The fields that the module `layout` or `--render` apply, or that have gaps of their own.
+    /// The fields that the module `layout` or `--render` apply, or that other code reports as not applied.
     applied: &'static str,
-    /// The fields that say whether and where objects are deployed. A verdict is about the files, so only changes of these matter.
+    /// The fields that say whether and where objects are deployed. Commands judge the files, so only changes of these matter.
     compared: &'static str,
     /// The fields that change no object, in groups with one reason each.
     harmless: &'static [&'static str],
@@ -38,7 +38,7 @@ pub(super) const KUSTOMIZATION: Fields = Fields {
         "dependsOn healthCheckExprs healthChecks interval retryInterval timeout wait",
         // With which credentials, and how objects are replaced or removed.
         "decryption deletionPolicy force prune serviceAccountName",
-        // Pods, and annotations that no Gateway reads. A missing component is a gap anyway.
+        // Fields about pods, and about annotations that no Gateway reads. A missing component is reported separately.
         "buildMetadata ignoreMissingComponents images",
     ],
 };
@@ -71,7 +71,7 @@ pub(super) const HELM_RELEASE: Fields = Fields {
     ],
 };
 
-/// Any source of Flux from which files of the input are deployed.
+/// The known fields of any Flux source, such as a GitRepository, from which files of the input are deployed.
 pub(super) const SOURCE: Fields = Fields {
     kind: "GitRepository",
     group: "source.toolkit.fluxcd.io",
@@ -84,7 +84,7 @@ pub(super) const SOURCE: Fields = Fields {
     ],
 };
 
-/// `source` also stands for the items of `sources`.
+/// The known fields of an Argo CD Application. In their paths, `source` also stands for the items of `sources`.
 pub(super) const APPLICATION: Fields = Fields {
     kind: "Application",
     group: "argoproj.io",
@@ -99,17 +99,18 @@ pub(super) const APPLICATION: Fields = Fields {
     harmless: &[
         // What Argo CD shows and permits, and when it applies the objects.
         "info project revisionHistoryLimit source.name syncPolicy.automated syncPolicy.retry syncPolicy.syncOptions",
-        // Whether a program fails, and with which credentials it runs. A missing component and a Jsonnet file are gaps anyway.
+        // Whether Helm or Kustomize fails, and with which credentials. Missing components and Jsonnet are reported separately.
         "source.directory.jsonnet source.helm.passCredentials source.helm.skipSchemaValidation source.helm.version \
          source.kustomize.forceCommonAnnotations source.kustomize.forceCommonLabels source.kustomize.ignoreMissingComponents \
          source.kustomize.version",
-        // Pods, CRDs, and annotations that no Gateway reads.
+        // Fields about pods, CRDs, and annotations that no Gateway reads.
         "source.helm.skipCrds source.helm.skipTests source.kustomize.images source.kustomize.replicas \
          syncPolicy.managedNamespaceMetadata.annotations",
     ],
 };
 
-/// `generators` also stands for the generators of a `matrix`. The Applications that `template` gives are examined themselves.
+/// The known fields of an ApplicationSet. `generators` also stands for the generators of a `matrix`. The Applications that
+/// `template` gives are examined separately.
 pub(super) const APPLICATION_SET: Fields = Fields {
     kind: "ApplicationSet",
     group: "argoproj.io",
@@ -122,7 +123,7 @@ pub(super) const APPLICATION_SET: Fields = Fields {
     harmless: &[
         // When Applications are updated, and what happens to them afterwards.
         "generators.git.requeueAfterSeconds preservedFields strategy syncPolicy",
-        // Whether a template fails. A selector is a gap anyway.
+        // Whether a template fails. A generator's selector is reported separately.
         "applyNestedSelectors goTemplateOptions",
     ],
 };
@@ -143,7 +144,7 @@ impl Fields {
         Self::of_deployers().chain([&SOURCE]).map(|fields| (fields.kind, fields))
     }
 
-    /// Returns the paths of the compared fields.
+    /// Returns the paths of the fields that matter only if they differ between two versions.
     pub fn compared(&self) -> impl Iterator<Item = &'static str> {
         self.compared.split_whitespace()
     }

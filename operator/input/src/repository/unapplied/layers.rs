@@ -18,7 +18,7 @@ use super::used::{self, is_routing};
 use super::{RENDER, Search, digest, without_pods};
 use crate::repository::tree::is_kustomization;
 
-/// The budget of work for all kustomizations, in looks at files and objects. Whatever exceeds it counts as one gap.
+/// The work limit for all kustomizations, in looks at files and objects. The rest is reported as a whole as not applied.
 const MAX_LOOKS: usize = 5_000_000;
 /// The cost of serializing an object, in the units of `MAX_LOOKS`.
 const LOOKS_OF_OBJECT: usize = 20;
@@ -37,11 +37,11 @@ pub struct Layer {
     pub file: PathBuf,
     /// The fields of the kustomization.
     pub settings: Value,
-    /// The files that the layer lists, including kustomizations. `None` if it may list any file.
+    /// The files and further kustomizations that the kustomization lists. `None` if it may list any file.
     pub members: Option<Vec<PathBuf>>,
-    /// The kustomizations of its components.
+    /// The kustomization files of the components that the kustomization includes.
     pub components: Vec<PathBuf>,
-    /// The namespace and the variables that its output gets.
+    /// The namespace and the variables that the kustomization's output gets.
     pub placement: Placement,
 }
 
@@ -51,12 +51,12 @@ impl Layer {
     }
 }
 
-/// The examination of one field.
+/// The examination of one field of a kustomization that was not built.
 pub(super) struct Step<'a> {
     pub search: &'a Search<'a>,
     pub layer: &'a Layer,
     pub field: &'a str,
-    /// Whether the module `layout` has already applied the layer's `namespace` to all objects in scope.
+    /// Whether the module `layout` has already applied the kustomization's `namespace` to all objects that it includes.
     pub applies_namespace: bool,
     scope: &'a Scope<'a>,
     gaps: &'a mut Vec<Gap>,
@@ -65,7 +65,7 @@ pub(super) struct Step<'a> {
 /// What a kustomization and its components apply to.
 struct Scope<'a> {
     files: BTreeSet<&'a Path>,
-    /// The files in scope with Helm releases or Ingresses that are gaps themselves.
+    /// The included files with Helm releases or Ingresses that are already reported as unread.
     unread: Vec<&'a Path>,
     placement: &'a Placement,
     looks: &'a Cell<usize>,
@@ -88,7 +88,7 @@ impl Scope<'_> {
     }
 }
 
-/// Returns the gaps of all layers. The files of `unread` have gaps of their own.
+/// Reports what all unbuilt kustomizations would change. The files in `unread` are already reported as unread.
 pub(super) fn find(search: &Search<'_>, unread: &BTreeSet<&Path>) -> Vec<Gap> {
     let of_files = search.rendering.unbuilt.iter().filter(|layer| is_kustomization(&layer.file));
     let by_file = BTreeMap::from_iter(of_files.map(|layer| (&*layer.file, layer)));
@@ -124,7 +124,7 @@ pub(super) fn find(search: &Search<'_>, unread: &BTreeSet<&Path>) -> Vec<Gap> {
     all
 }
 
-/// Returns the files that a layer leads to, directly or through kustomizations.
+/// Returns the files that a kustomization includes, directly or through further kustomizations.
 fn closure<'a>(
     by_file: &BTreeMap<&Path, &'a Layer>,
     first: &'a Layer,
@@ -229,7 +229,7 @@ impl<'a> Step<'a> {
         let name = text(source.get("name").unwrap_or(&source["kind"]));
         let mut content = vec![patch.content];
         for file in self.scope.files.iter().copied().chain([&*self.layer.file]) {
-            // A kustomization may generate or patch the source.
+            // A kustomization may generate or patch the object that the replacement copies from.
             let may_have =
                 is_kustomization(file) || self.search.tree.text(file).is_some_and(|text| text.contains(name));
             if may_have && self.scope.admits(LOOKS_OF_FILE) {
@@ -253,7 +253,7 @@ impl<'a> Step<'a> {
             patch.may_select_kind("Ingress")
                 && patch.paths.iter().any(|path| self.search.used().reads(Kind::Ingress, path))
         };
-        // The applied fields of a release matter only if the release is a gap itself.
+        // A patch of a HelmRelease's chart or values matters only if the release is itself reported as unrendered.
         let writes_unread = |kind: &str, fields: &Fields| {
             let mut paths = patch.paths.iter().filter_map(|path| path.strip_prefix(&["spec".to_owned()]));
             paths.any(|path| match fields.effect(&path.join(".")) {
@@ -277,7 +277,7 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Records a gap for content that may go into an unread release or Ingress, if the file of such an object contains `mark`.
+    /// Records unapplied content that may go into an unread release or Ingress, if the file of such an object contains `mark`.
     pub fn note_if_unread(&mut self, content: &Value, mark: &str) {
         if self
             .scope
@@ -289,7 +289,7 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// Records a gap whose objects are not known.
+    /// Records that the current field is not applied, without knowing which objects it changes.
     pub fn note(&mut self, reach: Reach, content: &Value) {
         self.gaps.push(self.gap(reach, content));
     }
@@ -306,7 +306,7 @@ impl<'a> Step<'a> {
         self.gaps.push(gap);
     }
 
-    /// Creates a gap for the current field. A `content` of null could not be read, so it may differ between two versions.
+    /// Reports the current field as not applied. A `content` of null could not be read, so it may differ between two versions.
     fn gap(&self, reach: Reach, content: &Value) -> Gap {
         let file = &self.layer.file;
         let name = self.search.tree.name(file).map_or_else(|| file.display().to_string(), String::from);

@@ -38,7 +38,7 @@ const RENDER: &str = "add --render";
 /// The fields that say only which pods run. They change all the time, and no route depends on them.
 const OF_PODS: [&str; 6] = ["env", "image", "images", "replicaCount", "replicas", "resources"];
 
-/// The search for gaps in one version of the files.
+/// The search for unread and unapplied parts in one version of a repository.
 struct Search<'a> {
     texts: &'a Texts,
     reading: &'a Reading,
@@ -53,13 +53,13 @@ struct Search<'a> {
     selectors: BTreeSet<&'a str>,
 }
 
-/// A gap with the file that has it.
+/// An unread or unapplied part of a repository, with the file that has it.
 struct Located {
     file: PathBuf,
     gap: Gap,
 }
 
-/// Returns the gaps of a reading.
+/// Returns the parts of a repository that were not read or not applied when it was loaded.
 pub(super) fn find(
     texts: &Texts,
     reading: &Reading,

@@ -1,4 +1,4 @@
-//! The gaps that loading leaves: Ingresses, encrypted and unlisted files, and objects that are invalid or replaced.
+//! Reports what loading leaves out: Ingresses, encrypted and unlisted files, and objects that are invalid or replaced.
 
 use std::path::Path;
 
@@ -22,7 +22,7 @@ const CIPHERTEXTS: [&str; 6] = [
     "-----BEGIN PGP MESSAGE",
 ];
 
-/// The classes that other controllers install. Postern can serve any other class, even that of ingress-nginx.
+/// The IngressClasses that other controllers install. Postern can serve any other class, even that of ingress-nginx.
 const OTHER_CLASSES: [&str; 11] = [
     "alb",
     "azure-application-gateway",
@@ -37,7 +37,7 @@ const OTHER_CLASSES: [&str; 11] = [
     "traefik",
 ];
 
-/// Returns a gap for each Ingress that was ignored, and that may concern a Gateway.
+/// Reports each Ingress that was ignored, and that may concern a Gateway.
 pub(super) fn ingresses(search: &Search<'_>) -> Vec<Located> {
     const VERSION: &str = "networking.k8s.io/v1";
     let mut found = Vec::new();
@@ -74,7 +74,7 @@ fn unread_ingresses() -> Gap {
     Gap::new(Reach::Unknown, "Ingresses were not read", "add --ingress, or --exclude their files")
 }
 
-/// Returns the other gaps.
+/// Reports what loading has left out apart from Ingresses, such as encrypted files and charts that failed to render.
 pub(super) fn others(search: &Search<'_>) -> Vec<Gap> {
     let loaded = &search.reading.loaded;
     let mut gaps = Vec::from_iter(search.texts.encrypted.iter().map(|file| Gap {
@@ -105,7 +105,7 @@ fn is_unrelated(search: &Search<'_>, error: &ManifestError) -> bool {
         let (kind, key) = error.object.as_ref()?.split_once(' ')?;
         Some((Kind::find(kind)?, key.rsplit('/').next()?))
     };
-    // An error outside of these fields may hide what the document is.
+    // An error outside the data, ports and selector may hide what the document is.
     ["data", "spec.ports", "spec.selector", "stringData"].iter().any(|field| error.path.starts_with(field))
         && object().is_some_and(|(kind, name)| !search.used().has(kind, name))
 }

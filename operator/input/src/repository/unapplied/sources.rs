@@ -118,7 +118,7 @@ impl Deployer<'_> {
         folder
     }
 
-    /// Records a gap if a source is not the input's repository. `fields` name its URL, which may have a token, and its revision.
+    /// Reports a Flux or Argo CD source that is another repository. `fields` name its URL, which may have a token, and revision.
     fn repository(&mut self, fields: [&str; 2], is_of_top: bool, url: &str, revision: &str) {
         let (search, content) = (self.search, json!([address(url), revision]));
         let Some(git) = search.disk.git(&self.document.file()) else { return };

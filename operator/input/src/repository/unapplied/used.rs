@@ -28,7 +28,7 @@ pub(super) struct Used {
     backends: Words,
     /// Secrets, ConfigMaps and EndpointSlices, by kind and name.
     data: BTreeSet<(Kind, String)>,
-    /// The labels that selectors read.
+    /// The labels that the selectors of routing objects read.
     labels: Words,
     /// The labels by which Services select pods.
     pub labels_of_pods: BTreeSet<String>,
@@ -98,7 +98,7 @@ pub(super) fn is_routing(kind: &str) -> bool {
     Kind::find(kind).is_some_and(|kind| !SHARED.contains(&kind))
 }
 
-/// Records that a gap changes an object.
+/// Records that an unapplied part of a repository changes an object, with the names and hosts that the change can affect.
 pub(super) fn add_to(gap: &mut Gap, (kind, key): &ObjectRef, objects: &ObjectSet) {
     if *kind == Kind::Namespace {
         gap.objects.insert(words::of_namespace(&key.name));

@@ -26,7 +26,7 @@ pub(super) fn of(search: &Search<'_>, file: &Path, release: &Value) -> Value {
     for parameter in fields("helm").flat_map(|helm| items(&helm["parameters"])) {
         all.push(nested(text(&parameter["name"]), text(&parameter["value"])));
     }
-    // The value is in another object, and may turn a route on.
+    // The value for a `targetPath` is in another object and may turn a route on, so it counts as `true`.
     all.extend(fields("targetPath").map(|path| nested(text(path), "true")));
     let references = items(&release["spec"]["valuesFrom"]).iter();
     all.extend(references.filter_map(|reference| of_reference(search, release, reference)).flatten());

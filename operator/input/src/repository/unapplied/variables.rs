@@ -1,4 +1,4 @@
-//! Finds the variables to which Flux may give other values than they have here.
+//! Finds the `${NAME}` variables to which Flux may give other values than Postern has substituted.
 
 use postern_convert::json::text;
 use postern_explain::gaps::{Gap, Reach};
@@ -10,7 +10,7 @@ use super::{Search, charts, digest, without_pods};
 use crate::repository::documents::Document;
 use crate::repository::layout::Deployer;
 
-/// Returns a gap for each use of a variable whose source was not read, unless it stays visible as `${NAME}`.
+/// Reports each use of a variable whose source was not read, unless it stays visible as `${NAME}`.
 pub(super) fn find(search: &Search<'_>) -> Vec<Gap> {
     let mut gaps = Vec::new();
     for (source, deployer) in

@@ -15,13 +15,13 @@ use crate::repository::Reading;
 
 const ROOT: &str = "add --root DIR or --render";
 
-/// Returns the gap for kustomizations that were not followed to their end.
+/// Reports that kustomizations were not followed to their end, because they deploy too many files.
 pub fn too_much() -> Gap {
     Gap::new(Reach::Changes, "the kustomizations deploy too much to be examined", ROOT)
 }
 
-/// Returns a gap for each object that is `written` differently than it is `deployed`. Moving all objects of a namespace to
-/// another one changes only names, so it is no gap unless it `breaks` some objects.
+/// Reports each object that is `written` differently than it is `deployed`. Moving all objects of a namespace to another one
+/// changes only names, so it is reported only if it `breaks` some objects.
 pub fn gaps(written: &Reading, deployed: &Reading, breaks: bool, options: &Options) -> Vec<Gap> {
     let used = Used::new(&written.loaded, options);
     let mut copies: BTreeMap<(Kind, &Origin, &str), Vec<&ObjectKey>> = BTreeMap::new();

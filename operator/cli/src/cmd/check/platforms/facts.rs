@@ -29,7 +29,7 @@ pub struct Facts {
     pub has_aws_controller: Option<bool>,
     /// The settings of MetalLB, if it is installed.
     pub metallb: Option<MetalLb>,
-    /// The objects that run Postern's pods.
+    /// The Deployments and DaemonSets that run Postern's pods.
     pub workloads: Workloads,
 }
 

@@ -30,15 +30,15 @@ enum Platform {
     HostPorts,
 }
 
-/// What the checks look at, and what they have found.
+/// What the checks of a platform look at, and what they have found.
 struct Review<'a> {
     facts: &'a Facts,
     input: &'a Input,
     /// The load balancers of our Gateways in the namespaces that are shown.
     balancers: Vec<Balancer<'a>>,
-    /// What keeps a Gateway from working as its owner has asked.
+    /// The problems that keep a Gateway from working as its owner has asked.
     faults: Vec<Problem>,
-    /// What works, and is probably not intended.
+    /// The settings that work, but are probably not intended.
     warnings: Vec<Problem>,
 }
 

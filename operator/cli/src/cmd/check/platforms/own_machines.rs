@@ -68,7 +68,7 @@ impl Review<'_> {
     pub(super) fn metallb(&mut self) {
         let Some(metallb) = &self.facts.metallb else { return };
         for balancer in &self.balancers {
-            // The second prefix is deprecated, and still read.
+            // The annotation prefix `metallb.universe.tf` is deprecated, but MetalLB still reads it.
             let annotation = |name: &str| {
                 ["metallb.io", "metallb.universe.tf"]
                     .iter()

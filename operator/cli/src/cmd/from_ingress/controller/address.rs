@@ -1,4 +1,4 @@
-//! Finds the Service whose address is kept, and checks each port of all Services that will select Postern's pods.
+//! Finds the ingress-nginx Service whose address is kept, and checks each port of all Services that will select Postern's pods.
 
 use std::collections::BTreeMap;
 
@@ -146,7 +146,7 @@ fn purpose(to: &Replacement<'_>, port: &ServicePort) -> Purpose {
     target(to, port).map_or(Purpose::Unknown, |number| ports::purpose(to, number, protocol))
 }
 
-/// Adds the name that a port of a Service needs in Postern's pods, and returns the verdict about the port.
+/// Adds the port name that a Service needs in Postern's pods, and returns whether the Service's port keeps working.
 fn convert_port(to: &mut Replacement<'_>, port: &ServicePort, named: &mut Vec<NamedPort>) -> Verdict {
     let name = match &port.target_port {
         Some(IntOrString::String(name)) => Some(name.as_str()),

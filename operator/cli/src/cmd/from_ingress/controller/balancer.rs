@@ -1,4 +1,4 @@
-//! Checks the fields of a Service that decide which pods its load balancer sends to. The rest is harmless: it is never edited.
+//! Checks the Service fields that decide which pods a load balancer sends to. Other fields are safe: the Service is never edited.
 
 use k8s_openapi::api::core::v1::Service;
 use postern_config::ObjectKey;
@@ -9,12 +9,12 @@ use super::address::ports_of;
 use super::ports::{self, Purpose};
 use super::replacement::Replacement;
 
-/// The path on which both proxies report their health by default.
+/// The path on which both ingress-nginx and Postern report their health by default.
 const HEALTH_PATH: &str = "/healthz";
 /// The port on which kube-proxy reports the health of a node.
 const KUBE_PROXY_PORT: i32 = 10_256;
 
-/// Gives the health checks in the annotations of a Service a verdict, whichever cloud they are for.
+/// Reports whether the health checks in the annotations of a Service keep working, whichever cloud they are for.
 pub(super) fn examine(to: &mut Replacement<'_>, key: &ObjectKey, service: &Service) {
     let annotations = service.metadata.annotations.iter().flatten();
     let checks = Vec::from_iter(annotations.filter(|(name, _)| name.contains("health")));

@@ -1,4 +1,4 @@
-//! Which Ingresses each controller serves, and which of them Postern serves in its place.
+//! Which Ingresses each ingress-nginx controller serves, and which of them Postern serves in its place.
 
 use k8s_openapi::api::networking::v1::Ingress;
 use postern_config::ObjectKey;
@@ -42,7 +42,7 @@ impl Claim {
         }
     }
 
-    /// Returns whether the class of an Ingress is among the claimed classes.
+    /// Returns whether the class of an Ingress is one that the controller serves.
     pub(super) fn covers(&self, ingress: &Ingress) -> bool {
         match fields::class(ingress) {
             Some(name) if fields::has_class_name(ingress) => self.classes.iter().any(|own| own == name),
@@ -51,7 +51,7 @@ impl Claim {
         }
     }
 
-    /// Returns whether the claim has no class at all.
+    /// Returns whether the controller serves neither an `ingressClassName` nor a value of the class annotation.
     pub(super) fn is_empty(&self) -> bool {
         self.classes.is_empty() && self.annotation.is_none()
     }

@@ -1,4 +1,4 @@
-//! What becomes of each argument of ingress-nginx. No verdict repeats the value of a flag that could be a secret.
+//! What becomes of each argument of ingress-nginx. The report never repeats the value of a flag that could be a secret.
 
 use postern_config::ObjectKey;
 use postern_convert::Verdict;
@@ -42,7 +42,7 @@ const UNNEEDED: [(&str, &str); 6] = [
     ("update-status-on-shutdown", "Postern leaves the addresses in place when it stops"),
 ];
 
-/// The switches that are off by default and have no counterpart, each with what differs.
+/// The ingress-nginx switches that are off by default and that Postern lacks, each with what differs.
 const LOST: [(&str, &str); 2] = [
     (
         "enable-ssl-chain-completion",
@@ -54,7 +54,7 @@ const LOST: [(&str, &str); 2] = [
     ),
 ];
 
-/// Fails if a controller reads annotations that Postern does not. No values can replace it safely.
+/// Fails if a controller reads annotations under a custom prefix, which Postern ignores. No chart values can replace it safely.
 pub(super) fn check_prefix(controller: &Controller) -> Result<(), Failure> {
     const USUAL: &str = "nginx.ingress.kubernetes.io";
     let other = controller.arguments.get("annotations-prefix").filter(|prefix| *prefix != USUAL);
@@ -69,7 +69,7 @@ pub(super) fn check_prefix(controller: &Controller) -> Result<(), Failure> {
     Err(Failure::Failed(Message::new(fact).hint(hint)))
 }
 
-/// Converts all arguments, and gives each a verdict.
+/// Turns the arguments of ingress-nginx into Postern's settings, and reports whether each is supported.
 pub(super) fn convert(to: &mut Replacement<'_>) {
     let (found, controller) = (to.found, to.controller);
     let Controller { container, arguments, key, .. } = controller;
@@ -113,7 +113,7 @@ pub(super) fn convert(to: &mut Replacement<'_>) {
     judge_streams(to, to.class.udp_services.clone(), PortProtocol::Udp);
 }
 
-/// Converts an argument that [`installation::class_settings`] has not read. Fails with what to do.
+/// Turns an argument that [`installation::class_settings`] has not read into a setting. Fails with advice for the user.
 fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, String> {
     let is_on = to.controller.arguments.is_on(flag, false);
     let object = || {
@@ -174,7 +174,7 @@ fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, S
     Ok(Verdict::Kept)
 }
 
-/// Gives each entry of a ConfigMap with TCP or UDP services a verdict.
+/// Reports whether Postern opens the port of each entry in a ConfigMap of TCP or UDP services.
 fn judge_streams(to: &mut Replacement<'_>, map: Option<ObjectKey>, protocol: PortProtocol) {
     let Some(map) = map else { return };
     for (subject, stream) in streams(&map, protocol, to.found) {

@@ -26,7 +26,7 @@ use serde::de::DeserializeOwned;
 /// Objects by name.
 pub(super) type All<T> = BTreeMap<ObjectKey, T>;
 
-/// The objects of the input.
+/// The workloads in the files or the cluster, and the objects that can belong to an installation of ingress-nginx.
 pub(super) struct Found {
     /// The pod templates of Deployments and DaemonSets, each with the kind and the metadata of its workload.
     workloads: All<(&'static str, ObjectMeta, PodTemplateSpec)>,
@@ -50,10 +50,10 @@ pub(super) struct Found {
 pub(super) struct Controller {
     pub(super) kind: &'static str,
     pub(super) key: ObjectKey,
-    /// The labels and the annotations of its pods.
+    /// The labels and the annotations of the workload's pods.
     pub(super) labels: BTreeMap<String, String>,
     pub(super) annotations: BTreeMap<String, String>,
-    /// The Helm release names in its labels. With Argo CD, the workload and its pods can name different releases.
+    /// The Helm release names in the labels. With Argo CD, the workload and its pods can name different releases.
     releases: Vec<String>,
     pub(super) pod: PodSpec,
     pub(super) container: Container,

@@ -1,4 +1,4 @@
-//! The verdicts about the Ingresses of an installation, as the operator will serve them with the generated values.
+//! Reports what differs for the Ingresses of an installation when the operator serves them with the generated chart values.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ use super::classes;
 use super::found::Found;
 use super::replacement::Replacement;
 
-/// Translates the objects of files, or else of the cluster, with the classes of the replacements.
+/// Translates the objects of files, or else of the cluster, with the IngressClasses that Postern takes over.
 ///
 /// Fails if the API server does not answer.
 pub(super) fn translate(
@@ -34,7 +34,7 @@ pub(super) fn translate(
     }
 }
 
-/// Returns the verdicts about the Ingresses that the replacements serve.
+/// Returns whether each annotation is supported, for the Ingresses that Postern takes over from the controllers.
 pub(super) fn judge(origin: &Origin, input: &Input, replacements: &[Replacement<'_>]) -> Judged {
     let mut judged = Judged::new(input, origin, |key, ingress| {
         let is_watched = |it: &Replacement<'_>| classes::serves(it.found, it.controller, key, ingress);
@@ -62,7 +62,7 @@ pub(super) fn judge(origin: &Origin, input: &Input, replacements: &[Replacement<
     judged
 }
 
-/// Returns a verdict about each controller of the input that has no replacement.
+/// Returns a finding for each ingress-nginx controller of the input that `--controller` does not name.
 pub(super) fn of_other_controllers(found: &Found, replacements: &[Replacement<'_>]) -> Vec<Finding> {
     let others = found.controllers().filter(|key| replacements.iter().all(|it| it.controller.key != **key));
     let what = "it is not named, so it is neither judged nor replaced: name all controllers in one command, because a second file \

@@ -35,7 +35,7 @@ pub(super) fn transferable(controller: &Controller) -> BTreeMap<String, String> 
     labels
 }
 
-/// Copies the labels and the annotations. Call it after `existingService` is decided.
+/// Copies the labels and annotations of ingress-nginx's pods to Postern's. Call it after `existingService` is decided.
 pub(super) fn copy(to: &mut Replacement<'_>) {
     let controller = to.controller;
     for (name, value) in transferable(controller) {

@@ -5,10 +5,10 @@ use postern_translate::api::IngressNginxMetrics;
 
 use super::replacement::Replacement;
 
-/// How many entries the lists in the parameters take.
+/// The most entries of a list of buckets or excluded metrics in PosternParameters.
 const LIST_LENGTH: usize = 32;
 
-/// Converts an argument about metrics. Fails with advice, as the conversion of any other argument does.
+/// Turns an argument of ingress-nginx about metrics into a setting. Fails with advice for the user.
 pub(super) fn apply(to: &mut Replacement<'_>, flag: &str, value: &str) -> Result<Verdict, String> {
     let is_on = to.controller.arguments.is_on(flag, false);
     let changed = |what: &str| Ok(Verdict::Changed(what.into()));
@@ -48,7 +48,7 @@ fn settings<'r>(to: &'r mut Replacement<'_>) -> &'r mut IngressNginxMetrics {
     metrics.ingress_nginx.get_or_insert_default()
 }
 
-/// Reads a list of bounds, each multiplied by a factor.
+/// Reads a list of histogram bucket bounds, and multiplies each by `factor`.
 fn buckets(list: &str, factor: f64) -> Result<Vec<i32>, String> {
     let bound = |text: &str| {
         let scaled = text.trim().parse::<f64>().ok()? * factor;

@@ -37,10 +37,10 @@ use crate::views::conversion::{self, Counts};
 struct Report<'a> {
     values: &'a Value,
     objects: &'a [Value],
-    /// The verdicts about the controllers.
+    /// Whether each argument, pod setting and Service of the controllers is supported.
     verdicts: Vec<Entry<'a>>,
     summary: &'a Counts,
-    /// The verdicts about their Ingresses and ConfigMaps, as `--ingress-drop-in` prints them.
+    /// Whether the controllers' Ingresses and ConfigMaps are supported, as `--ingress-drop-in` prints it.
     ingresses: Value,
 }
 
@@ -58,7 +58,7 @@ struct Entry<'a> {
     message: &'a str,
 }
 
-/// Prints the values, and the verdicts on standard error. The verdict is `Findings` if anything differs or has to be done first.
+/// Prints the chart values, and a report on standard error. Returns `Findings` if anything differs or has to be done first.
 ///
 /// Fails if a controller is not found, has its own prefix for annotations, or has only classes that go to other controllers.
 pub(super) fn run(
@@ -159,7 +159,7 @@ fn print_kept(replacements: &[Replacement<'_>], format: Format) -> Result<(), Fa
     objects.iter().try_for_each(|object| postern_output::stdout(&conversion::document([], object)?))
 }
 
-/// Returns a verdict if the API server would refuse a generated object because of a value copied from the controller.
+/// Returns a finding if the API server would refuse a generated object because of a value copied from the controller.
 fn invalid(object: &Value) -> Option<Finding> {
     let error = manifest::validate(object).into_iter().next()?;
     let fix = format!("correct `{}` in the values: {}", error.path, error.message);
@@ -167,7 +167,7 @@ fn invalid(object: &Value) -> Option<Finding> {
     Some(Finding { ingress, subject, verdict: postern_convert::Verdict::Unsupported(fix) })
 }
 
-/// Returns the lines at the top of the values.
+/// Returns the comment lines at the top of the chart values.
 fn comments(replacements: &[Replacement<'_>], findings: &[Finding]) -> Vec<String> {
     let mut lines = vec![
         "Values for the chart postern. `extraObjects` replaces the list that your release has.".to_owned(),

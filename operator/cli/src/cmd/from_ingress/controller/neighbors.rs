@@ -10,7 +10,7 @@ use postern_convert::Verdict;
 
 use super::replacement::Replacement;
 
-/// Adds the verdicts. Call it after the labels are copied.
+/// Reports how disruption budgets, NetworkPolicies and autoscalers affect Postern's pods. Call it after the labels are copied.
 pub(super) fn examine(to: &mut Replacement<'_>) {
     let (found, controller) = (to.found, to.controller);
     if controller.key.namespace == "kube-system" {

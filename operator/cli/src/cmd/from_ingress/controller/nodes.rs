@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use super::ports::{self, Purpose};
 use super::replacement::Replacement;
 
-/// Finds the ports that Postern has to open on the nodes, and gives each port of the nodes a verdict.
+/// Finds the host ports of ingress-nginx, and reports for each whether Postern opens it.
 pub(super) fn find_host_ports(to: &mut Replacement<'_>) {
     let controller = to.controller;
     let has_host_network = controller.pod.host_network == Some(true);
@@ -75,7 +75,7 @@ fn open(to: &mut Replacement<'_>, port: &ContainerPort, on_node: i32) -> Option<
     })
 }
 
-/// Turns the replacement into a DaemonSet where the nodes matter. Call it after the placement of the pods is copied.
+/// Makes Postern's workload a DaemonSet if ingress-nginx has one, or host ports. Call it after the pods' placement is copied.
 pub(super) fn place(to: &mut Replacement<'_>) {
     let controller = to.controller;
     let is_daemon_set = controller.kind == "DaemonSet";

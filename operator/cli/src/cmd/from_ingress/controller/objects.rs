@@ -15,7 +15,7 @@ use serde_json::Value;
 
 use super::replacement::Replacement;
 
-/// Returns the objects.
+/// Returns the manifests that replace a controller, such as its GatewayClass, PosternParameters and Gateway.
 pub(super) fn of(replacement: &Replacement<'_>) -> serde_json::Result<Vec<Value>> {
     let key = replacement.gateway();
     let name = ObjectKey::new(key.namespace.as_str(), replacement.gateway_class());

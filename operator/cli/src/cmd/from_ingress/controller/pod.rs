@@ -1,4 +1,4 @@
-//! What becomes of each part of the controller's pods. A part is copied, is known to be harmless, or gets a verdict.
+//! What becomes of each setting of ingress-nginx's pods: it is copied, is known to be harmless, or is reported as a difference.
 
 use k8s_openapi::api::core::v1::{Container, TopologySpreadConstraint};
 use postern_config::parameters::SHORT_DRAIN;
@@ -18,17 +18,17 @@ const HARMLESS_OF_POD: &str = "automountServiceAccountToken enableServiceLinks h
 /// The fields of the container that concern only the processes of ingress-nginx, or that are judged elsewhere.
 const HARMLESS_OF_CONTAINER: &str = "args command image imagePullPolicy livenessProbe name ports readinessProbe resizePolicy \
     securityContext startupProbe stdin terminationMessagePath terminationMessagePolicy tty workingDir";
-/// The variables that only the controller reads.
+/// The environment variables that only the process of ingress-nginx reads.
 const HARMLESS_VARIABLES: &str = "GOGC GOMAXPROCS GOMEMLIMIT LD_PRELOAD POD_IP POD_NAME POD_NAMESPACE";
 /// The folders with the webhook's certificate, modules and temporary files.
 const HARMLESS_MOUNTS: &str =
     "/chroot/modules_mount /etc/ingress-controller /modules_mount /tmp /usr/local/certificates";
-/// The number of workers that pods have without `resources`.
+/// The number of workers that Postern's pods have without `resources`.
 const WORKERS: u8 = 8;
 /// The default of a pod's `terminationGracePeriodSeconds`.
 const GRACE_PERIOD: i64 = 30;
 
-/// Gives Postern's pods the settings of the controller's, and adds a verdict about each one that matters.
+/// Copies the settings of ingress-nginx's pods to Postern's, and reports for each one that matters whether it is kept.
 pub(super) fn copy(to: &mut Replacement<'_>) {
     let controller = to.controller;
     for (field, value) in fields(&controller.pod, HARMLESS_OF_POD) {
@@ -94,7 +94,7 @@ fn is_among(word: &str, list: &str) -> bool {
     list.split_whitespace().any(|known| known == word)
 }
 
-/// Copies a field of the pod if that is possible. Returns `None` if it needs no verdict of its own.
+/// Copies a field of ingress-nginx's pod if that is possible. Returns `None` if the report need not mention the field.
 fn copy_field(to: &mut Replacement<'_>, field: &str, mut value: Value) -> Option<Verdict> {
     let pod = &to.controller.pod;
     Some(match (field, value.as_str()) {
@@ -193,7 +193,7 @@ fn judge_containers(to: &mut Replacement<'_>, all: &[Container]) {
     }
 }
 
-/// Gives the environment variables verdicts. No verdict repeats a value, which could be a secret.
+/// Reports the environment variables of ingress-nginx that are not copied, but never their values, which could be secrets.
 fn judge_variables(to: &mut Replacement<'_>) {
     let controller = to.controller;
     let words = || controller.container.command.iter().chain(&controller.container.args).flatten();

@@ -15,16 +15,16 @@ use super::classes::Claim;
 use super::found::{Controller, Found};
 use super::ports::Purpose;
 
-/// The settings, objects and verdicts for one controller.
+/// The settings and objects with which Postern replaces one ingress-nginx controller, and the findings about what differs.
 pub(super) struct Replacement<'a> {
     pub(super) found: &'a Found,
     pub(super) controller: &'a Controller,
-    /// The classes of the Ingresses that the replacement serves.
+    /// The classes of the Ingresses that Postern takes over from the controller.
     pub(super) claim: Claim,
-    /// The settings that all classes of the replacement share.
+    /// The settings that all IngressClasses of the controller share.
     pub(super) class: ClassSettings,
     pub(super) parameters: PosternParametersSpec,
-    /// The namespaces whose Ingresses the replacement serves; `None` for all.
+    /// The namespaces whose Ingresses Postern takes over from the controller; `None` for all.
     pub(super) namespaces: Option<LabelSelector>,
     /// The ports on which a server of `http-snippet` only redirects to HTTPS.
     pub(super) redirects: BTreeSet<u16>,
@@ -32,7 +32,7 @@ pub(super) struct Replacement<'a> {
     pub(super) host_ports: BTreeSet<(i32, PortProtocol)>,
     /// The Service to create for `existingService`, if the controller has only host ports.
     pub(super) service: Option<Service>,
-    /// Lines for the top of the values.
+    /// The comment lines for the top of the chart values.
     pub(super) comments: Vec<String>,
     pub(super) findings: Vec<Finding>,
 }
@@ -43,7 +43,7 @@ impl<'a> Replacement<'a> {
         self.class.config_map.as_ref().and_then(|name| self.found.config_map(name)).unwrap_or_default()
     }
 
-    /// Returns a replacement of which only the classes are decided.
+    /// Starts the replacement of a controller, with only its IngressClasses decided.
     pub(super) fn new(found: &'a Found, controller: &'a Controller, claim: Claim) -> Self {
         let (class, parameters, namespaces, redirects, host_ports, service, comments, findings) =
             Default::default();
@@ -99,7 +99,7 @@ impl<'a> Replacement<'a> {
             .collect()
     }
 
-    /// Adds a verdict about a part of an object.
+    /// Records whether a part of an object is kept, not needed, changed or not supported.
     pub(super) fn judge(&mut self, object: &ObjectKey, subject: impl Into<String>, verdict: Verdict) {
         self.findings.push(Finding { ingress: object.clone(), subject: subject.into(), verdict });
     }

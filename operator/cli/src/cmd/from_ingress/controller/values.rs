@@ -1,4 +1,4 @@
-//! The values of the chart.
+//! The values of Postern's Helm chart that `from-ingress --controller` prints.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ use super::replacement::Replacement;
 /// The host ports that the chart's admission policy allows by default.
 const USUAL_HOST_PORTS: [i32; 2] = [80, 443];
 
-/// The values for all controllers.
+/// The chart values that replace all named ingress-nginx controllers.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Values {
@@ -102,7 +102,7 @@ impl From<ClassSettings> for ClassValues {
     }
 }
 
-/// Returns the values with which the chart serves the classes of the replacements, and creates their objects.
+/// Returns the chart values that serve the IngressClasses of the replaced controllers, and that create `objects`.
 pub(super) fn of(replacements: &[Replacement<'_>], objects: &[Value]) -> serde_json::Result<Value> {
     let entries = replacements.iter().flat_map(Replacement::entries);
     let uncertified = replacements.iter().filter(|it| it.class.default_certificate.is_none());

@@ -22,7 +22,7 @@ use crate::cmd::ui::views::{changes, problems, topology};
 /// The largest body of a request to the API.
 const MAX_BODY_BYTES: usize = 256 << 10;
 
-/// Held during `lint` and `diff`. They can take seconds, and a series of edits must not start one of them for each.
+/// The lock for `lint` and `diff`. They can take seconds, and a series of edits must not start one of them for each.
 static ANALYSIS: Mutex<()> = Mutex::new(());
 /// The lock for `replay`, separate so that a long log delays neither `lint` nor `diff`. It holds the last result and its version.
 static REPLAY: Mutex<(u64, Bytes)> = Mutex::new((0, Bytes::new()));
@@ -44,13 +44,13 @@ pub fn router(board: Arc<Board>) -> Router {
         .with_state(board)
 }
 
-/// The version that the page has, or 0.
+/// The version of the data that the page already has, or 0.
 #[derive(Deserialize)]
 struct Known {
     version: u64,
 }
 
-/// The latest version, and what the page can ask about it.
+/// The latest version of the page's data, and whether traffic and a replay are available.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Current<'a> {
@@ -131,7 +131,7 @@ async fn traffic(State(board): Shared, Json(mut wanted): Json<Wanted>) -> Respon
     .await
 }
 
-/// Runs one slow analysis at a time, each on the model that is the latest when its turn comes.
+/// Runs one slow analysis at a time, each on the objects that are the latest when it starts.
 async fn analyze(board: Arc<Board>, work: fn(&Model) -> Bytes) -> Response {
     compute(move || {
         let _turn = ANALYSIS.lock().unwrap_or_else(PoisonError::into_inner);

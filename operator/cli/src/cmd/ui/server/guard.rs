@@ -25,7 +25,7 @@ const HEADERS: [(&str, &str); 5] = [
     ("x-content-type-options", "nosniff"),
 ];
 
-/// The checks of every request.
+/// The checks of the host, the origin and the token of every request to the page.
 pub struct Guard {
     /// The hash of the expected `Authorization` header. The time that comparing hashes takes reveals nothing about the token.
     authorization: Digest,
@@ -33,7 +33,7 @@ pub struct Guard {
 }
 
 impl Guard {
-    /// Creates a guard and its token. `inline_script` is the only script in the HTML that browsers may run.
+    /// Creates the checks and a random token. `inline_script` is the only script in the HTML that browsers may run.
     ///
     /// Fails if the system has no random numbers.
     pub fn new(inline_script: &str) -> Result<(Self, String), Failure> {

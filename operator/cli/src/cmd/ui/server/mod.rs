@@ -20,7 +20,7 @@ use tokio::sync::Semaphore;
 use self::guard::Guard;
 use super::board::Board;
 
-/// Concurrent connections. A browser opens six.
+/// The most concurrent connections. A browser opens six.
 const MAX_CONNECTIONS: usize = 64;
 /// Time for the head of a request to arrive, which also ends idle connections.
 const HEAD_TIMEOUT: Duration = Duration::from_secs(10);

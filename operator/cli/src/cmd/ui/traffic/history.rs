@@ -28,7 +28,7 @@ impl Scrape {
     }
 }
 
-/// The latest intervals, oldest first.
+/// The traffic of a Gateway in the latest intervals between scrapes, oldest first.
 #[derive(Default)]
 pub struct History {
     intervals: VecDeque<Interval>,
@@ -37,7 +37,7 @@ pub struct History {
     scraped: Option<Instant>,
     /// The number of unhealthy endpoints of each backend: the highest that any data plane reports.
     pub unhealthy: BTreeMap<String, u64>,
-    /// The rules that were replaced since the last scrape, so that the next interval mixes two rules.
+    /// The rules that an edit has replaced since the last scrape. Their next counts would mix the old and the new rule.
     replaced: BTreeSet<RuleKey>,
 }
 
@@ -65,7 +65,7 @@ pub struct Series {
     latencies: Vec<Option<f64>>,
     /// Requests per second in the latest intervals.
     rate: f64,
-    /// The number of requests. This field and the following ones cover all intervals together.
+    /// The number of requests in all intervals together. The fields below also cover all intervals.
     requests: u64,
     errors: u64,
     refusals: u64,

@@ -14,7 +14,7 @@ use super::metrics::{GRPC_ERRORS, RuleKey};
 const MAX_REQUESTS: usize = 20;
 /// The most rules whose requests are kept.
 const MAX_RULES: usize = 1_000;
-/// The most lines that are parsed in a second, of all Gateways together.
+/// The most access log lines that are parsed in a second, of all Gateways together.
 pub const MAX_LINES: u32 = 500;
 /// The most characters that are kept of a method, a host or a path, which clients choose.
 const MAX_TEXT: usize = 256;
@@ -27,7 +27,7 @@ pub struct Request {
     method: String,
     host: String,
     path: String,
-    /// 0 if the client disconnected first.
+    /// The status of the response; 0 if the client disconnected before there was one.
     status: Option<u16>,
     grpc_status: Option<String>,
     /// Whether the charts count the request as an error.

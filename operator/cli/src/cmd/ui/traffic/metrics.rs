@@ -15,9 +15,9 @@ const CACHE: &str = "postern_cache_requests_";
 /// The gRPC statuses that OpenTelemetry's conventions count as errors of a server. Their HTTP status is 200.
 pub const GRPC_ERRORS: [&str; 6] =
     ["UNKNOWN", "DEADLINE_EXCEEDED", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS"];
-/// The statuses with which a guard, a limit or a backend turns a client away.
+/// The statuses with which an access policy, a limit or a backend turns a client away.
 const REFUSALS: [&str; 4] = ["401", "403", "413", "429"];
-/// The gRPC statuses with which a guard, a limit or a backend turns a client away.
+/// The gRPC statuses with which an access policy, a limit or a backend turns a client away.
 const GRPC_REFUSALS: [&str; 3] = ["UNAUTHENTICATED", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"];
 
 /// A rule, a route that forwards connections, or neither for the requests that match no rule.
@@ -97,7 +97,7 @@ pub fn parse(text: &str) -> BTreeMap<RuleKey, Counts> {
     rules
 }
 
-/// Returns the number of unhealthy endpoints by backend, from the same text.
+/// Returns the number of unhealthy endpoints by backend, from the metrics of a data plane.
 pub fn unhealthy(text: &str) -> BTreeMap<String, u64> {
     let samples = text
         .lines()

@@ -74,7 +74,7 @@ pub struct View {
     /// Why charts are missing or incomplete.
     notices: Vec<Notice>,
     requests: Vec<Request>,
-    /// Why there are no requests.
+    /// Why the latest requests of the selected rule cannot be read.
     log_failure: Option<Notice>,
 }
 

@@ -1,4 +1,4 @@
-//! The differences between the two versions of a model.
+//! The differences between the older and the newer version of the objects that the page shows.
 
 use std::collections::BTreeSet;
 
@@ -18,14 +18,14 @@ use crate::cmd::ui::model::Model;
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Changes {
-    /// What `-o json` prints.
+    /// The differences of each Gateway, as `postern diff -o json` prints them.
     gateways: Vec<GatewayView>,
     /// The Gateways and listeners with requests that no rule takes any more. The page marks these, since it has no rule to mark.
     abandoned: BTreeSet<(String, String)>,
     /// Why nothing was compared.
     #[serde(skip_serializing_if = "Option::is_none")]
     unexamined: Option<Notice>,
-    /// What may hide differences.
+    /// Warnings about unread or invalid input that may hide differences.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     undecided: Vec<Notice>,
 }

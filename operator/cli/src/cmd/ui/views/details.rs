@@ -1,4 +1,4 @@
-//! The details of what the user has selected: its place in the files, its conditions, and the policies in force.
+//! The details of what the user has selected on the page: its file and line, its conditions, and the policies in force.
 
 use postern_config::{BackendKey, Config, Hostname, ObjectKey, RouteName};
 use postern_explain::describe::policy::Policies;
@@ -16,7 +16,7 @@ use super::{example, parse_object, rule_origin};
 /// An object, and the part of a Gateway that it stands for. Each field narrows those before it.
 #[derive(Deserialize)]
 pub struct Selection {
-    /// `HTTPRoute shop/app`
+    /// The object's kind and name, as in `HTTPRoute shop/app`.
     object: String,
     gateway: Option<ObjectKey>,
     backend: Option<BackendKey>,
@@ -30,11 +30,11 @@ pub struct Selection {
 /// What is known about a selection. Of the object itself, nothing but its name and its conditions is shown.
 #[derive(Default, Serialize)]
 pub struct Details<'a> {
-    /// File and line.
+    /// The file and the line of the selected object or rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     origin: Option<String>,
     conditions: Vec<ConditionView<'a>>,
-    /// Labels with their values.
+    /// The facts that the page lists about the selection, each as a caption with its values.
     facts: Vec<(&'static str, Vec<String>)>,
     backends: Vec<Share>,
     /// What `postern policy -o json` prints for the selection.
@@ -128,7 +128,7 @@ impl<'a> Details<'a> {
         self.policy = (!listener.protocol.is_layer4()).then(|| policies.applied(name, None));
     }
 
-    /// Returns `None` if the rule is no longer there.
+    /// Adds the details of the selected rule. Returns `None` if the rule no longer exists.
     fn add_rule(
         &mut self,
         input: &Input,

@@ -1,4 +1,4 @@
-//! Suggests a request for a rule, as a start for the request box. Another rule may still take it.
+//! Suggests a request for a rule, to prefill the page's request form. Another rule may still take that request.
 
 use http::{HeaderMap, Method};
 use postern_compare::SampleRequest;
@@ -30,7 +30,7 @@ pub fn request(config: &Config, port: Port, hostname: &str, wanted: &RouteMatch)
     Some(Sample::new(&request, sample::scheme(&[config], port)))
 }
 
-/// Returns a connection or a datagram, with the URL that the request box has for it.
+/// Returns a sample connection or datagram, with the URL that stands for it in the page's request form.
 pub fn connection(config: &Config, port: Port, hostname: &str) -> Sample {
     let url = match (port.transport, sample::scheme(&[config], port)) {
         (Transport::Udp, _) => format!("udp://:{}", port.number),

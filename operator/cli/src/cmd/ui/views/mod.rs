@@ -1,4 +1,4 @@
-//! What the page shows of a model. Every decision is made by `postern-explain`, as for the other commands.
+//! The data that the page of `postern ui` shows. Every decision is made by `postern-explain`, as for the other commands.
 
 pub mod changes;
 pub mod details;
@@ -25,7 +25,7 @@ fn parse_object(object: &str) -> Option<(Kind, ObjectKey)> {
     Some((Kind::find(kind)?, ObjectKey::new(namespace, name)))
 }
 
-/// Returns the file and the line of a rule, or those of the Ingress that it was converted from.
+/// Returns the file and the line of a rule, or those of the Ingress that the rule was generated from.
 fn rule_origin(input: &Input, route: &RouteName, index: usize) -> Option<String> {
     match route.key.ingress() {
         Some(ingress) => input.origin(Kind::Ingress, &ingress),
@@ -35,7 +35,7 @@ fn rule_origin(input: &Input, route: &RouteName, index: usize) -> Option<String>
     }
 }
 
-/// Names the object that the user has written. For an object that was converted from an Ingress, that is the Ingress.
+/// Names the object that the user has written. For an object that was generated from an Ingress, that is the Ingress.
 fn written_object(kind: Kind, key: &ObjectKey) -> String {
     match key.ingress() {
         Some(ingress) => format!("Ingress {ingress}"),

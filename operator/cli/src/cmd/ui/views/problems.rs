@@ -1,4 +1,4 @@
-//! The problems of a model: all that `postern lint` prints, and the failures that only a routing table or a data plane shows.
+//! The problems that the page lists: those of `postern lint`, and failures that only a routing table or a data plane shows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +29,7 @@ pub struct Problem {
     #[serde(flatten)]
     notice: Notice,
     object: Option<String>,
-    /// The file, and the line of its first rule or else of its object.
+    /// The file, and the line of the problem's first rule or else of its object.
     origin: Option<String>,
     /// The field, as in `spec.rules[0]`.
     path: Option<String>,
@@ -44,7 +44,7 @@ pub struct Problem {
 #[derive(Serialize)]
 pub struct Problems {
     problems: Vec<Problem>,
-    /// Why the checks had nothing to look at.
+    /// Why `lint` had nothing to examine.
     #[serde(skip_serializing_if = "Option::is_none")]
     unexamined: Option<Notice>,
 }

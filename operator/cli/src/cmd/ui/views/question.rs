@@ -1,4 +1,4 @@
-//! The request box: reads what the user has typed as `postern route` reads its arguments, and explains it.
+//! The page's request form: reads what the user has typed as `postern route` reads its arguments, and explains the routing.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -17,29 +17,29 @@ use crate::cmd::ui::model::Model;
 
 /// The most headers, and the most claims, of a request.
 const MAX_LINES: usize = 200;
-/// The most candidates that the page gets for a keystroke. A listener can have thousands.
+/// The most candidate rules that the page gets for a keystroke. A listener can have thousands.
 const MAX_CANDIDATES: usize = 200;
 
-/// The fields of the request box. Those that are empty are not set.
+/// The fields of the page's request form. An empty field counts as unset.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub struct Question {
     method: String,
     /// An HTTP URL, or `tcp://:PORT`, `udp://:PORT` or `tls://NAME[:PORT]`.
     url: String,
-    /// One `NAME: VALUE` on each line.
+    /// The request headers, one `NAME: VALUE` on each line.
     headers: String,
     client: String,
     proxy: String,
-    /// `2` for HTTP/2, `3` for HTTP/3.
+    /// The HTTP version: `2` for HTTP/2, `3` for HTTP/3.
     version: String,
     user: String,
-    /// One `NAME=VALUE` on each line.
+    /// The claims of a token, one `NAME=VALUE` on each line.
     claims: String,
     gateway: String,
 }
 
-/// The explanation in the current version, and in the older one if there is one.
+/// How a request is routed by the current objects, and by the older version if there is one.
 #[derive(Serialize)]
 pub struct Answers {
     now: Answer,
@@ -60,10 +60,10 @@ enum Answer {
     },
 }
 
-/// Which candidates an explanation has kept.
+/// Which candidate rules are sent to the page, out of all that were considered for a request.
 #[derive(Serialize)]
 struct Shortlist {
-    /// How many candidates there were before the cut.
+    /// The number of candidate rules before the list was shortened.
     total: usize,
     /// For each kept candidate, most relevant first: its index among the kept candidates, and its index among all.
     places: Vec<(usize, usize)>,
@@ -87,7 +87,7 @@ impl Shortlist {
 }
 
 impl Question {
-    /// Explains the request in each version of a model.
+    /// Explains how the request is routed by the current objects, and by the older version if there is one.
     pub fn answer(&self, model: &Model) -> Answers {
         let answer = |input: &Input| match self.explain(input, model) {
             Ok(mut explained) => Answer::Explained {

@@ -1,4 +1,4 @@
-//! The result of `postern replay` for a model.
+//! The result of `postern replay` for the objects that the page shows.
 
 use std::path::PathBuf;
 use std::thread;
@@ -14,14 +14,14 @@ use serde::Serialize;
 use crate::cmd::replay::advice;
 use crate::cmd::ui::model::Model;
 
-/// The pause between two looks at the logs.
+/// The pause between two checks of whether the logs have changed.
 const INTERVAL: Duration = Duration::from_secs(2);
 
-/// The access logs that each model is compared with.
+/// The access logs of `--replay`, which are replayed against each new version of the objects.
 pub struct Logs {
     paths: Vec<PathBuf>,
     options: LogOptions,
-    /// The manifests under which they were written. Without them, the older version of the model is used.
+    /// The manifests under which the logs were written. Without them, the older version that the page shows is used.
     against: Option<Files>,
 }
 
@@ -53,7 +53,7 @@ impl Logs {
             }
         }
         options.open(paths)?;
-        // Older manifests from a stream cannot be read again here, because the model has consumed the stream.
+        // Older manifests from a stream cannot be read again here, because loading the page's objects has consumed the stream.
         let is_readable = !files.filename.is_empty() && !older.iter().any(|path| is_stream(path));
         let against = is_readable.then(|| Files::of(older, false, &files.options));
         Ok((!paths.is_empty()).then(|| Self { paths: paths.to_vec(), options: options.clone(), against }))
@@ -78,7 +78,7 @@ impl Logs {
         });
     }
 
-    /// Reads the logs, and decides their requests.
+    /// Replays the requests of the logs against the objects that the page shows.
     pub fn view(&self, model: &Model) -> View {
         self.replay(model).unwrap_or_else(|failure| View::Failure { failure })
     }

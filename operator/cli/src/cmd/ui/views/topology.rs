@@ -18,7 +18,7 @@ use super::unattached::{self, Unattached};
 use super::{example, route_object};
 use crate::cmd::ui::model::Model;
 
-/// How many requests the empty request box suggests.
+/// How many requests the page's empty request form suggests.
 const EXAMPLES: usize = 4;
 
 /// Everything that the page draws before the user selects something.
@@ -83,18 +83,18 @@ struct Rule {
     rule: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     r#match: Option<usize>,
-    /// The name that `diff` has for the rule.
+    /// The name that `postern diff` has for the rule.
     label: String,
-    /// The name that `route` has for the rule.
+    /// The name that `postern route` has for the rule.
     candidate: String,
     hostname: String,
-    /// `PathPrefix /api`
+    /// The path match, as in `PathPrefix /api`.
     #[serde(skip_serializing_if = "String::is_empty")]
     path: String,
-    /// The other conditions of the match.
+    /// The conditions of the match apart from its path, such as the method and headers.
     #[serde(skip_serializing_if = "String::is_empty")]
     conditions: String,
-    /// The types of its filters.
+    /// The types of the rule's filters.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     filters: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -147,7 +147,7 @@ impl Reply {
     }
 }
 
-/// Returns the topology of a model.
+/// Returns the Gateways, listeners, rules and backends that the page draws.
 pub fn view(model: &Model) -> Topology<'_> {
     let input = &*model.input;
     let (mut gateways, mut examples, mut attached) = (Vec::new(), Vec::new(), BTreeSet::new());

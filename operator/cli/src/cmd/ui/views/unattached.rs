@@ -20,7 +20,7 @@ pub struct Unattached {
     object: String,
     namespace: String,
     hostnames: Vec<String>,
-    /// The reason of its condition, or one in the same style.
+    /// The reason of the route's `Accepted` condition, or one in the same style.
     reason: String,
     message: String,
 }
