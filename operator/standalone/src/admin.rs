@@ -19,8 +19,8 @@ use super::data_planes::DataPlanes;
 use super::last_valid::Held;
 use super::metrics;
 
-/// The pages, replaced as a whole on every reload. They are kept as text, because JSON trees would dominate
-/// the memory use of `serve`.
+/// The responses of the admin endpoint, replaced as a whole on every reload. They are kept as text, because JSON trees would
+/// dominate the memory use of `serve`.
 #[derive(Clone, Debug)]
 pub struct Pages {
     /// A `List` of the objects with their statuses, as JSON.
@@ -47,7 +47,7 @@ pub enum Readiness {
 }
 
 impl Pages {
-    /// Renders the pages.
+    /// Renders the responses of the admin endpoint.
     pub fn new(
         mut status: Value,
         config: &Value,
@@ -70,7 +70,7 @@ impl Default for Pages {
     }
 }
 
-/// The current pages.
+/// The current responses of the admin endpoint, which each reload replaces.
 pub type SharedPages = Arc<RwLock<Pages>>;
 
 /// Serves `/status`, `/config`, `/metrics` and `/readyz` until the runtime ends. Returns the bound address.

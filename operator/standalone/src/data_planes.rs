@@ -45,7 +45,8 @@ pub struct DataPlanes {
     planes: BTreeMap<ObjectKey, Running>,
     /// The drain tasks of the data planes that are removed or replaced.
     draining: JoinSet<()>,
-    /// The open requests of those data planes, each with its drain deadline. A shutdown adds those of the running ones.
+    /// The open requests of removed or replaced data planes, each with its drain deadline. A shutdown adds those of the running
+    /// ones.
     retired: Vec<(Arc<OpenRequests>, Instant)>,
     /// Tells all drains that the shutdown has waited long enough.
     cutoff: watch::Sender<bool>,
@@ -72,7 +73,7 @@ struct Running {
     drain: Duration,
 }
 
-/// The result of applying plans.
+/// The result of applying the Gateways' configurations to the data planes.
 pub struct AppliedPlans {
     /// What each data plane opened, by Gateway.
     pub applied: BTreeMap<ObjectKey, Applied>,
@@ -127,7 +128,8 @@ impl DataPlanes {
         Self { session_keys, challenges, ..self }
     }
 
-    /// Applies the plans, each of which has a `Reach`. Data planes that are replaced, or whose Gateway is gone, are drained in the background.
+    /// Applies each Gateway's configuration, with its addresses and source ranges from `reaches`. Data planes that are replaced,
+    /// or whose Gateway is gone, are drained in the background.
     ///
     /// Fails if a thread cannot be started, or a data plane does not take its settings.
     pub(super) async fn apply(
@@ -347,14 +349,14 @@ impl DataPlanes {
         }
     }
 
-    /// Drains a data plane in the background, for this time or until the cutoff.
+    /// Drains a data plane in the background, for this time or until a shutdown stops waiting.
     fn start_drain(&mut self, plane: Plane, time: Duration) {
         let mut cutoff = self.cutoff.subscribe();
         self.draining
             .spawn(plane.drain_until(time, async move { _ = cutoff.wait_for(|is_due| *is_due).await }));
     }
 
-    /// Returns what a data plane serves. Session keys stay out of the plans, which pages show.
+    /// Returns a Gateway's configuration with its session keys. The keys stay out of `plan`, which the admin endpoint shows.
     fn config(&self, gateway: &ObjectKey, plan: &Plan) -> Arc<Config> {
         match &self.session_keys {
             Some(keys) => keys.add_to(gateway, &plan.config),

@@ -22,7 +22,7 @@ use postern_translate::workload::pod_selector_name;
 /// `ServiceImport/NAMESPACE/NAME` names a ServiceImport.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct BackendOverride {
-    /// `Service` or `ServiceImport`.
+    /// The kind of the backend: `Service` or `ServiceImport`.
     kind: BackendKind,
     /// The Service.
     pub service: ObjectKey,
@@ -38,7 +38,7 @@ pub struct BackendOverride {
 /// A Service and the addresses that replace its endpoints.
 #[derive(Clone, Debug)]
 pub struct ServiceEndpoints {
-    /// `Service` or `ServiceImport`.
+    /// The kind of the backend: `Service` or `ServiceImport`.
     pub kind: BackendKind,
     /// The Service.
     pub service: ObjectKey,
@@ -88,7 +88,7 @@ impl FromStr for BackendOverride {
 }
 
 impl BackendOverride {
-    /// Returns the endpoints for the addresses that the host has.
+    /// Returns the endpoints of this `--backend` argument, given the addresses that the host of its URL resolves to.
     pub fn at(&self, addresses: Vec<SocketAddr>) -> ServiceEndpoints {
         let Self { kind, service, port, h2c, .. } = self.clone();
         ServiceEndpoints { kind, service, port, h2c, addresses }
@@ -259,8 +259,9 @@ impl ServiceEndpoints {
     }
 }
 
-/// Removes the TLS that BackendPolicies set from the backends at these addresses, which speak cleartext. This edits the plans
-/// instead of the objects, because a BackendPolicy has other settings too, and may select its targets by labels.
+/// Removes the TLS that BackendPolicies set from the backends at these addresses, which speak cleartext. This edits the
+/// translated configurations instead of the objects, because a BackendPolicy has other settings too, and may select its targets
+/// by labels.
 pub fn remove_policy_tls(plans: &mut SharedMap<ObjectKey, Plan>, addresses: &[SocketAddr]) {
     plans.for_each_mut(|_, plan| {
         let settings = plan.config.backend_settings.clone();

@@ -1,5 +1,4 @@
-//! The parts of `postern serve`: file watching, reloads, data planes and stand-ins for what a cluster
-//! provides.
+//! The parts of `postern serve`: file watching, reloads, data planes and substitutes for what a cluster provides.
 
 pub mod acme;
 pub mod addresses;

@@ -58,7 +58,7 @@ pub(super) fn listeners(translation: &Translation, served: &AppliedPlans) -> Str
 fn ingresses_by_listener(plan: &Plan) -> BTreeMap<&str, Vec<ObjectKey>> {
     let mut all = BTreeMap::<_, Vec<ObjectKey>>::new();
     for (name, route) in &plan.config.routes {
-        // The made-up Ingresses for the health check and the default backend are not counted.
+        // The synthetic Ingresses for the health check and the default backend are not counted.
         let Some(ingress) = name.key.ingress().filter(|key| MadeUpIngress::of(&key.name).is_none()) else {
             continue;
         };

@@ -7,10 +7,10 @@ use postern_config::{ObjectKey, SharedMap};
 
 use super::last_valid::Held;
 
-/// The most files and objects that the metric names.
+/// The most files and objects that the metric `postern_held_back` names.
 const MAX_HELD_SERIES: usize = 100;
 
-/// Returns the family `postern_held_back`, or nothing if it has no series.
+/// Returns the metric `postern_held_back`, which names the files and objects whose errors block a reload; empty if none do.
 pub fn held_back(held: &[Held]) -> String {
     let mut text = String::new();
     for (kind, name) in BTreeSet::from_iter(held.iter().take(MAX_HELD_SERIES).map(|it| (it.kind, &it.name))) {
@@ -79,7 +79,7 @@ struct Family<'a> {
     samples: Vec<String>,
 }
 
-/// Adds the label to a sample such as `name{a="b"} 1` or `name 1`.
+/// Adds the label `gateway` to a sample such as `name{a="b"} 1` or `name 1`.
 fn labelled(sample: &str, gateway: &str) -> String {
     let end = sample.find(['{', ' ']).unwrap_or(sample.len());
     let (name, rest) = sample.split_at(end);

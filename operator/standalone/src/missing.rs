@@ -12,7 +12,7 @@ use postern_translate::{Plan, Referred};
 
 use super::certificate::missing_secrets;
 
-/// Returns warnings about backends without endpoints and about missing certificates, unless those are ordered.
+/// Returns warnings about backends without endpoints and about missing certificates, unless `--acme` orders those.
 pub fn warnings(snapshot: &Snapshot, plans: &SharedMap<ObjectKey, Plan>, has_acme: bool) -> Vec<Notice> {
     let mut lines = Vec::from_iter(without_endpoints(snapshot, plans));
     lines.extend(slices::x_backends_without_slices(&snapshot.objects).into_iter().map(|key| {

@@ -84,7 +84,7 @@ impl Reach {
             let networks = annotation.into_iter().flat_map(|list| list.split(',')).map(str::trim);
             source_ranges.extend(networks.filter(|network| !network.is_empty()).map(String::from));
         }
-        // Nothing has validated the annotation.
+        // Nothing has validated the Service annotation with the source ranges.
         let has_invalid_ranges = SourceRanges::new(&source_ranges).is_err();
         if has_invalid_ranges {
             source_ranges = vec![NO_PEER.into()];

@@ -39,14 +39,14 @@ use super::renewals::Renewals;
 use super::state_folder::StateFolder;
 use super::{echo, missing};
 
-/// How many of the blocking errors are printed again at each reload.
+/// How many of the errors that block a reload are printed again at each reload.
 const REPEATED_ERRORS: usize = 10;
 
 /// The state of `serve` between reloads.
 pub struct Reloader {
     /// Provides missing Secrets, with `--acme`.
     pub acme: Option<Acme>,
-    /// What stays in force while a reload waits.
+    /// The last valid manifests, which stay in force while errors block a reload.
     pub last_valid: LastValid,
     backends: Backends,
     renewals: Renewals,
@@ -58,14 +58,14 @@ pub struct Reloader {
     statuses: Statuses,
     /// The response bodies that stay in use if their ConfigMaps leave the files.
     last_good: LastGood,
-    /// The plans that are served, to find the protection that the next reload loses.
+    /// The configurations that are served, to find the protection that the next reload loses.
     plans: SharedMap<ObjectKey, Plan>,
     /// The translator, with the objects that it has seen last. To save memory, both are kept between reloads only if there are
     /// Ingresses, whose conversion takes long.
     translator: Translator,
     objects: ObjectSet,
-    /// What the last reload has observed, so that statuses are not recomputed twice. Plans must not depend on earlier files, so no
-    /// Gateway has a workload here.
+    /// What the last reload has observed, so that statuses are not recomputed twice. Configurations must not depend on earlier
+    /// files, so no Gateway has a workload here.
     observed: Observed,
     /// With `--state`: the objects that are served and not saved yet.
     unsaved: Option<Loaded>,
@@ -75,7 +75,7 @@ pub struct Reloader {
     last_messages: Vec<Notice>,
 }
 
-/// The stand-ins that `--dev` has started so far.
+/// The self-signed certificates and echo backends that `--dev` has created so far.
 #[derive(Default)]
 pub struct DevMode {
     certificates: SelfSigned,
@@ -119,11 +119,11 @@ struct Prepared {
 
 /// What is served, for a page that shows it.
 pub struct Served {
-    /// The objects with the stand-ins of `--backend` and `--dev`, and their translation.
+    /// The objects with the endpoints and Secrets that `--backend` and `--dev` add, and their translation.
     pub input: Input,
     /// The messages that are not conditions of objects.
     pub lines: Vec<Notice>,
-    /// The warnings among `lines` about the errors for which the reload waits.
+    /// The warnings among `lines` about the errors that block the reload.
     pub outdated: Vec<String>,
     /// The local addresses of each Gateway.
     pub bound: BTreeMap<ObjectKey, BoundPorts>,
@@ -239,7 +239,7 @@ impl Reloader {
         })
     }
 
-    /// Saves the served input for the next start, if that is still to do. Returns whether it has to be tried again.
+    /// Saves the served manifests for the next start, if that is still to do. Returns whether it has to be tried again.
     pub fn save(&mut self, folder: &StateFolder) -> bool {
         let Some(loaded) = &self.unsaved else { return false };
         match (self.last_valid.save(loaded, folder), self.has_failed_to_save) {
@@ -258,7 +258,7 @@ impl Reloader {
         self.has_failed_to_save
     }
 
-    /// Adds what the options provide, and translates the objects.
+    /// Adds the objects that command-line options such as `--secret` and `--backend` provide, and translates all objects.
     async fn prepare(&mut self, mut loaded: Loaded, options: &Options) -> (Prepared, Findings) {
         let mut lines =
             Vec::from_iter(repository::apply_options(&mut loaded, options).iter().map(Notice::warning));
@@ -377,7 +377,7 @@ impl Reloader {
     }
 }
 
-/// Returns whether there are rules, and errors or guards with a fault make all of them fail.
+/// Returns whether there are route rules, and errors or invalid AccessPolicies make all of them fail.
 fn fails_everywhere(plans: &SharedMap<ObjectKey, Plan>, has_errors: bool) -> bool {
     let configs = || plans.values().map(|plan| &*plan.config);
     (has_errors || configs().flat_map(|config| config.access_policies.values()).any(|it| it.fault.is_some()))

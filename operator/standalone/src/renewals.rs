@@ -8,10 +8,10 @@ use postern_output::notice::Notice;
 use postern_translate::kinds::Objects;
 use postern_translate::{certificate_problem, secret_entry};
 
-/// The entries that have to fit each other.
+/// The entries of a TLS Secret that have to fit each other.
 const PAIR: [&str; 2] = ["tls.crt", "tls.key"];
 
-/// The Secrets of the last reload.
+/// The Secrets of the last reload, whose certificates stay in use while a new chain and key do not match.
 #[derive(Default)]
 pub struct Renewals(Objects<Secret>);
 

@@ -8,16 +8,16 @@ use postern_translate::manifest::Source;
 
 use super::last_valid::Held;
 
-/// The texts of one load.
+/// The texts of the input files that one reload uses.
 #[derive(Default)]
 pub struct Chosen {
-    /// The texts.
+    /// The text of each file: the current one, or the last good one.
     pub sources: Vec<Source>,
     /// The files whose current content is not used.
     pub outdated: Outdated,
 }
 
-/// The files whose current content a load does not use.
+/// The files whose current content a reload does not use.
 #[derive(Default)]
 pub struct Outdated {
     /// The files, each with its problem.
@@ -26,7 +26,7 @@ pub struct Outdated {
     pub unreadable: Option<Held>,
 }
 
-/// The texts of the last load.
+/// The texts of the input files that the last reload has used.
 #[derive(Default)]
 pub struct LastTexts {
     /// The texts by the name of their file.
@@ -36,7 +36,8 @@ pub struct LastTexts {
 }
 
 impl LastTexts {
-    /// Chooses the texts. A file keeps its last text while it is unreadable, empty, or both incomplete and open for writing.
+    /// Chooses each file's text. A file keeps its last text while it is unreadable, empty, or both incomplete and open for
+    /// writing.
     pub fn choose<'f>(
         &self,
         files: impl Iterator<Item = &'f InputFile>,
@@ -63,7 +64,7 @@ impl LastTexts {
                     continue;
                 }
             };
-            // The path can be that of a folder.
+            // The path that cannot be read may be a folder, so the last texts of all files below it are kept.
             let known = self.texts.range(name.clone()..).take_while(|(other, _)| other.starts_with(&name));
             let kept = Vec::from_iter(known.filter(|(other, _)| Path::new(other).starts_with(path)));
             chosen.outdated.files.push(Held::file(&name, fallback_message(&problem, !kept.is_empty())));

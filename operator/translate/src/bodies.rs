@@ -9,7 +9,7 @@ use crate::inputs::Inputs;
 use crate::inputs::last_good::MAX_BODY;
 use crate::refusal::{Reason, Refusal, invalid, joined};
 
-/// The most formats of one response.
+/// The most bodies that one response may have, each for another content type.
 const MAX_VARIANTS: usize = 8;
 /// The longest `contentType`, in bytes.
 const MAX_CONTENT_TYPE: usize = 256;
@@ -20,7 +20,7 @@ pub(crate) struct Bodies {
     /// The bodies in the user's order. The reason is `Invalid` for a mistake in the object itself, and `ReferenceUnresolved` for a
     /// ConfigMap key that cannot be used and has no earlier content.
     pub(crate) bodies: Result<Vec<Body>, Refusal>,
-    /// Why the earlier content of a ConfigMap key is in use, with the reason `ReferenceUnresolved`.
+    /// Why a body still has the earlier content of its ConfigMap key, which is now unusable. The reason is `ReferenceUnresolved`.
     pub(crate) stale: Option<Refusal>,
 }
 
@@ -54,7 +54,7 @@ pub(crate) fn translate(
                 let unresolved =
                     |why: &str| Reason::ReferenceUnresolved.because(format!("`{field}.configMapRef`: {why}"));
                 match (of_config_map(inputs, &map, key), inputs.last_good(&map, key)) {
-                    // All references to a key share one copy of it.
+                    // All references to a ConfigMap key share one copy of its content.
                     (Ok(text), Some(same)) if text == &**same => Arc::clone(same),
                     (Ok(text), _) => text.into(),
                     (Err(why), Some(last)) => {

@@ -127,7 +127,7 @@ impl Conditions {
         self.add(kind, ConditionStatus::False, refusal.reason, refusal.message.clone())
     }
 
-    /// Returns the conditions of an object that waits for its class.
+    /// Returns the conditions of an object that waits for its GatewayClass.
     pub(crate) fn pending(self, Refusal { reason, message }: &Refusal) -> Vec<Condition> {
         let unknown = |all: Self, kind| all.add(kind, ConditionStatus::Unknown, *reason, message.clone());
         [ConditionType::Accepted, ConditionType::Programmed].into_iter().fold(self, unknown).sorted()

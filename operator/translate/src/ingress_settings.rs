@@ -13,7 +13,7 @@ use postern_config::ObjectKey;
 use postern_convert::ingress_nginx::allows_other_namespaces;
 
 const CROSS_NAMESPACE: &str = "allow-cross-namespace-resources";
-/// The switches of the ConfigMap that were on by default, each with the first version in which it is off.
+/// The switches of ingress-nginx's ConfigMap that were on by default, each with the first version in which it is off.
 const FORMERLY_ON: [(&str, NginxVersion); 2] =
     [("allow-snippet-annotations", NginxVersion::new(1, 9)), (CROSS_NAMESPACE, NginxVersion::new(1, 12))];
 
@@ -57,7 +57,8 @@ pub struct Annotations {
     pub is_drop_in: bool,
     /// The ConfigMap keys, directives and annotations that the administrator has allowed Postern to ignore.
     pub waived: BTreeSet<String>,
-    /// The settings of the classes that have none of their own. The Gateway named here serves the classes of ingress-nginx.
+    /// The settings of the IngressClasses that have none of their own. The Gateway named here serves the classes of
+    /// ingress-nginx.
     pub common: ClassSettings,
     /// The complete settings of each class that has its own, by name.
     pub classes: BTreeMap<String, ClassSettings>,
@@ -94,7 +95,7 @@ pub struct ClassSettings {
     pub publish_addresses: Vec<String>,
     /// Whether the statuses of Ingresses are written, which they are by default.
     pub updates_status: Option<bool>,
-    /// The path that responds with 200 on unknown hosts, if it is not `/healthz`.
+    /// The health check path that responds with 200 on unknown hosts, if it is not `/healthz`.
     pub health_check_path: Option<String>,
     /// The version of ingress-nginx, which decides the defaults of its ConfigMap.
     pub version: Option<NginxVersion>,
@@ -141,18 +142,19 @@ impl ClassSettings {
         self.risk_level.clone().or_else(|| is_strict.then(|| "High".into()))
     }
 
-    /// Returns whether `use-forwarded-headers` names the client also behind the PROXY protocol, as it does since version 1.13.
+    /// Returns whether `use-forwarded-headers` takes the client's address from a header even behind the PROXY protocol, as it
+    /// does since version 1.13.
     pub(crate) fn reads_header_after_proxy_protocol(&self) -> bool {
         self.version.is_none_or(|own| own >= NginxVersion::new(1, 13))
     }
 
-    /// Returns the switches of the ConfigMap that are on by default only because the version is old.
+    /// Returns the switches of the ConfigMap that are on by default only because the version of ingress-nginx is old.
     fn formerly_on(&self) -> impl Iterator<Item = &'static str> {
         let applies = |(_, end): &(&str, NginxVersion)| self.version.is_some_and(|own| own < *end);
         FORMERLY_ON.into_iter().filter(applies).map(|(key, _)| key)
     }
 
-    /// Returns the data of the ConfigMap with the defaults of the version.
+    /// Returns the data of ingress-nginx's ConfigMap, with the switches added that an old version turns on by default.
     pub(crate) fn with_defaults(&self, mut data: BTreeMap<String, String>) -> BTreeMap<String, String> {
         for key in self.formerly_on() {
             data.entry(key.into()).or_insert_with(|| "true".into());

@@ -1,4 +1,4 @@
-//! Objects in, configuration and statuses out: the pure core, with no clock, file, client or channel.
+//! Translates Kubernetes objects into data plane configurations and statuses, without any clock, file, client or channel.
 
 pub mod ingress;
 pub mod shadows;

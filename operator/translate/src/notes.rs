@@ -1,4 +1,5 @@
-//! Remarks about objects. One missing Gateway can cause thousands, so they are updated incrementally, like statuses.
+//! Notes: warnings that no status can carry. One missing Gateway can cause thousands, so they are updated incrementally, like
+//! statuses.
 
 use crate::kinds::Kind;
 use postern_config::{ObjectKey, SharedMap};

@@ -12,13 +12,13 @@ use postern_config::{
 
 use crate::risks::{Risk, RiskKind};
 
-/// The most risks that are reported for one policy.
+/// The most warnings about misleading patterns that are reported for one policy.
 const FEW: usize = 4;
 
-/// An expression for any text. A decoded path can have line breaks.
+/// A regular expression for any text, including line breaks, which a decoded path can have.
 const ANY: &str = "(?s:.*)";
 
-/// The text of a condition.
+/// The text of a condition on requests, by what it is compared with.
 #[derive(Clone, Copy)]
 enum Pattern<'a> {
     Path(&'a str),
@@ -38,10 +38,10 @@ enum Purpose {
     Select,
 }
 
-/// Patterns, each with its field.
+/// The patterns in an object's conditions, each with the path of its field.
 type Fields<'a> = Vec<(String, Pattern<'a>)>;
 
-/// How a pattern differs from what it seems to say.
+/// How a pattern in a condition matches less than it seems to, with the fix.
 pub(crate) struct Surprise {
     /// A phrase that follows the name of a field or a rule. It quotes only paths, since other values can be secrets.
     pub(crate) predicate: String,
@@ -200,7 +200,8 @@ pub(crate) fn of_rule<'a>(
     fields.into_iter().find_map(|(_, pattern)| pattern.check(Purpose::Select))
 }
 
-/// Widens the `deny` rules of an AccessPolicy, and returns the risks in all of its conditions. `spec` is its source.
+/// Widens the misleading patterns in an AccessPolicy's `deny` rules to their likely meaning, and returns warnings about all of
+/// its conditions. `spec` is the policy as the user wrote it.
 pub(crate) fn settle_access(policy: &mut AccessPolicy, spec: &AccessPolicySpec) -> Vec<Risk> {
     let (mut widened, mut others) = (Widened::default(), Fields::new());
     if let Some(rules) = &mut policy.authorization {
@@ -221,7 +222,7 @@ pub(crate) fn settle_access(policy: &mut AccessPolicy, spec: &AccessPolicySpec) 
     [widened.0, risks(others)].concat()
 }
 
-/// Widens the matches of a RateLimitPolicy, and returns their risks.
+/// Widens the misleading patterns in the matches of a RateLimitPolicy to their likely meaning, and returns warnings about them.
 pub(crate) fn settle_limits(policy: &mut RateLimitPolicy) -> Vec<Risk> {
     let mut widened = Widened::default();
     for (index, limit) in policy.limits.iter_mut().enumerate() {
@@ -232,12 +233,13 @@ pub(crate) fn settle_limits(policy: &mut RateLimitPolicy) -> Vec<Risk> {
     widened.0
 }
 
-/// The risks of the first conditions that have been widened.
+/// The warnings about the first few conditions whose patterns have been widened to their likely meaning.
 #[derive(Default)]
 struct Widened(Vec<Risk>);
 
 impl Widened {
-    /// Returns whether a pattern has to be widened.
+    /// Returns whether a pattern that denies or limits matches less than it seems to, and so has to be widened. Records a
+    /// warning.
     fn check(&mut self, field: &str, pattern: Pattern<'_>) -> bool {
         let Some(Surprise { predicate, hint }) = pattern.check(Purpose::Restrict) else { return false };
         if self.0.len() < FEW {
@@ -333,7 +335,7 @@ impl Widened {
     }
 }
 
-/// Returns the risks in the conditions of a TrafficPolicy.
+/// Returns warnings about misleading patterns in the conditions of a TrafficPolicy.
 pub(crate) fn of_traffic(policy: &TrafficPolicy) -> Vec<Risk> {
     let mut fields = in_headers("responseHeaders.computed", &policy.computed_headers);
     if let Some(agents) = policy.compression.as_ref().and_then(|settings| settings.without_gzip.as_ref()) {

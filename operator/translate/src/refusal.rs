@@ -40,7 +40,7 @@ names! {
         ConfigurationChanged,
         /// Another policy of the kind takes precedence.
         Conflicted,
-        /// A guard of another implementation is meant for the object, and Postern cannot apply it.
+        /// Another implementation's access check is meant for the object, and Postern cannot apply it.
         ForeignGuard,
         HostnameConflict,
         IncompatibleFilters,
@@ -54,7 +54,7 @@ names! {
         InvalidListenerFilter,
         InvalidListenerFilterRef,
         InvalidParameters,
-        /// An inherited guard is invalid, and refuses what it covers.
+        /// An inherited AccessPolicy or RateLimitPolicy is invalid, and refuses the requests that it covers.
         InvalidPolicy,
         InvalidRouteKinds,
         ListenersNotResolved,
@@ -170,7 +170,7 @@ pub(crate) fn joined(refusals: &[Refusal]) -> Option<Refusal> {
     Some(refusals.first()?.reason.because(messages.join(". ")))
 }
 
-/// The longest message, in bytes.
+/// The longest message of a condition, in bytes.
 const MAX_MESSAGE: usize = 8_192;
 
 /// Capitalizes a message, unless it starts with a name in backticks, and truncates it to [`MAX_MESSAGE`].
@@ -206,7 +206,7 @@ pub(crate) fn one_of<T: Display>(choices: impl IntoIterator<Item = T>) -> String
     }
 }
 
-/// Returns a message for each field that is not known, or for the error of an object that has only a stand-in.
+/// Returns a message for each field that is not known, or for the error of an object that could not be parsed.
 pub(crate) fn not_understood(fields: &UnknownFields) -> impl Iterator<Item = String> {
     fields.keys().map(|field| match unread::cause(fields) {
         Some(why) => format!("the object cannot be read: {why}"),

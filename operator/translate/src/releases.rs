@@ -7,7 +7,7 @@ use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::Settings;
 
-/// The minor versions of these releases; all are of version 1.
+/// The minor versions of the Gateway API releases that Postern knows. All have the major version 1.
 const KNOWN: RangeInclusive<u32> = 3..=7;
 
 /// Returns the minor version of a release such as `v1.7.0`, or `None` if it is no release of version 1.

@@ -24,8 +24,9 @@ macro_rules! listed_kinds {
 }
 
 listed_kinds! {
-    /// The kinds of risks. A risk that could admit a request is either repaired or closes its target, unless the user has asked
-    /// for it, or the Gateway API or the drop-in requires it. `operator/cli/tests/cli/access/verdicts` has the verdict on each.
+    /// The kinds of risks. A risk that could admit a request is either repaired or makes its target refuse requests, unless the
+    /// user has asked for it, or the Gateway API or compatibility with ingress-nginx requires it.
+    /// `operator/cli/tests/cli/access/verdicts` says which applies to each.
     RiskKind {
         /// A rule takes the requests of a protected rule, or reaches its backend.
         Bypass,
@@ -45,13 +46,13 @@ listed_kinds! {
         EmailSuffix,
         /// A rule names a method that is not standard.
         UnknownMethod,
-        /// A rule reads a header that has an address.
+        /// A rule reads a header that carries a client's IP address.
         AddressHeader,
-        /// A service that may set any header lets requests pass while it is down.
+        /// A gRPC authorization service that may set any header lets requests pass while it is down.
         OptionalGrpcService,
         /// A policy or a setting sees the address of a node or a proxy instead of the client's, as the parameters ask.
         ForeignAddress,
-        /// A policy refuses clients by address where their addresses are hidden by default, and so is invalid there.
+        /// A policy refuses clients by address at a Gateway whose Service hides their addresses by default, and so is invalid.
         HiddenAddress,
         /// An exemption or a trusted network depends on a hidden client address, and so applies to nobody.
         HiddenExemption,
@@ -93,14 +94,14 @@ impl RiskKind {
     }
 }
 
-/// Something valid that protects or serves less than it seems to.
+/// A warning about a valid setting that protects or serves less than it seems to.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Risk {
     /// The field, such as `spec.rules[0]`.
     pub path: String,
-    /// What happens, without a full stop. It can be understood without the field.
+    /// The effect of the setting, without a full stop. It can be understood without the field.
     pub fact: String,
-    /// What to do.
+    /// The advice that tells the user how to fix the setting.
     pub hint: &'static str,
     /// The kind of the risk.
     pub kind: RiskKind,
@@ -112,7 +113,7 @@ impl fmt::Display for Risk {
     }
 }
 
-/// A risk of an object at a Gateway.
+/// A warning that a valid object protects or serves less than it seems to at one Gateway.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct ObjectRisk {
     /// The kind of the object.

@@ -20,12 +20,12 @@ use crate::inputs::parents::{ParentKey, listener_set_of};
 use crate::refusal::sentence;
 use crate::translation::{Plan, Translation};
 
-/// The reason of the condition, and so of its Event.
+/// The reason of the condition `postern.dev/Shadowed`, and so of its Event.
 const REASON: &str = "PathConflict";
 /// The most matches that a message names.
 const FEW_MATCHES: usize = 3;
 
-/// The message of the condition, for each parent of each route that has it.
+/// The message of `postern.dev/Shadowed`, for each parent of each route that has it.
 pub type Shadowed = SharedMap<RouteName, Arc<Vec<(ParentReference, String)>>>;
 
 /// The unit of analysis: a Gateway, one of its listeners, and a hostname on that listener.
@@ -37,13 +37,13 @@ type Losses = BTreeMap<Match, String>;
 /// A route under one of its hostnames.
 type Member<'c> = (&'c RouteName, &'c Route, Option<&'c Hostname>);
 
-/// The state of the analysis, which is updated after each translation.
+/// The search for shadowed routes, which is updated after each translation.
 #[derive(Default)]
 pub struct Shadows {
     plans: SharedMap<ObjectKey, Plan>,
     /// The number of calls to [`Self::follow`].
     round: u64,
-    /// The groups to analyze, each with the round of its first change.
+    /// The hostnames of listeners that are still to be analyzed, each with the `round` in which it first changed.
     pending: BTreeMap<Group, u64>,
     found: BTreeMap<Group, BTreeMap<RouteName, Losses>>,
 }
@@ -59,12 +59,14 @@ struct Seat<'c> {
 }
 
 impl Shadows {
-    /// Analyzes what has changed since the last call, for as long as `has_time` holds. Other groups keep their last result.
+    /// Looks for shadowed routes on the hostnames that have changed since the last call, for as long as `has_time` holds. The
+    /// remaining hostnames keep their last result.
     pub fn follow(&mut self, translation: &Translation, has_time: &dyn Fn() -> bool) -> Shadowed {
         self.note_changes(&translation.plans);
         let due = std::mem::take(&mut self.pending);
         let mut members = members(&due, &translation.plans);
-        // The oldest group and the newest always get their turn, so that neither a backlog nor a stream of edits holds up the other.
+        // The oldest and the newest pending hostname are always analyzed, so neither a backlog nor a stream of edits blocks the
+        // other.
         let mut ordered = Vec::from_iter(&due);
         ordered.sort_by_key(|(_, round)| Reverse(**round));
         ordered.rotate_right(due.len().min(1));
@@ -97,7 +99,7 @@ impl Shadows {
         self.pending.is_empty()
     }
 
-    /// Returns whether every group of the first translation has been analyzed.
+    /// Returns whether every hostname of the first translation has been analyzed.
     pub fn has_seen_all(&self) -> bool {
         self.pending.values().all(|round| *round > 1)
     }
@@ -182,7 +184,8 @@ impl Seat<'_> {
             && parent.port.is_none_or(|port| port == self.listener.port.number)
     }
 
-    /// Returns whether requests reach this listener, which they do unless a more specific listener takes all of the seat's hosts.
+    /// Returns whether requests reach this listener, which they do unless a more specific listener takes all of the route's
+    /// hosts.
     fn gets_requests(&self, config: &Config) -> bool {
         let own = self.listener.hostname.as_ref();
         let on_port = config.listeners.values().filter(|other| other.port == self.listener.port);
@@ -228,7 +231,7 @@ fn competes_alike(old: &Route, new: &Route) -> bool {
         && old.rules.iter().zip(&new.rules).all(is_alike)
 }
 
-/// Collects the routes of some groups. An index would save this pass, but take memory for each route.
+/// Collects the routes of the listener hostnames in `groups`. An index would save this scan, but take memory for each route.
 fn members<'c>(
     groups: &'c BTreeMap<Group, u64>,
     plans: &'c SharedMap<ObjectKey, Plan>,
@@ -248,7 +251,7 @@ fn members<'c>(
     members
 }
 
-/// Builds the routing table of one group, and returns the shadowed matches of each route.
+/// Builds the routing table of one hostname on a listener, and returns the shadowed matches of each route.
 fn analyze(config: &Config, (_, name, hosts): &Group, members: &[Member<'_>]) -> BTreeMap<RouteName, Losses> {
     let listener = &config.listeners[name];
     let routes = members.chunk_by(|one, other| one.0 == other.0).map(|of_route| {
@@ -298,7 +301,7 @@ fn describe(Shadow { loser, request, winner }: &Shadow<'_>, scheme: Scheme) -> S
     )
 }
 
-/// Adds the condition to the entries of these parents that are accepted. It gets the generation of their other conditions.
+/// Adds `postern.dev/Shadowed` to the accepted parents in `messages`. It gets the generation of their other conditions.
 pub fn mark(status: &mut RouteStatus, messages: &[(ParentReference, String)]) {
     for parent in &mut status.parents {
         let message = messages.iter().find(|(reference, _)| *reference == parent.parent_ref);

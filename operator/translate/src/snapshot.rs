@@ -104,12 +104,12 @@ impl Settings {
         (is_namespaced && !self.namespaces.is_empty()).then(|| scopes.collect())
     }
 
-    /// Returns whether Postern stands in for ingress-nginx.
+    /// Returns whether Postern runs as a drop-in replacement for ingress-nginx.
     pub fn is_drop_in(&self) -> bool {
         self.annotations.as_ref().is_some_and(|annotations| annotations.is_drop_in)
     }
 
-    /// Returns the capabilities that the drop-in switch selects.
+    /// Returns which behaviors of ingress-nginx are reproduced, which depends on whether Postern runs as its drop-in replacement.
     pub(crate) fn mode(&self) -> Capabilities {
         Capabilities::of_served(self.is_drop_in())
     }
@@ -220,7 +220,7 @@ pub struct Hosts {
     pub cross_namespace_paths: bool,
 }
 
-/// The most that is served of each namespace. Objects are admitted by age, then by name.
+/// The limits on the routes, listeners and Secrets of each namespace. Objects are admitted by age, then by name.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct Quotas {
     /// Routes of all kinds.
@@ -231,7 +231,7 @@ pub struct Quotas {
     pub expressions: usize,
     /// Listeners of Gateways and ListenerSets.
     pub listeners: usize,
-    /// Bytes in the Secrets and ConfigMaps that are referred to. The operator applies this one before translation.
+    /// Bytes in the Secrets and ConfigMaps that are referred to. The operator applies this quota before translation.
     pub secret_bytes: usize,
     /// The limit on `secret_bytes` for all namespaces together, if there is one.
     pub total_secret_bytes: Option<usize>,
@@ -267,29 +267,29 @@ pub enum Channel {
 pub struct Infrastructure {
     /// The image of the data planes.
     pub image: String,
-    /// `Always`, `IfNotPresent` or `Never`; the API's default unless given.
+    /// The `imagePullPolicy` of data planes: `Always`, `IfNotPresent` or `Never`. `None` leaves it to Kubernetes.
     pub image_pull_policy: Option<String>,
     /// Names of Secrets to pull the image with, in the namespaces of the Gateways.
     pub image_pull_secrets: Vec<String>,
     /// Where data planes get their configuration: `https://HOST:PORT`
     pub channel: String,
-    /// How Gateways are reached.
+    /// The default type of the Service of each Gateway.
     pub service_type: ServiceType,
     /// The peers, as in a NetworkPolicy, that may read the metrics of data planes. `None` makes no policies.
     pub metrics_from: Option<Value>,
 }
 
-/// How Gateways are reached.
+/// The type of a Gateway's Service, which decides how clients reach the Gateway.
 #[derive(Clone, Copy, Debug, Default, Eq, PartialEq)]
 pub enum ServiceType {
-    /// By addresses that a load balancer gives.
+    /// Clients use the addresses that a load balancer assigns.
     #[default]
     LoadBalancer,
-    /// By an address of the cluster.
+    /// Clients use the cluster IP of the Service.
     ClusterIp,
-    /// By the addresses of the cluster and ports of the nodes.
+    /// Clients use the cluster IP, or ports of the nodes.
     NodePort,
-    /// By the addresses of the pods.
+    /// Clients use the addresses of the pods.
     Headless,
 }
 
@@ -392,7 +392,7 @@ pub struct ObservedGateway {
 }
 
 impl ObservedGateway {
-    /// Adds the pods that lag to a message.
+    /// Appends to a message which pods are disconnected or stuck at an old configuration, if any.
     pub(crate) fn with_lagging_pods(&self, message: String) -> String {
         match &self.lagging_pods {
             Some(pods) => format!("{message}; {pods}"),
@@ -404,7 +404,7 @@ impl ObservedGateway {
 /// The outcome of the entries in `spec.addresses` of a Gateway.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct RequestedAddresses {
-    /// The additional cluster addresses that the Gateway has got for these entries.
+    /// The additional cluster addresses that the Gateway has got for its `spec.addresses`.
     pub further: Vec<GatewayStatusAddress>,
     /// Why an address cannot be assigned ("the API server rejects Service `a/b`: ..."), by its index in the list.
     pub obstacles: BTreeMap<usize, String>,

@@ -34,7 +34,7 @@ pub(crate) trait OfObject: Any + Debug + Send {
     /// Translates an object. The result is cached until the object changes, or something that is read through `context.inputs`.
     fn translate(context: &Context<'_>, key: &ObjectKey, object: &Arc<Self::Object>) -> Self;
 
-    /// Returns the remarks that have no place in a status.
+    /// Returns the warnings about the object that no status can report.
     fn notes(&self) -> &[Note] {
         &[]
     }
@@ -68,10 +68,10 @@ pub(crate) struct Context<'a> {
     pub(crate) changes: Changes,
     /// What the cluster and the data planes report. Reads are not recorded, so only statuses may depend on it.
     pub(crate) observed: &'a Observed,
-    /// Why the Services of some XBackends cannot be created. Reads are not recorded either.
+    /// Why the Services of some XBackends cannot be created. Reading this field records no dependency.
     pub(crate) obstacles: &'a BTreeMap<ObjectKey, String>,
-    /// The output. It starts empty except for the notes, the risks, the statuses of descendants and the generations of policies,
-    /// which are those of the previous translation: a stage removes the entries of the results that it drops.
+    /// The output. It starts empty except for the notes, the risks, the statuses of policies and XBackends and the generations of
+    /// policies, which are those of the previous translation: a stage removes the entries of the results that it drops.
     pub(crate) translation: Translation,
     /// The stages that have run, each with its `Changed`.
     earlier: Vec<(&'a dyn Any, Rc<dyn Any>)>,
@@ -112,7 +112,7 @@ pub(crate) trait AnyStage: Any + Debug + Send {
     /// Runs the stage, and makes its results available to the later ones.
     fn run_in<'a>(&'a mut self, context: &mut Context<'a>);
 
-    /// See [`Stage::is_affected`].
+    /// Returns whether the changes invalidate the stage's results. See [`Stage::is_affected`].
     fn is_affected_by(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool;
 }
 

@@ -24,15 +24,16 @@ use crate::workload::client_addresses::HiddenClients;
 /// The result of translating a snapshot: configurations, workloads and statuses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Translation {
-    /// The plan of each Gateway that is ours.
+    /// The configuration and the workload of each Gateway that is ours.
     pub plans: SharedMap<ObjectKey, Plan>,
-    /// The generations of the policies that each plan is made of. Their statuses wait until data planes acknowledge these.
+    /// The generations of the policies that each Gateway's configuration is made of. Their statuses wait until data planes
+    /// acknowledge these.
     pub policy_generations: SharedMap<ObjectKey, PolicyGenerations>,
     /// The Services that find the pods of XBackends, by XBackend. Empty without a cluster.
     pub pod_selectors: BTreeMap<ObjectKey, Arc<Service>>,
     /// The statuses that we want, in full: an object that is not here has no status of ours.
     pub statuses: Statuses,
-    /// Remarks that have no place in a status.
+    /// The warnings about objects that no status can report.
     pub notes: Notes,
     /// The settings that are valid but unsafe. The statuses report them as warnings too.
     pub risks: Risks,
@@ -53,9 +54,9 @@ pub struct Plan {
     /// The environment variables for a data plane that runs without a pod: those that the Gateway's parameters would give a pod,
     /// as far as they have an effect. Empty on a cluster.
     pub variables: Variables,
-    /// The variables that the Gateway's parameters give a pod, whether or not one runs. Explanations assume them.
+    /// The environment variables that the Gateway's parameters give a pod, whether or not one runs. `postern route` assumes them.
     pub pod_variables: Variables,
-    /// The parameters that checks of client addresses rely on, so that versions can be compared.
+    /// The parameters that checks of client addresses rely on, so that two versions of the manifests can be compared.
     pub client_trust: ClientTrust,
     /// Why the Gateway does not see the addresses of clients; empty if it does, as far as is known.
     pub hidden_clients: Arc<[HiddenClients]>,
@@ -77,7 +78,7 @@ pub struct Statuses {
     /// The statuses of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of
     /// those Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
     pub descendants: SharedMap<ObjectRef, Arc<PolicyStatus>>,
-    /// The outcomes of Ingresses. Ingresses that are not ours get no address from us.
+    /// The statuses and warnings of Ingresses. Ingresses that are not ours get no address from us.
     pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
 }
 
@@ -109,7 +110,7 @@ pub(crate) enum WarningOrigin {
     Converter,
     /// The translation of the Ingress, or of what it is converted into.
     Translation,
-    /// The search for risks.
+    /// The search for valid settings that protect less than they seem to.
     Risks,
 }
 

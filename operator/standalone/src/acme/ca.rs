@@ -28,7 +28,8 @@ use super::schedule::{Seconds, now, shown};
 use crate::state_folder::{StateError, StateFolder};
 
 const ORDER_TIMEOUT: Duration = Duration::from_secs(300);
-/// The timeout for renewal information. It is short, because this request is optional and delays the orders behind it.
+/// The timeout for asking the CA when to renew (RFC 9773). It is short, because this request is optional and delays the orders
+/// behind it.
 const ADVICE_TIMEOUT: Duration = Duration::from_secs(30);
 const POLLING: RetryPolicy = RetryPolicy::new().backoff(1.5).timeout(ORDER_TIMEOUT);
 /// How long to wait for the other validations of an order once one has failed.
@@ -106,7 +107,7 @@ fn detail(problem: &Problem) -> String {
     problem.to_string().trim_start_matches("API error: ").to_owned()
 }
 
-/// The file of an account.
+/// The content of the state file that stores an ACME account.
 #[derive(Deserialize, Serialize)]
 struct StoredAccount {
     credentials: AccountCredentials,
@@ -241,7 +242,7 @@ impl Ca {
         Ok(account)
     }
 
-    /// Starts all validations. Returns the problem of one that has failed at once.
+    /// Starts the CA's validation of each host of an order. Returns the problem of a validation that has failed at once.
     async fn open_challenges(&self, order: &mut Order, hosts: &Hosts) -> Result<Option<Problem>, OrderError> {
         let (mut authorizations, mut failure) = (order.authorizations(), None);
         while let Some(authorization) = authorizations.next().await {

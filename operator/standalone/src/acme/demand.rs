@@ -20,8 +20,9 @@ pub(super) struct Demand {
     pub(super) ports: BTreeSet<(ObjectKey, Port)>,
 }
 
-/// Returns the demand for the `missing` Secrets, given the hosts that manifests name for them and a translation with stand-ins. So
-/// a route that is not attached, an Ingress of another class or a reference without a grant causes no order.
+/// Returns the hosts and ports on which each of the `missing` Secrets would be served, given the hosts that manifests name for
+/// them and a translation with placeholder certificates. So a route that is not attached, an Ingress of another class or a
+/// reference without a ReferenceGrant causes no order.
 pub(super) fn of(
     missing: &BTreeMap<ObjectKey, Hosts>,
     expected: &Translation,

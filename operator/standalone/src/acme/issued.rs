@@ -146,7 +146,7 @@ impl Certificates {
         times.filter(|time| *time > after).min().unwrap_or(Seconds::MAX)
     }
 
-    /// Returns the part of the hosts that needs its own certificate while orders for all of them fail.
+    /// Returns the subset of `hosts` to order a separate certificate for, while orders for all of them fail.
     pub(super) fn fallback(&self, hosts: &Hosts, refused: &Hosts, now: Seconds) -> Option<Hosts> {
         let part = match self.best(hosts, now) {
             Some(served) if refused.is_empty() => hosts & &served.stored.hosts,

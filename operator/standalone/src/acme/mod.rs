@@ -42,7 +42,7 @@ pub struct Acme {
     demands: Vec<Demand>,
     expected: Option<Translation>,
     wanted: watch::Sender<BTreeSet<Hosts>>,
-    /// The renewer, until [`Self::start`] moves it into its task.
+    /// The worker that orders certificates, until [`Self::start`] moves it into its task.
     renewer: Option<Renewer>,
     task: JoinSet<()>,
 }
@@ -76,7 +76,7 @@ impl Acme {
         Arc::clone(&self.challenges)
     }
 
-    /// Allows orders. Called once nothing else can fail the start of `serve`.
+    /// Starts the task that orders certificates. Called once nothing else can fail the start of `serve`.
     pub fn start(&mut self) {
         if let Some(renewer) = self.renewer.take() {
             self.task.spawn(renewer.run(self.wanted.subscribe()));

@@ -18,7 +18,8 @@ use crate::state_folder::{StateError, StateFolder};
 
 /// How often the clock and the files of failed orders are checked.
 const LONGEST_SLEEP: Seconds = 10;
-/// The most orders for one Secret in a round: the first for all its hosts, and then for ever smaller subsets.
+/// The most orders for one Secret in one check of all certificates: the first for all its hosts, and then for ever smaller
+/// subsets.
 const MAX_PARTS: usize = 4;
 const BACKOFF: &str = "backoff";
 
@@ -26,7 +27,7 @@ const BACKOFF: &str = "backoff";
 #[derive(Default)]
 struct Progress {
     setback: Setback,
-    /// Whether the setback has a file, so that a missing file means that the user has deleted it.
+    /// Whether the backoff state has been written to a file, so that a missing file means that the user has deleted it.
     is_stored: bool,
     is_reported: bool,
     /// The renewal time that the CA has advised. `ask_at` is when to ask the CA again.
@@ -34,7 +35,7 @@ struct Progress {
     ask_at: Seconds,
 }
 
-/// Keeps certificates current.
+/// The task that orders missing certificates, and renews those that are due.
 pub(super) struct Renewer {
     ca: Ca,
     folder: Arc<StateFolder>,
@@ -42,16 +43,16 @@ pub(super) struct Renewer {
     /// Why the last order for some hosts has failed, for statuses.
     pub(super) failures: Arc<Mutex<BTreeMap<Hosts, String>>>,
     trigger: Trigger,
-    /// The progress of each set of hosts, by the name of its setback's file.
+    /// The state of the orders for each set of hosts, by the name of the file with its backoff.
     progress: BTreeMap<String, Progress>,
     /// Certificates that are served, but could not be written yet, by file.
     unsaved: BTreeMap<String, Arc<Issued>>,
-    /// The time up to which retiring and expiring certificates have already caused a reload.
+    /// The time up to which certificates that expire, or are about to, have already caused a reload.
     checked_at: Seconds,
 }
 
 impl Renewer {
-    /// Reads the failures of earlier runs.
+    /// Creates the renewer, and reads the failed orders of earlier runs from the state folder.
     pub(super) fn load(
         ca: Ca,
         folder: Arc<StateFolder>,
@@ -71,7 +72,7 @@ impl Renewer {
         Ok(Self { ca, folder, certificates, failures, trigger, progress, unsaved, checked_at: now() })
     }
 
-    /// Runs until the sender is dropped.
+    /// Orders and renews the certificates for the `wanted` hosts, until the sender of that channel is dropped.
     pub(super) async fn run(mut self, mut wanted: watch::Receiver<BTreeSet<Hosts>>) {
         loop {
             let mut round = Vec::from_iter(wanted.borrow_and_update().clone());
@@ -93,7 +94,7 @@ impl Renewer {
         }
     }
 
-    /// Triggers a reload if a certificate has retired or expired, so that another one can serve. Returns when to check again.
+    /// Triggers a reload if a certificate has expired or is about to, so that another one can serve. Returns when to check again.
     fn retire(&mut self) -> Seconds {
         let before = std::mem::replace(&mut self.checked_at, now());
         let change = lock(&self.certificates).next_change(before);
@@ -170,7 +171,7 @@ impl Renewer {
         Notice::note(format!("ordering a certificate for {} from {}", first_few(hosts), self.ca.directory))
             .print();
         let expiry = lock(&self.certificates).best(hosts, now()).map(|issued| issued.not_after);
-        // A full disk must not let a certificate expire, so the order goes on without this file.
+        // A full disk must not let a certificate expire, so the order goes on even if its backoff cannot be written.
         is_written(self.folder.write(name, &progress.setback.interrupted(expiry, now())));
         self.ca.client.take_retry_after();
         match self.ca.order(hosts, previous).await {

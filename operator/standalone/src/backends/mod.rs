@@ -15,7 +15,7 @@ use self::names::Names;
 use super::endpoints::{BackendOverride, ServiceEndpoints};
 use super::poller::Trigger;
 
-/// The backends outside of EndpointSlices.
+/// The endpoints that `--backend` and the annotation `postern.dev/serve-at` give, instead of EndpointSlices.
 pub struct Backends {
     overrides: Vec<BackendOverride>,
     names: Names,
@@ -23,7 +23,7 @@ pub struct Backends {
     pub cleartext: Vec<SocketAddr>,
 }
 
-/// A port of an annotated Service.
+/// A port of a Service with the annotation `postern.dev/serve-at`.
 struct Annotated {
     service: ObjectKey,
     port: u16,
@@ -91,13 +91,13 @@ fn unused(ServiceEndpoints { kind, service, port, .. }: &ServiceEndpoints, objec
 /// The hosts and ports of the annotation [`SERVE_AT`], or why it is invalid.
 type Addresses<'s> = Result<Vec<(&'s str, Option<u16>)>, String>;
 
-/// Parses the annotation of a Service, if it has one.
+/// Parses the annotation `postern.dev/serve-at` of a Service, if it has one.
 pub(super) fn served_at(service: &Service) -> Option<Addresses<'_>> {
     let list = service.metadata.annotations.as_ref()?.get(SERVE_AT)?;
     Some(serve_at(list).map_err(|why| format!("the annotation {SERVE_AT} is invalid: {why}")))
 }
 
-/// Returns the ports of the annotated Services. An invalid annotation is reported, and gives no endpoints.
+/// Returns the ports of the Services with `postern.dev/serve-at`. An invalid annotation is reported, and gives no endpoints.
 fn annotated(objects: &ObjectSet, lines: &mut Vec<Notice>) -> Vec<Annotated> {
     let mut found = Vec::new();
     for (key, service) in &objects.services {

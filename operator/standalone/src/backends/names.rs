@@ -25,7 +25,7 @@ pub struct Names {
     trigger: Trigger,
 }
 
-/// What is known about a host. It has neither addresses nor a problem before its first lookup has ended.
+/// The result of a host's DNS lookups. It has neither addresses nor a problem before its first lookup has ended.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 struct Resolved {
     addresses: BTreeSet<IpAddr>,
@@ -57,13 +57,13 @@ impl Names {
         }
         let deadline = Instant::now() + FIRST_LOOKUP;
         for mut receiver in new {
-            // A late answer causes another reload.
+            // A DNS answer after the deadline causes another reload.
             let _ = timeout_at(deadline, receiver.changed()).await;
         }
         self.hosts.iter().filter_map(|(host, resolved)| resolved.borrow().warning(host)).collect()
     }
 
-    /// Returns the addresses that a followed host has now.
+    /// Returns the addresses from the latest DNS lookups of a host.
     pub fn addresses(&self, host: &str, port: u16) -> Vec<SocketAddr> {
         let known =
             self.hosts.get(host).map(|resolved| resolved.borrow().addresses.clone()).unwrap_or_default();
@@ -72,7 +72,7 @@ impl Names {
 }
 
 impl Resolved {
-    /// Returns the state after a lookup. A DNS failure keeps the addresses. An unknown name drops them, as they may be reused.
+    /// Returns a host's addresses after a lookup. A DNS failure keeps them. An unknown name drops them, as they may be reused.
     fn after(&self, lookup: io::Result<BTreeSet<IpAddr>>) -> Self {
         let why = match lookup {
             Ok(addresses) => return Self { addresses, problem: None },

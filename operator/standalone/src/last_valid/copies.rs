@@ -31,13 +31,13 @@ pub(super) fn is_guard(copy: &Duplicate) -> bool {
     GUARD_KINDS.contains(&copy.kind)
 }
 
-/// Makes conflicting definitions fail closed: the targets of every definition of a guard refuse requests, and a Secret with
-/// credentials is left out, so that its guards refuse too. For other objects, the last definition wins.
+/// Makes conflicting definitions fail closed: the targets of every definition of an access check refuse requests, and a Secret
+/// with credentials is left out, so that the checks that use it refuse too. For other objects, the last definition wins.
 pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
     let mut counts = BTreeMap::new();
     for copy @ Duplicate { kind, key, kept, replaced, lost } in copies {
         let name = (*kind, key.clone());
-        // Counted for each object, so that fixing one renames no stand-in of another.
+        // The index is counted for each object, so that fixing one object does not rename the placeholder of another.
         let index = *counts.entry(name.clone()).and_modify(|count| *count += 1).or_insert(0);
         if is_guard(copy) {
             let why = format!("it has different definitions at {replaced} and {kept}: rename or delete one");

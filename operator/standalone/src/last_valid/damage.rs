@@ -49,12 +49,13 @@ pub(super) fn find(last: &LastValid, candidate: &Candidate) -> Errors {
     errors
 }
 
-/// Returns the files that have had objects, and are now empty or no manifests, each with its problem.
+/// Returns the files that have had objects, and are now empty or are not manifests, each with its problem.
 fn blanked_files<'c>(
     last: &LastValid,
     Candidate { loaded, texts, .. }: &'c Candidate,
 ) -> BTreeMap<&'c String, &'static str> {
-    // After a restart, the earlier text is unknown, so a held file counts as emptied if it has only comments without `kind`.
+    // After a restart, the earlier text is unknown, so a file that has blocked a reload counts as emptied if it has only comments
+    // without `kind`.
     let is_emptied = |Source { name, text }: &Source| {
         !has_content(text)
             && (!text.contains('#') || last.held_files.contains(name) && !text.contains("kind"))
@@ -62,7 +63,7 @@ fn blanked_files<'c>(
     let empty = texts.iter().filter(|it| is_emptied(&it.source));
     let mut files =
         BTreeMap::from_iter(empty.map(|it| (&it.source.name, "is empty (delete it to remove its objects)")));
-    // A superseded input does not know all files that have had objects.
+    // If newer manifests were served than those restored from the state folder, not all files that have had objects are known.
     let unknown = if last.superseded.is_some() { files.clone() } else { BTreeMap::new() };
     let skipped = loaded.skipped.iter().filter(|it| [Skip::NoManifest, Skip::Template].contains(&it.reason));
     files.extend(skipped.map(|it| (&it.origin.source, "is not a manifest")));

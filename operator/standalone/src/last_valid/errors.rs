@@ -1,4 +1,4 @@
-//! Counts the errors of an input by object, to find the errors that a reload would add.
+//! Counts the errors in the manifests by object, to find the errors that a reload would add.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use postern_translate::kinds::ObjectRef;
 use postern_translate::manifest::object_name;
 use serde::{Deserialize, Serialize};
 
-/// A file or an object with an error for which a reload waits.
+/// A file or an object with an error that blocks a reload.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize)]
 pub struct Held {
     /// The kind of the object, or `File`.
@@ -22,7 +22,7 @@ pub struct Held {
 impl Held {
     pub(super) const FILE: &str = "File";
 
-    /// Describes a file.
+    /// Describes a file whose error blocks a reload.
     pub fn file(name: impl ToString, message: String) -> Self {
         Self { kind: Self::FILE, name: name.to_string(), message }
     }
@@ -61,14 +61,14 @@ pub(super) enum Cause {
     Copy,
     /// Translation refuses a value.
     Value,
-    /// The change is unsafe: it must not replace a good input, even one that has errors of its own.
+    /// The change is unsafe: it must not replace the served manifests, even if those have errors of their own.
     Unsafe,
 }
 
 /// The number of errors that each object or file has.
 pub(super) type Known = BTreeMap<(Subject, Cause), usize>;
 
-/// The errors of an input.
+/// The errors in one version of the manifests, by object or file.
 #[derive(Default)]
 pub(super) struct Errors {
     /// The number of errors, and a sentence about the first.
@@ -82,7 +82,7 @@ impl Errors {
         self.all.entry((name.into(), cause)).or_insert((0, sentence)).0 += count;
     }
 
-    /// Adds an error with which the input is not served at all.
+    /// Adds an error with which the manifests are not served at all, not even at a start.
     pub(super) fn add_fatal(&mut self, name: impl Into<Subject>, sentence: String, hint: &'static str) {
         self.fatal.get_or_insert_with(|| (sentence.clone(), hint));
         self.add(name, Cause::Unsafe, 1, sentence);
@@ -135,7 +135,7 @@ pub(super) fn file(path: &str) -> Subject {
     Subject::File(path.into())
 }
 
-/// Returns a name as messages have it.
+/// Returns the kind and the name of an object, formatted for a message.
 pub(super) fn label((kind, key): &ObjectRef) -> String {
     format!("{kind} {}", object_name(key))
 }

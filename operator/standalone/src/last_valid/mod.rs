@@ -23,33 +23,34 @@ use self::errors::{Errors, Known};
 pub use self::translated::Findings;
 use super::texts::Outdated;
 
-/// The files as they are now.
+/// The current content of the input files, which a reload may apply.
 pub struct Candidate {
     /// The texts of the files.
     pub texts: Vec<Placed>,
     /// The objects in the files.
     pub loaded: Loaded,
-    /// The objects that have different definitions below one argument.
+    /// The objects that have different definitions in the files of one `-f`.
     pub copies: Vec<Duplicate>,
     /// The files whose current text is not among the `texts`.
     pub outdated: Outdated,
     /// The options, with the current content of the files that they name.
     pub options: Options,
-    /// Other messages from reading the files.
+    /// The warnings from reading the files, apart from those in `outdated`.
     pub lines: Vec<Notice>,
 }
 
-/// What is served.
+/// The objects that are served after a reload: those of the current files, or else the last valid ones.
 pub struct Choice<T> {
     /// The objects of the files, without those that command-line options add.
     pub loaded: Loaded,
     /// The translation of the objects.
     pub translated: T,
-    /// The errors for which the reload waits. If there are none, the reload has been applied.
+    /// The errors that block the reload. If there are none, the reload has been applied.
     pub held: Vec<Held>,
 }
 
-/// The input that was last applied as a whole. It keeps texts and not objects, which take many times the memory and are seldom needed.
+/// The version of the manifests that was last applied as a whole. It keeps texts and not objects, which take many times the
+/// memory and are seldom needed.
 #[derive(Clone, Default)]
 pub struct LastValid {
     is_serving: bool,
@@ -61,20 +62,20 @@ pub struct LastValid {
     foreign: ForeignObjects,
     /// The files that objects come from.
     sources: BTreeSet<String>,
-    /// The errors of this input, which block no reload.
+    /// The errors that the last applied manifests already have, which block no reload.
     known: Known,
-    /// Each guard of this input with each of its missing targets.
+    /// Each access or rate limit policy of the last applied manifests, with each of its targets that does not exist.
     missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
-    /// The guard targets that went missing while this process ran, with the plans from before. Renaming a route can take several
-    /// saves, and only the last one serves its requests again.
+    /// The targets of protecting policies that went missing while this process ran, with the configurations from before. Renaming
+    /// a route can take several saves, and only the last one serves its requests again.
     losses: Vec<(BTreeSet<(ObjectRef, ObjectRef)>, targets::Plans)>,
-    /// Whether this input has stand-ins, which refuse requests because of an error. Such an input cannot be saved.
+    /// Whether the last applied manifests have placeholders for invalid objects, which refuse requests. These cannot be saved.
     has_stand_ins: bool,
-    /// The files for which the last reload has waited.
+    /// The files whose errors have blocked the last reload.
     held_files: BTreeSet<String>,
     /// The digest of the objects in the state folder.
     saved: Option<u64>,
-    /// The file that this input was read from, if a later input was served and could not be saved.
+    /// The state file that these manifests were restored from, if newer manifests were served and could not be saved.
     superseded: Option<PathBuf>,
 }
 
@@ -85,9 +86,10 @@ struct Version {
 }
 
 impl LastValid {
-    /// Chooses what to serve. The last call of `translate` is for the chosen input.
+    /// Chooses whether to serve the current files or the last valid manifests. The last call of `translate` is for the chosen
+    /// ones.
     ///
-    /// Fails if the files cannot be served, and there is no good input to serve in their place.
+    /// Fails if the files cannot be served, and there are no valid manifests to serve in their place.
     pub async fn choose<T>(
         &mut self,
         candidate: &Candidate,
@@ -131,20 +133,21 @@ impl LastValid {
             self.overrides.insert(name, version);
         }
         let (translated, findings) = translate(loaded.clone()).await;
-        // An error from an urgent change, such as a Secret that lost its last key, is served now, and must not block reloads.
+        // An error from a change that cannot wait, such as a Secret that lost its last key, is served now, and must not block
+        // reloads.
         if findings.errors.tolerate(&mut self.known) {
             return Box::pin(self.choose(candidate, translate)).await;
         }
         Ok(Choice { loaded, translated, held })
     }
 
-    /// Returns whether what is served has no stand-ins, and so can be saved.
+    /// Returns whether the served objects include no placeholder for an invalid object, and so can be saved.
     pub fn is_good(&self) -> bool {
         !self.has_stand_ins
     }
 
-    /// Returns the errors for which a reload waits. A start without a good input cannot wait: it fails if an error is fatal, and
-    /// otherwise serves the input.
+    /// Returns the errors that block a reload. A start without earlier valid manifests cannot wait: it fails if an error is
+    /// fatal, and otherwise serves the files.
     fn obstacles(&self, errors: &Errors) -> Result<Vec<Held>, Failure> {
         if !self.is_serving {
             return errors.fatal().map_or(Ok(Vec::new()), |message| Err(Failure::Unreadable(message)));
@@ -172,7 +175,7 @@ impl LastValid {
         };
     }
 
-    /// Returns the objects of the last valid input. `now` has the objects that are currently in the files.
+    /// Returns the objects of the last valid manifests. `now` has the objects that are currently in the files.
     fn load(&self, now: &Loaded) -> Loaded {
         let mut loaded = copies::close(manifest::load(&self.texts), &self.copies);
         self.overrides.iter().for_each(|(name, version)| set(&mut loaded, name, version.clone()));

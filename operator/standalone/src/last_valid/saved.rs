@@ -1,4 +1,5 @@
-//! The last good input in the state folder. It has the objects themselves, so a stricter validation of a later release cannot lose one.
+//! Saves the last valid manifests in the state folder. The file has the objects themselves, so a stricter validation of a later
+//! release cannot lose one.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -14,9 +15,10 @@ use super::{Held, LastValid, Version, targets};
 use crate::state_folder::{StateError, StateFolder};
 
 const FILE: &str = "input";
-/// The name that the file gets when a later input is served and cannot be saved. Renaming needs no space and no file descriptor.
+/// The name that the file of saved manifests gets when newer ones are served and cannot be saved. Renaming needs no space and no
+/// file descriptor.
 const SUPERSEDED: &str = "superseded-input";
-/// The largest saved input, in bytes. It is above what the limits on the input permit.
+/// The largest file of saved manifests, in bytes. It is above what the limits on the size of manifests permit.
 const MAX_SAVED_INPUT: u64 = 4 << 30;
 
 #[derive(Deserialize, Serialize)]
@@ -25,7 +27,8 @@ struct Saved {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     foreign: Vec<SavedForeign>,
     faulty: Vec<Faulty>,
-    /// The files with errors that hide the name of an object. 0.3.0 needs this field, and does not count them in `faulty`.
+    /// The files with errors that hide the name of an object. Release 0.3.0 needs this field, and does not count them in
+    /// `faulty`.
     garbled: BTreeSet<String>,
     held_files: BTreeSet<String>,
 }
@@ -62,7 +65,7 @@ struct Faulty {
     namespace: String,
     name: String,
     errors: usize,
-    /// 0.3.0 has no such field, and counts [`u16::MAX`] errors for an unreadable object.
+    /// The category of the errors. Release 0.3.0 has no such field, and counts [`u16::MAX`] errors for an unreadable object.
     cause: Option<Cause>,
 }
 
@@ -131,8 +134,8 @@ impl LastValid {
         Self { missing_targets: targets::missing(&restored.load(&Loaded::default()).objects), ..restored }
     }
 
-    /// Saves the objects of the last choice, unless it has stand-ins. An earlier input that differs and cannot be replaced is marked
-    /// as superseded, since it may lack a guard.
+    /// Saves the served objects, unless they include placeholders for invalid ones. An earlier saved version that differs and
+    /// cannot be replaced is marked as superseded, since it may lack an access check.
     pub fn save(&mut self, loaded: &Loaded, folder: &StateFolder) -> Result<(), StateError> {
         let saved = self.record(loaded);
         let digest = Some(saved.digest());

@@ -1,4 +1,4 @@
-//! Finds the guards whose targets are missing, and which therefore protect other requests than their authors meant.
+//! Finds the protecting policies whose targets are missing, and which therefore cover other requests than their authors meant.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use super::errors::{Cause, Errors, label};
 
 pub(super) type Plans = SharedMap<ObjectKey, Plan>;
 
-/// Returns each guard that is enforced, with each target that it names.
+/// Returns each enforced policy that can refuse requests, such as an AccessPolicy, with each target that it names.
 fn references(objects: &ObjectSet) -> impl Iterator<Item = (ObjectRef, Reference)> {
     let all = objects.descendants().map(|it| (it, objects.relations(it.kind, it.key)));
     let enforced = all.filter(|(_, relations)| relations.protection == Some(Protection::Guard));
@@ -22,8 +22,8 @@ fn references(objects: &ObjectSet) -> impl Iterator<Item = (ObjectRef, Reference
     })
 }
 
-/// Adds an error for each guard that covers a whole Gateway because the listener that it names does not exist, or a whole namespace
-/// because its file may be cut off within a selector.
+/// Adds an error for each protecting policy that covers a whole Gateway because the listener that it names does not exist, or a
+/// whole namespace because its file may be cut off within a selector.
 pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Errors) {
     for (key, policy) in objects.access_policies.iter().filter(|(_, policy)| !policy.spec.has_check()) {
         let selects_all = |it: &TargetSelector| it.match_labels.is_none() && it.match_expressions.is_empty();
@@ -56,13 +56,13 @@ pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Error
     }
 }
 
-/// Returns each guard with each of its targets that does not exist.
+/// Returns each protecting policy, such as an AccessPolicy, with each of its targets that does not exist.
 pub(super) fn missing(objects: &ObjectSet) -> BTreeSet<(ObjectRef, ObjectRef)> {
     let all = references(objects).map(|(guard, target)| (guard, (target.kind, target.key)));
     all.filter(|(_, (kind, key))| objects.get(*kind, key).is_none()).collect()
 }
 
-/// Returns an error for each guard with a `missing` target, if requests that it protected `before` are `now` served without it.
+/// Returns an error for each policy with a `missing` target, if requests that it protected `before` are `now` served without it.
 pub(super) fn lost(missing: &BTreeSet<(ObjectRef, ObjectRef)>, before: &Plans, now: &Plans) -> Errors {
     let mut errors = Errors::default();
     for (gateway, old) in before {

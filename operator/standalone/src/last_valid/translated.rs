@@ -24,16 +24,16 @@ const REASONS: [&str; 9] = [
     "UnsupportedProtocol",
     "UnsupportedValue",
 ];
-/// Message fragments that mark valid objects, which get the same reasons: a guard that refuses requests until its Secret exists,
+/// Message fragments that mark valid objects, which get the same reasons: a policy that refuses requests until its Secret exists,
 /// and a catch-all Ingress that its class ignores.
 const VALID: [&str; 2] = ["` does not exist", "` serves no Ingress with"];
 /// The reasons for a Gateway that contradicts itself. A ListenerSet has them legitimately during a takeover.
 const CONFLICTS: [&str; 2] = ["HostnameConflict", "ProtocolConflict"];
 
-/// What decides whether a translation may be served.
+/// The errors, missing policy targets and configurations of a translation, which decide whether a reload may apply it.
 pub struct Findings {
     pub(super) errors: Errors,
-    /// Each guard with each of its targets that does not exist.
+    /// Each protecting policy, such as an AccessPolicy, with each of its targets that does not exist.
     pub(super) missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
     pub(super) plans: SharedMap<ObjectKey, Plan>,
 }

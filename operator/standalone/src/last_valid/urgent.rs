@@ -1,4 +1,5 @@
-//! Finds the changes that apply while a reload waits: a revoked credential must stop working, and requests must follow a backend.
+//! Finds the changes that apply while errors block a reload: a revoked credential must stop working, and requests must follow a
+//! backend.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -77,8 +78,8 @@ fn has_revocation_list(map: &ConfigMap) -> bool {
         || map.binary_data.iter().any(|entries| entries.contains_key(REVOCATION_ENTRY))
 }
 
-/// Returns whether the backends of an EndpointSlice are in the files with the ports that are served. Otherwise the slice belongs to
-/// an edit that waits.
+/// Returns whether the backends of an EndpointSlice are in the files with the ports that are served. Otherwise the slice belongs
+/// to an edit that errors have blocked.
 fn has_same_backends(slice: &AnyObject, served: &ObjectSet, now: &ObjectSet) -> bool {
     let AnyObject::EndpointSlice(slice) = slice else { return false };
     services_of(slice).all(|(kind, namespace, name)| {

@@ -87,7 +87,7 @@ pub struct FileWatcher {
 }
 
 impl FileWatcher {
-    /// Starts without any folders.
+    /// Starts a file watcher that watches no folder yet.
     pub fn start() -> Self {
         let (sender, events) = sync_channel(1);
         let open = Arc::new(Mutex::new(BTreeSet::new()));

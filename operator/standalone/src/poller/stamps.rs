@@ -35,7 +35,7 @@ impl Stamp {
 pub struct Stamps(pub(super) BTreeMap<PathBuf, Option<Stamp>>);
 
 impl Stamps {
-    /// Notes the current versions.
+    /// Records the current version of each path, from its metadata.
     pub fn of(paths: impl IntoIterator<Item = PathBuf>) -> Self {
         Self(paths.into_iter().map(|path| (path.clone(), Stamp::of(&path))).collect())
     }

@@ -1,5 +1,5 @@
 //! Builds a kustomization again when one of its inputs has changed. Kustomize accepts a file that lacks its last objects, which
-//! may be guards, so each input has to look complete by the rules for the files of `-f`.
+//! may be access policies, so each input has to look complete by the rules for the files of `-f`.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -11,7 +11,7 @@ use postern_input::source::{InputFile, read_regular};
 use crate::poller::Stamps;
 use crate::texts::{LastTexts, fallback_message};
 
-/// A failed build is retried after this many times its duration. A build may download bases, so it must not run constantly.
+/// A failed Kustomize build is retried after this many times its duration. It may download bases, so it must not run constantly.
 const PAUSE_FACTOR: u32 = 10;
 
 /// The inputs of a kustomization.

@@ -43,7 +43,7 @@ pub struct LoadedFiles {
     pub lines: Vec<Notice>,
     /// The warnings among `lines` about files that are missing, unreadable or broken, without their prefix.
     pub outdated: Vec<String>,
-    /// What was not read or not applied.
+    /// The parts of the manifests that were not read or not applied.
     pub gaps: Vec<Gap>,
 }
 
@@ -82,7 +82,7 @@ pub struct Follower {
     options: Options,
     option_files: OptionFiles,
     purpose: Purpose,
-    /// The namespace of objects that get no other one.
+    /// The namespace of objects that name none.
     namespace: String,
     watcher: FileWatcher,
     /// The cache of parsed manifests. To save memory, `serve` uses it only with Ingresses.
@@ -212,7 +212,7 @@ impl Follower {
         }
     }
 
-    /// Runs the builds that are due, and returns whether their results have changed.
+    /// Runs the Kustomize builds that are due, and returns whether their results have changed.
     fn build(&mut self) -> bool {
         let is_open = |path: &Path| is_among(path, &self.open);
         self.versions.iter_mut().fold(false, |has_changed, version| version.build(is_open) | has_changed)
@@ -230,7 +230,7 @@ impl Follower {
         self.read(false) | self.build()
     }
 
-    /// Like [`Self::reread`], but runs no build. `is_forced` makes the builds due even if their inputs seem unchanged.
+    /// Like [`Self::reread`], but runs no Kustomize build. `is_forced` makes the builds due even if their inputs seem unchanged.
     fn read(&mut self, is_forced: bool) -> bool {
         let mut has_changed = self.option_files.reread(&mut self.options, is_forced);
         for version in &mut self.versions {
@@ -239,7 +239,7 @@ impl Follower {
         has_changed
     }
 
-    /// Loads the only version for `serve`.
+    /// Loads the current files for a reload of `serve`, which follows only one version of the manifests.
     pub fn candidate(&mut self) -> Candidate {
         let Chosen { mut sources, outdated } = self.choose().remove(0);
         let version = &mut self.versions[0];
@@ -256,7 +256,7 @@ impl Follower {
         Candidate { texts, loaded, copies, outdated, options: self.options.clone(), lines }
     }
 
-    /// Loads each version for analysis, with the last good text of a file that has a problem.
+    /// Loads each version of the manifests for analysis, with the last good text of a file that has a problem.
     pub fn load(&mut self) -> Result<Vec<LoadedFiles>, Failure> {
         let mut chosen = self.choose();
         let mut readings = self.analyze(&chosen)?;
@@ -295,11 +295,11 @@ impl Follower {
     }
 }
 
-/// The input files of one version as last read.
+/// The input files of one version of the manifests as last read.
 struct Sources {
     files: Files,
     arguments: Vec<Argument>,
-    /// The builds, by the folder of `-k`.
+    /// The Kustomize builds, by the folder of `-k`.
     builds: BTreeMap<PathBuf, Build>,
     /// Why arguments cannot be read now, by their index. Such an argument keeps its last files.
     missing: BTreeMap<usize, Option<String>>,

@@ -10,7 +10,7 @@ use crate::last_valid::Held;
 use crate::poller::Stamps;
 use crate::texts::fallback_message;
 
-/// The files that the options name.
+/// The files that `--secret` and `--var-file` name.
 pub struct OptionFiles {
     /// The last version of each file, in the order of [`paths`]. Pipes have none, because they can be read only once.
     versions: Vec<Option<Stamps>>,
@@ -18,13 +18,13 @@ pub struct OptionFiles {
     pub problems: Vec<Held>,
 }
 
-/// Returns the paths of the files.
+/// Returns the paths of the files of `--secret` and `--var-file`.
 pub fn paths(options: &Options) -> impl Iterator<Item = &PathBuf> {
     options.secret.iter().map(|file| &file.path).chain(options.var_file.iter().map(|file| &file.path))
 }
 
 impl OptionFiles {
-    /// Starts to follow the files, which may have changed since the command line was parsed.
+    /// Starts to follow the files of `--secret` and `--var-file`, which may have changed since the command line was parsed.
     pub fn new(options: &mut Options) -> Self {
         let versions = paths(options).map(|path| path.is_file().then(Stamps::default)).collect();
         let mut files = Self { versions, problems: Vec::new() };
@@ -54,7 +54,7 @@ impl OptionFiles {
     }
 }
 
-/// Reads a Secret's file. An unreadable new version counts as empty, which no guard accepts: a revoked credential must fail.
+/// Reads a Secret's file. An unreadable new version counts as empty, which no policy accepts: a revoked credential must fail.
 fn read_secret(last: &mut Stamps, file: &mut SecretFile) -> Result<(), String> {
     let now = Stamps::of([file.path.clone()]);
     now.settle(last).map_err(|why| fallback_message(&why, true))?;
@@ -78,7 +78,7 @@ fn read_variables(last: &mut Stamps, file: &mut VariablesFile, is_forced: bool) 
         return Ok(false);
     }
     *last = now;
-    // A removed variable is refused, because it may name the target of a guard.
+    // A removed variable is refused, because it may name the target of an AccessPolicy.
     if let Some(lost) = file.variables.keys().find(|name| !is_forced && !next.variables.contains_key(*name)) {
         return Err(format!(
             "`{path}` has lost {lost} (restart, or reload `serve` with SIGHUP, to accept that)"

@@ -13,13 +13,13 @@ use postern_output::notice::Notice;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-/// The format of all files. New fields need no new version.
+/// The format version of all files in the state folder. New fields need no new version.
 const VERSION: u32 = 1;
 /// The suffix of state files. It is not `.json`, so that the folder can be among manifests.
 const SUFFIX: &str = ".state";
-/// The file that is being written.
+/// The name of the temporary file that a write fills before it replaces a state file.
 const UNFINISHED: &str = ".unfinished.tmp";
-/// The patterns of all files, for Git. They match no manifest, since those may be in the same folder.
+/// The `.gitignore` patterns for all state files. They match no manifest, since those may be in the same folder.
 const OWN_FILES: [&str; 3] = ["/*.state", "/*.damaged", "/.unfinished.tmp"];
 const MAX_FILE_SIZE: u64 = 4 << 20;
 

@@ -15,7 +15,7 @@ use crate::refusal::{Reason, Refusal};
 /// Returns the Service that an alias (an ExternalName Service) names. Fails if `host` is not a Service of the cluster, or if a
 /// policy asks for TLS with the alias: that policy would not apply, and requests could be sent in cleartext.
 pub(super) fn follow(inputs: &Inputs<'_>, alias: &ObjectKey, host: &str) -> Result<ObjectKey, Refusal> {
-    // Any other DNS name may resolve to anything, including backends that the route's author may not use.
+    // A name outside the cluster's Services may resolve to anything, including backends that the route's author may not use.
     let named = service_named(host).ok_or_else(|| {
         Reason::InvalidKind.because(format!(
             "Service `{alias}` is of type ExternalName, and `{host}` is not a Service of the cluster: use an XBackend, or a name \
@@ -33,7 +33,8 @@ pub(super) fn follow(inputs: &Inputs<'_>, alias: &ObjectKey, host: &str) -> Resu
     Ok(named)
 }
 
-/// Returns a port of the named Service. A port without `appProtocol` inherits the alias's, which is how Knative asks for HTTP/2.
+/// Returns a port of the Service that an alias (an ExternalName Service) names. A port without `appProtocol` inherits the
+/// alias's, which is how Knative asks for HTTP/2.
 ///
 /// Fails if only the alias asks for TLS or the PROXY protocol, which are the same for all references to a port.
 pub(super) fn with_protocol(

@@ -23,7 +23,7 @@ use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal};
 use crate::releases;
 
-/// Follows a reference for HTTP requests. The grant is checked before the backend is looked up.
+/// Follows a reference for HTTP requests. The ReferenceGrant is checked before the backend is looked up.
 pub(crate) fn resolve(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -43,7 +43,7 @@ pub(crate) fn resolve_filtered(
         return x_backend(inputs, from, reference);
     }
     let (key, found) = services::resolve(inputs, from, reference, Transport::Tcp)?;
-    // ingress-nginx reads no `appProtocol`. Only annotations choose the protocol.
+    // ingress-nginx reads no `appProtocol`. Only the annotations of an Ingress choose the backend protocol.
     if inputs.follows_nginx() && proxy_protocol(&found).is_ok() {
         return Ok((key, AppProtocol::Http1));
     }
@@ -121,7 +121,7 @@ fn x_backend(
         Reason::BackendNotFound
             .because(format!("XBackend `{object}` {}", inputs.why_absent::<XBackend>(&object)))
     })?;
-    // The XBackend's own status cannot report this, since the API server would drop what we write there.
+    // The XBackend's own status cannot report an outdated CRD, since the API server would drop what we write there.
     if let Some(release) = releases::older_x_backend(inputs.settings).filter(|_| !object.is_converted()) {
         let message = format!(
             "XBackend `{object}` uses the schema of Gateway API {release}, which is not supported: install the v1.7 CRDs"
@@ -150,7 +150,7 @@ pub(crate) fn x_backend_protocol(spec: &XBackendSpec) -> AppProtocol {
     }
 }
 
-/// WebSocket over TLS.
+/// The `appProtocol` of WebSocket over TLS.
 const WSS: &str = "kubernetes.io/wss";
 
 /// Returns whether an `appProtocol` says that its port expects TLS. Without a policy for that, requests would leave in cleartext.

@@ -91,7 +91,7 @@ impl<'a> ServiceView<'a> {
     }
 }
 
-/// Follows a reference to a port, also through an alias. The grant is checked before the object is looked up.
+/// Follows a reference to a port, also through an ExternalName Service. The ReferenceGrant is checked before the lookup.
 pub(super) fn resolve<'a>(
     inputs: &Inputs<'a>,
     from: Referrer<'_>,

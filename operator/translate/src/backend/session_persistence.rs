@@ -9,7 +9,7 @@ use postern_config::{self as config, Digest, SessionToken};
 use crate::filters::is_framing;
 use crate::refusal::{Refusal, known, unsupported};
 
-/// Translates the session persistence of a rule or a policy. The default cookie name is derived from `owner`, their name.
+/// Translates the session persistence of a rule or a policy. The default cookie name is derived from `owner`, which names either.
 pub(crate) fn translate(
     wanted: &SessionPersistence,
     owner: &str,
@@ -50,7 +50,7 @@ fn cookie(wanted: &CookieConfig, owner: &str) -> Result<SessionToken, Refusal> {
         None => format!("postern-{}", &String::from(Digest::of(owner.as_bytes()))[..8]),
     };
     let path = wanted.path.clone().unwrap_or_else(|| "/".into());
-    // With other characters, browsers would read a different path, or another cookie attribute.
+    // With `;` or unprintable characters, browsers would read a different path, or another cookie attribute.
     if !path.starts_with('/') || path.bytes().any(|byte| !(b' '..=b'~').contains(&byte) || byte == b';') {
         return unsupported(format!(
             "`{path}` is not a valid cookie path: it must start with `/` and must not contain `;`"

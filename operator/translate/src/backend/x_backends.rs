@@ -63,7 +63,7 @@ impl Destination {
         (Arc::new(Backend { endpoints, ..Backend::clone(&self.backend) }), reach)
     }
 
-    /// Returns the authorities and the certificate that the backend refers to.
+    /// Returns the CAs and the client certificate that the XBackend refers to.
     pub(crate) fn references(&self) -> (&[Found], Option<&(CertificateKey, Pair)>) {
         match self.backend.tls {
             Some(_) => (&self.authorities.found, self.client_certificate.as_ref()),

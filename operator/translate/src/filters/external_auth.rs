@@ -37,7 +37,7 @@ pub(super) fn translate(wanted: &ExternalAuthFilter, context: &Context<'_>) -> R
         }
     };
     let (backend, app_protocol) = (context.backend)(&wanted.backend_ref)?;
-    // gRPC needs HTTP/2, whatever the Service says.
+    // gRPC needs HTTP/2, whatever the `appProtocol` of the Service port says.
     let protocol = if let AuthService::Grpc(_) = service { AppProtocol::H2c } else { app_protocol };
     Ok(ExternalAuth {
         backend,
@@ -70,7 +70,7 @@ fn http(settings: &HttpAuthConfig) -> Result<HttpAuthService, Refusal> {
     let path_prefix = path_prefix(settings.path.as_deref())?;
     let listed = &settings.allowed_response_headers;
     // HTTPAuthConfig.allowedResponseHeaders: "In order to prevent request smuggling, configuration MUST be rejected if any of the
-    // following control headers are listed". Objects that were stored before upstream's admission policy can have them.
+    // following control headers are listed". Objects that were stored before Gateway API's admission policy can have them.
     if let Some(name) = listed.iter().find(|name| HttpAuthService::is_control_header(name)) {
         let name = name.to_ascii_lowercase();
         return unsupported(format!(

@@ -34,7 +34,7 @@ pub(crate) fn is_framing(name: &str) -> bool {
 /// WebSocket, which work without them here.
 fn is_ignored(header: &HttpHeader) -> bool {
     let is = |name: &str| header.name.eq_ignore_ascii_case(name);
-    // Any other option of `Connection` would remove the header of that name.
+    // An option of `Connection` that is not in this list would remove the header of that name.
     let is_plain = |option: &str| {
         ["close", "keep-alive", "upgrade"].contains(&option.trim().to_ascii_lowercase().as_str())
     };
@@ -69,7 +69,7 @@ pub(super) fn of_request(wanted: &HeaderModifierFilter) -> Result<HeaderModifier
 /// Translates a ResponseHeaderModifier. A header name that looks like a pattern is taken literally.
 pub(super) fn of_response(wanted: &HeaderModifierFilter) -> Result<HeaderModifier, Refusal> {
     let mut changes = literally(&without_ignored(wanted))?;
-    // Data planes would treat these names as prefix patterns.
+    // Data planes would treat a name that ends in `*` as a prefix pattern.
     changes.remove.retain(|name| header_list::prefix(name).is_none());
     Ok(changes)
 }

@@ -12,7 +12,7 @@ use crate::refusal::{Reason, Refusal};
 /// The filters of a listener, in order, and what is wrong with them.
 #[derive(Debug, Default)]
 pub(crate) struct PreRoutingFilters {
-    /// A filter with an unresolved reference keeps its place, and fails all requests that reach it.
+    /// A filter with an unresolved reference keeps its position, and fails all requests that reach it.
     pub(crate) filters: Vec<Filter>,
     /// Why the listener cannot be accepted.
     pub(crate) refusal: Option<Refusal>,

@@ -32,7 +32,7 @@ pub(crate) enum Position {
     Listener,
 }
 
-/// Follows a reference to a backend, as far as grants allow.
+/// Follows a reference to a backend, if ReferenceGrants allow it.
 type Resolve<'a> = dyn Fn(&ObjectReference) -> Result<(BackendKey, AppProtocol), Refusal> + 'a;
 
 /// What filters need to know about the rule they belong to.
@@ -73,7 +73,7 @@ impl From<Refusal> for Problem {
 pub(crate) fn translate(filters: &[HttpFilter], context: &Context<'_>) -> Translated {
     let mut translated = Translated::default();
     translated.refusals.extend(together(filters).err());
-    // Filters that require an AccessPolicy are skipped here, because they become guards of the rule.
+    // Filters that require an AccessPolicy are skipped here, because `required::of_rule` translates them.
     for filter in
         filters.iter().filter(|it| context.position != Position::Rule || required::named(it).is_none())
     {
@@ -101,7 +101,7 @@ pub(crate) fn idle_part(filter: &HttpFilter) -> Option<String> {
     let of_responses = filter.response_header_modifier.iter().flat_map(|changes| {
         changes.set.iter().chain(&changes.add).map(|header| &header.name).chain(&changes.remove)
     });
-    // Browsers know `*` only as a whole entry.
+    // In CORS headers, browsers accept `*` only as a whole entry, not as a part of a name.
     let mut names = of_cors.filter(|name| *name != "*").chain(of_responses);
     let name = names.find(|name| Patterns::Refused.check(name).is_err())?;
     Some(format!("names the header `{name}`, which is no pattern here: name each header in full"))

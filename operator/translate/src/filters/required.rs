@@ -14,7 +14,8 @@ pub(super) fn named(filter: &HttpFilter) -> Option<&str> {
     extension::<AccessPolicySpec>(filter)
 }
 
-/// Returns the policies that the filters of a rule in `namespace` require. Adds what is wrong with those filters to `refusals`.
+/// Returns the AccessPolicies that the filters of a rule in `namespace` require. Adds what is wrong with those filters to
+/// `refusals`.
 pub(crate) fn of_rule(
     inputs: &Inputs<'_>,
     namespace: &str,

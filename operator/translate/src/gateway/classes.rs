@@ -77,7 +77,7 @@ const SUPPORTED_FEATURES: &[&str] = &[
     "UDPRoute",
 ];
 
-/// The supported features that need fields of the experimental channel.
+/// The supported features that need fields of Gateway API's experimental channel.
 const EXPERIMENTAL_FEATURES: &[&str] = &[
     "ClusterTrustBundle",
     "GatewayAddressRoutability",
@@ -97,7 +97,7 @@ fn supported_features(channel: Channel, absent_kinds: &BTreeMap<Kind, Absence>) 
     SUPPORTED_FEATURES.iter().copied().filter(is_possible).collect()
 }
 
-/// The classes that name our controller.
+/// The GatewayClasses that name our controller.
 pub(crate) struct Classes<'a> {
     /// The classes by name, each with the reason if it is not accepted.
     pub(crate) ours: BTreeMap<&'a str, (&'a GatewayClass, Option<Refusal>)>,
@@ -105,11 +105,11 @@ pub(crate) struct Classes<'a> {
     pub(crate) features: Vec<&'static str>,
     /// Whether the CRDs of the Gateway API are of releases that we know; `None` without a cluster.
     pub(crate) version: Option<Result<(), Refusal>>,
-    /// Remarks that have no place in a status.
+    /// Warnings about GatewayClasses and their Gateways that no status can report.
     pub(crate) notes: Vec<Note>,
 }
 
-/// Finds our classes.
+/// Finds the GatewayClasses that name our controller.
 pub(crate) fn resolve<'a>(inputs: &Inputs<'a>) -> Classes<'a> {
     let features = supported_features(inputs.settings.channel, inputs.absent_kinds);
     let crds = inputs.settings.crds.as_ref();
@@ -188,7 +188,7 @@ fn checked_parameters<'a>(
 /// Returns whether a Gateway has running pods but no class. Deleting or renaming a GatewayClass, or making it unreadable, must
 /// not take down all its Gateways, so they keep being served until they name a class that exists.
 fn is_orphan(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec) -> bool {
-    // Where Gateways without a class are ours anyway, none of them is an orphan.
+    // If the settings claim Gateways without a GatewayClass anyway, none of them is an orphan.
     inputs.settings.claim == Claim::OurClasses && class(inputs, gateway).is_none() && inputs.has_workload(key)
 }
 

@@ -15,14 +15,14 @@ use crate::refusal::{Reason, Refusal};
 use crate::tls::authorities;
 use crate::tls::authorities::{Authorities, Found};
 
-/// How the clients of a port are validated.
+/// How the client certificates on a port are validated.
 #[derive(Debug)]
 pub(crate) struct Clients {
-    /// The validation for data planes. If it cannot be honored, all clients are refused.
+    /// The client certificate validation for data planes. If it cannot be honored, all clients are refused.
     pub(crate) validation: Result<ClientValidation, Refusal>,
     /// The CAs that the validation names.
     pub(crate) authorities: Authorities,
-    /// The revocation lists that are stored with the CAs, for the listeners that do not opt out.
+    /// The revocation lists that are stored with the CAs, for the listeners whose `tls.options` do not turn them off.
     pub(crate) revocation_lists: Result<Vec<Found>, Refusal>,
 }
 
@@ -82,8 +82,8 @@ fn of_port(inputs: &Inputs<'_>, gateway: &ObjectKey, wanted: &FrontendTlsValidat
     Clients { validation, revocation_lists: authorities.revocation_lists(), authorities }
 }
 
-/// Resolves the validation that a listener asks for in its `tls.options`; `None` if it asks for none. `is_port_validated` says
-/// whether `tls.frontend` of the Gateway covers the port: a ListenerSet must not override that.
+/// Resolves the client validation that a listener asks for in its `tls.options`; `None` if it asks for none. `is_port_validated`
+/// says whether `tls.frontend` of the Gateway covers the port: a ListenerSet must not override that.
 pub(crate) fn of_listener(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,
@@ -118,7 +118,8 @@ pub(crate) fn of_listener(
     })
 }
 
-/// Resolves a validation by the CAs in a Secret. The Secret's revocation lists always apply, and `needs_lists` requires some.
+/// Resolves a client validation by the CAs in a Secret. The Secret's revocation lists always apply, and `needs_lists` requires
+/// some.
 pub(crate) fn of_secret(
     inputs: &Inputs<'_>,
     from: Referrer<'_>,

@@ -30,8 +30,8 @@ enum Layer {
     Udp,
 }
 
-/// Returns the listeners of each object, with their conflicts and overlaps marked. The objects are in the order of precedence:
-/// the Gateway, then its ListenerSets.
+/// Returns the listeners of a Gateway and of each of its ListenerSets, with their conflicts and overlaps marked. `objects` is in
+/// the order of precedence: the Gateway, then its ListenerSets.
 pub(crate) fn settle(objects: &[&[Arc<OurListener>]]) -> Vec<Vec<Arc<OurListener>>> {
     let mut claims = Claims::default();
     let mut settled: Vec<_> = objects.iter().map(|listeners| claims.settle(listeners)).collect();
@@ -58,15 +58,15 @@ pub(crate) fn settle(objects: &[&[Arc<OurListener>]]) -> Vec<Vec<Arc<OurListener
     settled
 }
 
-/// The layers and hosts that earlier objects have claimed on each port. The key is `(is_udp, port)`.
+/// The protocol families and hosts that the Gateway and earlier ListenerSets have claimed on each port, by `(is_udp, port)`.
 #[derive(Default)]
 struct Claims<'a>(BTreeMap<(bool, u16), BTreeMap<Layer, Hosts<'a>>>);
 
-/// Claimed hosts, each with the object that has it; `None` is all hosts.
+/// Claimed hosts, each with the Gateway or ListenerSet that has it; `None` is all hosts.
 type Hosts<'a> = BTreeMap<Option<&'a Hostname>, &'a ParentKey>;
 
 impl<'a> Claims<'a> {
-    /// Marks the conflicts of the next object's listeners, and records their claims.
+    /// Marks the conflicts of the listeners of the next Gateway or ListenerSet, and records their ports and hosts.
     ///
     /// An earlier object wins ("the first Listener in the precedence list MUST be accepted", GEP-1713). Within one object, all
     /// conflicting listeners lose, since the order of a list should not decide who is served.
@@ -99,7 +99,7 @@ impl<'a> Claims<'a> {
         settled
     }
 
-    /// Returns the conflict of a listener with those of earlier objects.
+    /// Returns the conflict of a listener with the listeners of a Gateway or ListenerSet of higher precedence.
     fn conflict(&self, listener: &OurListener) -> Option<Refusal> {
         let (port, layer) = place(listener)?;
         let Some(layers) = self.0.get(&port) else {
@@ -128,7 +128,7 @@ fn whose(parent: &ParentKey, reader: &ParentKey) -> String {
     }
 }
 
-/// Returns whether no two listeners of an object conflict. This fast check spares most objects the pairwise search.
+/// Returns whether no two listeners of one Gateway or ListenerSet conflict. This fast check usually spares a pairwise search.
 fn are_distinct(listeners: &[&OurListener]) -> bool {
     let (mut layers, mut hosts) = (BTreeMap::new(), BTreeSet::new());
     let mut claims = listeners.iter().filter_map(|it| Some((place(it)?, it.offer.hostname.as_ref())));
@@ -137,7 +137,7 @@ fn are_distinct(listeners: &[&OurListener]) -> bool {
     })
 }
 
-/// Returns the conflict of a listener with others of its object.
+/// Returns the conflict of a listener with the other listeners of its own Gateway or ListenerSet.
 fn conflict_within(listener: &OurListener, others: &[&OurListener]) -> Option<Refusal> {
     let (port, layer) = place(listener)?;
     let others = others.iter().filter(|other| other.offer.key.name != listener.offer.key.name);
@@ -171,7 +171,7 @@ fn hostname_conflict(listener: &OurListener, others: &str) -> Refusal {
     ))
 }
 
-/// Returns the port that a listener claims, as `(is_udp, port)`, and the listener's layer.
+/// Returns the port that a listener claims, as `(is_udp, port)`, and the listener's protocol family.
 fn place(listener: &OurListener) -> Option<((bool, u16), Layer)> {
     let layer = match listener.protocol {
         ProtocolType::Http => Layer::Http,
@@ -189,13 +189,13 @@ fn is_tls(listener: &OurListener) -> bool {
 
 /// The hosts of HTTPS listeners by port and suffix: `.example.com`, or nothing for all hosts.
 struct Overlaps<'a> {
-    /// The objects that claim all hosts with the suffix.
+    /// The Gateways and ListenerSets with a listener for all hosts with the suffix.
     claimed: BTreeMap<(u16, &'a str), Parents<'a>>,
-    /// The objects that claim a narrower hostname below the suffix.
+    /// The Gateways and ListenerSets with a listener for a narrower hostname below the suffix.
     below: BTreeMap<(u16, &'a str), Parents<'a>>,
 }
 
-/// The first object with a claim, and whether other objects have the claim too.
+/// The first Gateway or ListenerSet that claims a hostname, and whether another one claims it too.
 struct Parents<'a>(&'a ParentKey, bool);
 
 impl<'a> Overlaps<'a> {
@@ -217,7 +217,7 @@ impl<'a> Overlaps<'a> {
         overlaps
     }
 
-    /// Names the listeners whose hosts overlap with those of `listener`. `own` are the HTTPS listeners of the same object.
+    /// Names the listeners whose hosts overlap with those of `listener`. `own` are the HTTPS listeners of its parent.
     fn of(&self, listener: &OurListener, own: &[&OurListener]) -> Option<String> {
         let offer = &listener.offer;
         let hostname = offer.hostname.as_ref();

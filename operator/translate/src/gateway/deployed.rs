@@ -1,4 +1,4 @@
-//! The workload of a Gateway, and what is reported about it.
+//! The Kubernetes objects that run a Gateway's data plane, and the warnings about them.
 
 use std::sync::Arc;
 
@@ -14,10 +14,10 @@ use crate::snapshot::Infrastructure;
 use crate::workload::client_addresses::HiddenClients;
 use crate::workload::{self, Workload, existing};
 
-/// The workload that runs a Gateway, with the findings about it. It is empty for a Gateway that is not accepted.
+/// The workload that runs a Gateway, with the warnings about it. It is empty for a Gateway that is not accepted.
 #[derive(Default)]
 pub(super) struct Deployed {
-    /// `None` without a cluster.
+    /// The Kubernetes objects that run the Gateway's pods; `None` without a cluster.
     pub(super) workload: Option<Arc<Workload>>,
     pub(super) hidden_clients: Option<HiddenClients>,
     /// Warnings about existing Services that do not fit the Gateway's pods.

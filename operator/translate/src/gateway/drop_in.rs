@@ -21,10 +21,10 @@ use crate::snapshot::ClassSettings;
 use crate::stage::{Context, OfObject};
 use crate::tls::certificates::{self, Certificates};
 
-/// The most keys of the ConfigMap that get a note each.
+/// The most keys of ingress-nginx's ConfigMap that get a note each, saying that they are not applied.
 const MAX_NOTES: usize = 32;
 
-/// The installation that each Gateway replaces, if any.
+/// The installation of ingress-nginx that each Gateway replaces, if any.
 pub(crate) type Replacements = Memo<ObjectKey, Option<Replaced>>;
 
 /// An installation of ingress-nginx that a Gateway replaces.
@@ -57,19 +57,19 @@ impl OfObject for Option<Replaced> {
 }
 
 impl Replaced {
-    /// Returns the installation that a Gateway replaces, if any.
+    /// Returns the installation of ingress-nginx that a Gateway replaces, if any.
     pub(super) fn by<'a>(context: &Context<'a>, gateway: &ObjectKey) -> Option<&'a Self> {
         context.results::<Replacements>().get(&context.inputs, gateway)?.as_ref()
     }
 
-    /// Adds the parameters that the installation's TCP services need.
+    /// Adds the parameters that the TCP services of ingress-nginx need.
     pub(super) fn with(mut self, streams: &Streams) -> Self {
         streams.add_proxy_ports(&mut self.settings.parameters);
         self
     }
 
-    /// Returns the parameters from the ConfigMap, which explicit parameters override. In a cluster, this fails while the
-    /// ConfigMap is missing, so that the pods keep their last parameters.
+    /// Returns the parameters from ingress-nginx's ConfigMap, which explicit parameters override. In a cluster, this fails while
+    /// the ConfigMap is missing, so that the pods keep their last parameters.
     pub(super) fn parameters(&self, inputs: &Inputs<'_>) -> Result<&PosternParametersSpec, Refusal> {
         match self.refusal.as_ref().filter(|_| inputs.settings.is_in_cluster()) {
             Some(Refusal { message, .. }) => Err(Reason::InvalidParameters
@@ -78,7 +78,8 @@ impl Replaced {
         }
     }
 
-    /// Returns notes about a missing default backend, the keys that are not applied, and what the `merged` parameters override.
+    /// Returns notes about a missing default backend, ConfigMap keys that are not applied, and what the `merged` parameters
+    /// override.
     pub(super) fn notes(&self, gateway: &ObjectKey, merged: &PosternParametersSpec) -> Vec<Note> {
         let note = |message| Note { kind: Kind::Gateway, object: gateway.clone(), message };
         let missing = self.missing_backend.iter().map(|service| {
@@ -99,7 +100,7 @@ impl Replaced {
     }
 }
 
-/// Returns the listeners of a Gateway, with the TLS settings and the default certificate of the installation that it replaces.
+/// Returns the listeners of a Gateway, with the TLS settings and the default certificate of the ingress-nginx that it replaces.
 pub(super) fn listeners<'l>(
     context: &Context<'_>,
     gateway: &ObjectKey,

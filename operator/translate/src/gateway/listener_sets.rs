@@ -31,7 +31,7 @@ pub(crate) struct ListenerSetResult {
     pub(crate) refusal: Option<Refusal>,
     /// The listeners. Empty if the Gateway does not allow the ListenerSet, or is not ours.
     pub(crate) listeners: Vec<Arc<OurListener>>,
-    /// Remarks that have no place in a status.
+    /// Warnings about the ListenerSet that no status can report.
     pub(crate) notes: Vec<Note>,
 }
 
@@ -107,7 +107,8 @@ fn limit(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec, listeners:
     }
 }
 
-/// Finds the Gateway that a ListenerSet names. Fails with a remark: no controller writes a status for such a ListenerSet.
+/// Finds the Gateway that a ListenerSet names. Fails with a note for the user: no controller writes a status for such a
+/// ListenerSet.
 fn find<'a>(
     inputs: &Inputs<'a>,
     key: &ObjectKey,

@@ -52,7 +52,7 @@ pub(crate) struct OurListener {
     pub(crate) filters: Vec<Filter>,
     /// The listener's parsed `tls.options`.
     pub(crate) options: TlsOptions,
-    /// A warning about settings that are valid, but may not do what their author expects.
+    /// A warning about listener settings that are valid, but may not do what their author expects.
     pub(crate) warning: Option<String>,
     /// The HTTPS listeners on the same port whose hostnames overlap with this one's, as text: "listener `a`".
     pub(crate) overlap: Option<String>,

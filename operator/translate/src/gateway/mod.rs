@@ -80,7 +80,7 @@ pub(crate) struct OurGateway {
     pub(crate) unresolved: Option<Refusal>,
     /// A warning about settings that are accepted, but may not do what their author expects.
     pub(crate) warning: Option<String>,
-    /// The part of `warning` that is unsafe.
+    /// The security risk among the settings that `warning` is about, if there is one.
     risk: Option<Arc<ObjectRisk>>,
     /// The addresses of the existing Service in front of the pods. They replace those of the Gateway's own Service.
     pub(crate) existing_addresses: Option<Vec<GatewayStatusAddress>>,
@@ -96,7 +96,7 @@ pub(crate) struct OurGateway {
     pub(crate) telemetry_policy: Option<telemetry::Verdict>,
     /// The Gateway's workload and configuration, still without routes and backends.
     pub(crate) plan: Plan,
-    /// Remarks that have no place in a status.
+    /// Warnings about the Gateway that no status can report.
     pub(crate) notes: Vec<Note>,
 }
 
@@ -114,7 +114,7 @@ impl OurGateway {
     }
 }
 
-/// Returns the parents that routes can attach to after a refresh, given those before it.
+/// Returns the Gateways and ListenerSets that routes can attach to, by applying the `refreshed` Gateways to those in `before`.
 fn parents(before: &Parents, refreshed: &RefreshedGateways, gateways: &Gateways) -> Parents {
     let mut parents = before.clone();
     for (key, gateway) in &refreshed.outdated {
@@ -179,7 +179,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
             .into_iter()
             .flat_map(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
     );
-    // An unusable client certificate need not close anything: backends that require one refuse the connection themselves.
+    // An unusable client certificate need not make any request fail here: backends that require one refuse the connection
+    // themselves.
     let (client_certificate, unresolved) = listeners::split(certificates::of_client(inputs, key, spec), None);
     notes.extend(tls_options::ignored(&ParentKey::gateway(key.clone()), &spec.listeners));
     let own = context.results::<GatewayListeners>().get(inputs, key).map_or(&[][..], Vec::as_slice);
@@ -206,7 +207,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     let of_pods = of_pods.unwrap_or(&parameters.spec);
     let existing = workload::existing::of_gateway(of_pods, key);
     let has_lasting_address = existing.is_some() || of_pods.daemon_set.is_some();
-    // With host ports, the nodes are the addresses.
+    // With host ports, the Gateway's addresses are those of its nodes, not those of the existing Service.
     let existing = existing.filter(|_| workload::existing::host_ports(of_pods).is_empty());
     let existing_addresses = existing.map(|existing| workload::existing::addresses(inputs, existing));
     let client_trust = parameters::client_trust::ClientTrust::of(&parameters.spec);
@@ -260,7 +261,7 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
     })
 }
 
-/// Returns why the listener of a TCP or UDP service is not accepted. It has no conditions of its own.
+/// Returns why the listener for one of ingress-nginx's TCP or UDP services is not accepted. Such a listener has no status.
 fn refused_stream(listeners: &[Arc<OurListener>]) -> Option<String> {
     let mut of_streams = listeners.iter().filter(|listener| streams::is_listener(&listener.offer.key.name));
     of_streams.find_map(|listener| Some(listener.refusal.as_ref()?.message.clone()))

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::listeners::OurListener;
 
-/// The listeners that have a certificate or a name: the index of the first, and whether there are others.
+/// The listeners that have a certificate or a DNS name in common: the index of the first, and whether there are others.
 type Holders = (usize, bool);
 
 /// Returns for each listener a name of its own certificates that overlaps with a name of another listener, if there is one.
@@ -15,7 +15,7 @@ pub(super) fn find<'a>(listeners: &[&'a OurListener]) -> Vec<Option<&'a str>> {
     for (index, &listener) in listeners.iter().enumerate() {
         for (key, pair) in &listener.certificates {
             add(&mut holders, (listener.offer.port, key), (index, false));
-            // No host has such a name (RFC 6761). Placeholder certificates for Secrets that were not read use it.
+            // No host has a name in `.invalid` (RFC 6761). Placeholder certificates for Secrets that were not read have one.
             let names = pair.names.iter().map(String::as_str).filter(|name| !name.ends_with(".invalid"));
             certificates.insert((listener.offer.port, key), names);
         }

@@ -18,7 +18,8 @@ const STARTTLS: &str = "postern.dev/starttls";
 const CLIENT_DEPTH: &str = "postern.dev/client-verify-depth";
 /// The options that apply only where TLS is terminated.
 const OF_TERMINATION: [&str; 6] = [ALPN, MIN_VERSION, CIPHER_SUITES, GROUPS, CLIENT_CRL, CLIENT_DEPTH];
-/// The options that [`clients`](super::clients) reads. A listener that cannot honor them is refused, since they are guards.
+/// The options for client certificates, which [`clients`](super::clients) reads. A listener that cannot honor them is refused,
+/// since they keep clients out.
 const OF_CLIENTS: [&str; 2] = [CLIENT_CA_SECRET, CLIENT_CERTIFICATE];
 /// The limits on the list of ALPN protocols, and on the bytes of one (RFC 7301 section 3.1).
 const MAX_PROTOCOLS: usize = 16;
@@ -41,7 +42,7 @@ pub(crate) struct TlsOptions {
     pub(crate) warnings: Vec<String>,
 }
 
-/// Reads the options of a listener. Fails if one of ours has a value that cannot be honored there.
+/// Reads the options of a listener. Fails if one of Postern's options has a value that the listener cannot honor.
 ///
 /// `keys` says for each of its certificates whether the key is RSA, and `validates` whether it asks clients for certificates.
 pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<TlsOptions, Refusal> {
@@ -70,7 +71,7 @@ pub(crate) fn read(spec: &Listener, keys: &[bool], validates: bool) -> Result<Tl
     })
 }
 
-/// Returns whether an option seems meant to check clients, but is none of ours.
+/// Returns whether the name of a TLS option seems meant to check client certificates, but is not one that Postern knows.
 fn is_misspelled_guard(name: &str) -> bool {
     let known = [CLIENT_CA_SECRET, CLIENT_CERTIFICATE, CLIENT_CRL, CLIENT_DEPTH];
     let is_near = |known: &&str| postern_api::nearest::is_typo_of(name, known);
@@ -125,7 +126,7 @@ fn client_crl(value: &str, validates: bool) -> Result<bool, String> {
     }
 }
 
-/// Returns whether an option is ours, and applies to the listener.
+/// Returns whether a TLS option is one of Postern's, and applies to the listener.
 fn has_effect(spec: &Listener, name: &str) -> bool {
     let mode = spec.tls.as_ref().and_then(|tls| tls.mode.as_ref());
     name == STARTTLS

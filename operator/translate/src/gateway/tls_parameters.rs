@@ -8,10 +8,11 @@ use crate::tls::options::{self, GROUPS, supported};
 pub(super) const MIN_VERSION: &str = "postern.dev/tls-min-version";
 pub(super) const CIPHER_SUITES: &str = "postern.dev/tls-cipher-suites";
 
-/// Reads the values that `option` returns. `keys` says for each certificate of the listener whether its key is RSA.
+/// Reads the values of the `tls.options` that `option` returns. `keys` says for each certificate of the listener whether its key
+/// is RSA.
 ///
-/// Returns the parameters, and warnings about what may not do what their author expects. Fails with an option and its problem if no
-/// client could connect.
+/// Returns the parameters, and warnings about what may not do what their author expects. Fails with an option and its problem if
+/// no client could connect.
 pub(crate) fn read<'a>(
     option: impl Fn(&str) -> Option<&'a String>,
     keys: &[bool],
@@ -50,8 +51,8 @@ pub(crate) fn read<'a>(
     Ok((parameters, warnings))
 }
 
-/// Fails if no suite works with the versions and the certificates. Returns a warning if that leaves only one of the versions, or if
-/// the suites of one have no effect.
+/// Fails if no cipher suite works with the TLS versions and the certificates. Returns a warning if the suites leave only one of
+/// the versions usable, or if the suites of one version have no effect.
 fn check_suites(parameters: &TlsParameters, keys: &[bool]) -> Result<Option<String>, String> {
     let of = |version| parameters.cipher_suites.iter().filter(move |suite| suite.version() == version);
     let has = |version| of(version).next().is_some();

@@ -1,4 +1,4 @@
-//! The verdicts about Ingresses that Postern serves directly: the findings of the conversion, plus translation's warnings.
+//! Reports whether each setting of a served Ingress is supported: the findings of the conversion, plus translation's warnings.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use crate::refusal::Reason;
 use crate::snapshot::Snapshot;
 use crate::translation::{IngressOutcome, Translation, Warning, WarningOrigin};
 
-/// Returns the findings about each Ingress of ours, given the translation of a snapshot.
+/// Returns whether the settings of each of our Ingresses are supported, given the translation of a snapshot.
 pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<ObjectKey, Vec<Finding>> {
     let mut conversions = Conversions::default();
     conversions.refresh(snapshot);
@@ -34,7 +34,7 @@ pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<Obje
     judged.collect()
 }
 
-/// Returns what a warning means for requests.
+/// Returns how a warning about an Ingress affects its requests, in the form in which the converter reports its findings.
 fn verdict(warning: &Warning, outcome: &IngressOutcome) -> Verdict {
     let is = |reason: Reason| warning.reason == reason.as_str();
     let is_served = outcome.status.load_balancer.is_some();

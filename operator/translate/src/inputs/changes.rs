@@ -84,7 +84,7 @@ impl Previous {
         self.changes = changes;
     }
 
-    /// Keeps the parents, the parse cache and the quota usage of a finished translation.
+    /// Keeps the listeners that routes attach to, the parse cache and the quota usage of a finished translation.
     pub(crate) fn take_over(&mut self, inputs: Inputs<'_>) {
         (self.parents, self.parsed, self.usage) = (inputs.parents, inputs.parsed, inputs.usage);
     }
@@ -100,7 +100,7 @@ impl Previous {
     }
 }
 
-/// The subjects that have changed since the previous translation.
+/// The objects and other inputs that have changed since the previous translation.
 #[derive(Debug, Default)]
 pub(crate) struct Changes {
     /// Whether the settings changed, which invalidates every result.
@@ -109,12 +109,12 @@ pub(crate) struct Changes {
     objects: BTreeMap<Kind, BTreeSet<ObjectKey>>,
     /// The targets whose policies were added, removed or changed, each with the kind of those policies.
     targets: BTreeSet<(Kind, Target)>,
-    /// The topics of all changes, including those of `objects`. Nothing is added while `all` is set.
+    /// The hashed subjects of all changes, including those of `objects`. Nothing is added while `all` is set.
     pub(super) topics: BTreeSet<Topic>,
 }
 
 impl Changes {
-    /// Adds the differences between the old and the new objects. Changes of parents are added later, by the Gateway stage.
+    /// Adds the differences between the old and the new objects. Changes of listeners are added later, by the Gateway stage.
     fn compare(&mut self, states: [&ObjectSet; 2]) {
         self.compare_all(states);
         let services = states[0].services.changes(&states[1].services);
@@ -131,7 +131,8 @@ impl Changes {
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
     }
 
-    /// Updates the index for the policies and the labels that changed, and adds the old and new targets.
+    /// Updates the index of policy targets for the policies and labels that changed, and marks the old and new targets as
+    /// changed.
     fn follow_policies(&mut self, index: &mut Targets, states: [&ObjectSet; 2]) {
         let mut targets = Vec::new();
         for ((kind, policy), target) in index.follow_labels(states) {
@@ -146,7 +147,7 @@ impl Changes {
         self.targets.append(&mut BTreeSet::from_iter(targets));
     }
 
-    /// Records that the way in which Gateways serve a target may have changed.
+    /// Records that a policy's target may now be served by other Gateways, or served differently.
     pub(crate) fn add_served(&mut self, target: &Target) {
         self.note([Subject::Served(target)]);
     }

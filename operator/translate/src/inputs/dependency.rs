@@ -1,4 +1,4 @@
-//! What a result depends on.
+//! The inputs that a cached translation result depends on.
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
@@ -9,7 +9,7 @@ use super::parents::ParentKey;
 use super::targets::Target;
 use crate::kinds::Kind;
 
-/// Something that stages read, and that can change.
+/// An input that translation stages read, and that can change.
 #[derive(Clone, Copy, Hash)]
 pub(super) enum Subject<'a> {
     /// An object, by kind and name.
@@ -26,13 +26,13 @@ pub(super) enum Subject<'a> {
     Policies(Kind, &'a Target),
     /// The objects that the selectors of a policy select. The fields are the policy's kind and name.
     Selected(Kind, &'a ObjectKey),
-    /// Which Gateways serve a target, and how.
+    /// Which Gateways serve the target of a policy, and how.
     Served(&'a Target),
-    /// The listeners of a parent.
+    /// The listeners of a Gateway or ListenerSet.
     Parent(&'a ParentKey),
     /// The translation of an Ingress, which may have thousands of hosts. Its routes depend on this, not on its dependencies.
     Ingress(&'a ObjectKey),
-    /// Which workloads exist.
+    /// Which Gateways have a workload on the cluster.
     Workloads,
     /// The name of a Gateway's workload.
     WorkloadName(&'a ObjectKey),
@@ -46,10 +46,10 @@ pub(super) enum Subject<'a> {
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) struct Topic(u64);
 
-/// Something that a result depends on.
+/// An input that a cached translation result depends on.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) enum Dependency {
-    /// A subject as a whole: each change of it invalidates the result.
+    /// A dependency on a whole input, identified by its hash: each change of that input invalidates the result.
     About(Topic),
     /// Whether ReferenceGrants permit a reference, and the answer.
     Grant(Box<Reference>, bool),
@@ -64,7 +64,7 @@ impl Subject<'_> {
 }
 
 impl Dependency {
-    /// Returns the topic that has to change before the dependency can.
+    /// Returns the hash of the input that has to change before the dependency can be outdated.
     pub(super) fn topic(&self) -> Topic {
         match self {
             Self::About(topic) => *topic,

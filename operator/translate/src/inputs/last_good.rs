@@ -22,9 +22,9 @@ type Entry = (ObjectKey, String);
 /// Keeps the last usable content of each ConfigMap key for as long as a policy or a filter refers to the key.
 #[derive(Debug, Default)]
 pub struct LastGood {
-    /// The referrers and the ConfigMaps as of the last call.
+    /// The TrafficPolicies, the HTTPFilters and the ConfigMaps as of the last call.
     objects: ObjectSet,
-    /// How many references there are to each key.
+    /// How many references there are to each ConfigMap key.
     references: BTreeMap<Entry, usize>,
     contents: LastContents,
     /// The sizes of the remembered contents whose ConfigMaps no longer have them.

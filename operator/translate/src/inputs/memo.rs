@@ -10,7 +10,8 @@ use super::{Changes, Dependency, Inputs};
 #[derive(Debug)]
 pub(crate) struct Memo<K, V> {
     results: BTreeMap<Arc<K>, (Vec<Dependency>, V)>,
-    /// The keys of results, by the topics that they depend on. `None` is never stored: it is the lower bound of range queries.
+    /// The keys of results, by the hashes of the inputs that they depend on. `None` is never stored: it is the lower bound of
+    /// range queries.
     dependents: BTreeSet<(Topic, Option<Arc<K>>)>,
 }
 
@@ -80,7 +81,7 @@ impl<K: Clone + Ord, V> Memo<K, V> {
         self.outdated(inputs, changes).next().is_some()
     }
 
-    /// Returns the keys of the results that `changes` invalidate. Only the dependents of the changed topics are examined.
+    /// Returns the keys of the results that `changes` invalidate. Only results that depend on a changed input are examined.
     fn outdated(&self, inputs: &Inputs<'_>, changes: &Changes) -> impl Iterator<Item = &K> {
         let dependents = |topic: Topic| {
             let rest = self.dependents.range((topic, None)..);

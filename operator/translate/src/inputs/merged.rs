@@ -1,4 +1,4 @@
-//! Keeps the converted objects in the same maps as the users' own, so that an update touches only the changed entries.
+//! Keeps the objects made from Ingresses in the same maps as the users' own, so that an update touches only the changed entries.
 
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use crate::snapshot::Snapshot;
 pub(crate) struct Merged {
     /// The users' objects, as of the last call of [`Self::expand`].
     given: ObjectSet,
-    /// The users' objects and the converted ones.
+    /// The users' objects and those made from Ingresses.
     all: ObjectSet,
 }
 
@@ -22,7 +22,7 @@ macro_rules! converted_kinds {
         pub(crate) const KINDS: &[Kind] = &[$($kind),+];
 
         impl Merged {
-            /// Returns a set of objects with the converted ones in place of its Ingresses.
+            /// Returns `objects` with its Ingresses replaced by the objects that were made from them.
             fn with(&mut self, objects: &ObjectSet) -> ObjectSet {
                 $(
                     let before = std::mem::replace(&mut self.given.$field, objects.$field.clone());
@@ -51,29 +51,29 @@ converted_kinds! {
 }
 
 impl Merged {
-    /// Returns a snapshot with the converted objects in place of its Ingresses.
+    /// Returns `snapshot` with its Ingresses replaced by the objects that were made from them.
     pub(crate) fn expand(&mut self, snapshot: &Snapshot) -> Snapshot {
         Snapshot { objects: self.with(&snapshot.objects), ..snapshot.clone() }
     }
 
-    /// Adds a converted object to a snapshot, unless the object is withheld.
+    /// Adds an object that was made from an Ingress to a snapshot, unless the object is currently left out of the set.
     pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, object: &AnyObject) {
         if self.has(object) {
             snapshot.objects.insert(object.clone());
         }
     }
 
-    /// Returns whether a converted object is currently in the set.
+    /// Returns whether an object that was made from an Ingress is currently in the set.
     fn has(&self, object: &AnyObject) -> bool {
         self.all.get(object.kind(), &object.key()).is_some()
     }
 
-    /// Adds a converted object.
+    /// Adds an object that was made from an Ingress.
     pub(crate) fn add(&mut self, object: &AnyObject) {
         self.all.insert(object.clone());
     }
 
-    /// Adds a converted object, or removes it. Returns whether that is a change.
+    /// Adds or removes an object that was made from an Ingress. Returns whether that is a change.
     pub(crate) fn set(&mut self, object: &AnyObject, is_wanted: bool) -> bool {
         match (self.has(object), is_wanted) {
             (false, true) => _ = self.all.insert(object.clone()),
@@ -84,8 +84,8 @@ impl Merged {
     }
 }
 
-/// Returns the part of a snapshot that conversion reads, so that other changes are not compared twice. `of_class` can add
-/// Ingresses for each IngressClass, given the Services.
+/// Returns the part of a snapshot that the conversion of Ingresses reads, so that other changes are not compared twice.
+/// `of_class` can add Ingresses for each IngressClass, given the Services.
 pub(crate) fn for_conversion(
     snapshot: &Snapshot,
     of_class: impl Fn(&str, &IngressClass, &Objects<Service>) -> Vec<Ingress>,

@@ -1,5 +1,5 @@
-//! The only interface through which stages read objects. It records each read as a dependency, so that a result stays cached from
-//! one translation to the next until one of its dependencies changes.
+//! The only interface through which translation stages read objects. It records each read as a dependency, so that a result stays
+//! cached from one translation to the next until one of its dependencies changes.
 
 pub(crate) mod annotated;
 mod changes;
@@ -58,7 +58,7 @@ pub(crate) struct Inputs<'a> {
     objects: &'a ObjectSet,
     observed: &'a Observed,
     last_good: &'a LastContents,
-    /// Empty until the stage of Gateways has run.
+    /// The listeners that routes can attach to, by Gateway or ListenerSet. Empty until the Gateways are translated.
     parents: Parents,
     previous_parents: Parents,
     grants: OnceCell<Grants<'a>>,
@@ -75,7 +75,7 @@ pub(crate) struct Inputs<'a> {
 }
 
 impl<'a> Inputs<'a> {
-    /// Returns the inputs of a new translation, still without parents. Takes over the indexes and caches of `previous`.
+    /// Returns the inputs of a new translation, still without listeners. Takes over the indexes and caches of `previous`.
     pub(crate) fn new(snapshot: &'a Snapshot, previous: &mut Previous) -> Self {
         Self {
             settings: &snapshot.settings,
@@ -97,7 +97,8 @@ impl<'a> Inputs<'a> {
         }
     }
 
-    /// Sets the parents that routes can attach to, and adds those that differ to `changes`. `update` gets the previous parents.
+    /// Sets the Gateways and ListenerSets that routes can attach to, and adds those that differ to `changes`. `update` gets the
+    /// previous ones.
     pub(crate) fn update_parents(&mut self, changes: &mut Changes, update: impl FnOnce(&Parents) -> Parents) {
         self.parents = update(&self.previous_parents);
         changes.note(self.previous_parents.changed_keys(&self.parents).map(Subject::Parent));
@@ -156,13 +157,13 @@ impl<'a> Inputs<'a> {
         self.objects.route(name)
     }
 
-    /// Returns the listeners of a parent of ours.
+    /// Returns the listeners of one of our Gateways or ListenerSets.
     pub(crate) fn parent(&self, key: &ParentKey) -> Option<&[Arc<ParentListener>]> {
         self.read(Subject::Parent(key));
         self.parents.get(key).map(Arc::as_ref)
     }
 
-    /// Returns the Gateway that serves the listeners of a parent of ours.
+    /// Returns the Gateway that serves the listeners of one of our Gateways or ListenerSets.
     pub(crate) fn gateway_of(&self, parent: &ParentKey) -> Option<&ObjectKey> {
         Some(&self.parent(parent)?.first()?.gateway)
     }
@@ -214,7 +215,7 @@ impl<'a> Inputs<'a> {
         self.targets.places(&(K::KIND, policy.clone())).map(|(target, _)| target).collect()
     }
 
-    /// Records that a result depends on how Gateways serve a target: see [`Changes::add_served`].
+    /// Records that a result depends on how Gateways serve a policy's target: see [`Changes::add_served`].
     pub(crate) fn depend_on_serving(&self, target: &Target) {
         self.read(Subject::Served(target));
     }
@@ -310,7 +311,7 @@ impl<'a> Inputs<'a> {
         require(from).or_else(|_| require(ingress))
     }
 
-    /// Returns whether an object that an Ingress has been converted into refers to the controller's default backend. Other ports
+    /// Returns whether an object that an Ingress has been converted into refers to ingress-nginx's default backend. Other ports
     /// of that Service may be for its administration, so they need a grant.
     pub(crate) fn is_default_backend(&self, kind: Kind, target: &ObjectKey, port: Option<u16>) -> bool {
         let mut backends = self.settings.classes().filter_map(|class| class.default_backend.as_ref());
@@ -405,7 +406,8 @@ fn by_gateway(sets: &Objects<ListenerSet>) -> BTreeMap<ObjectKey, Vec<&ObjectKey
     by_gateway
 }
 
-/// A kind that stages can read. The table of kinds implements this trait, and the detection of changes, for every kind.
+/// A kind that translation stages can read. The table of kinds implements this trait, and the detection of changes, for every
+/// kind.
 pub(crate) trait Input: Readable + PartialEq {
     /// The kind.
     const KIND: Kind;

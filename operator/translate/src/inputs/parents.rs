@@ -1,4 +1,4 @@
-//! Parents as routes see them: the listeners that a `parentRef` can lead to.
+//! Gateways and ListenerSets as routes see them: the listeners that a `parentRef` can lead to.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -11,7 +11,7 @@ use postern_config::{Hostname, ListenerName, ObjectKey, RouteKind, SharedMap};
 use super::namespaces::AllowedNamespaces;
 use crate::kinds::Kind;
 
-/// The listeners of our parents, in the order of their objects.
+/// The listeners of each of our Gateways and ListenerSets, in the order of its spec.
 pub(crate) type Parents = SharedMap<ParentKey, Arc<[Arc<ParentListener>]>>;
 
 /// How many routes are attached to each listener that has any.
@@ -50,7 +50,7 @@ impl fmt::Display for ParentKey {
     }
 }
 
-/// The identity of a listener: its name is unique in its parent only.
+/// The identity of a listener: its name is unique only in its Gateway or ListenerSet.
 #[derive(Clone, Debug, Eq, Hash, Ord, PartialEq, PartialOrd)]
 pub(crate) struct ListenerKey {
     pub(crate) parent: ParentKey,
@@ -58,8 +58,8 @@ pub(crate) struct ListenerKey {
 }
 
 impl ListenerKey {
-    /// Returns the listener's name in the configuration of its Gateway, which has the listeners of all parents. A ListenerSet's
-    /// listener is named `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
+    /// Returns the listener's name in the configuration of its Gateway, which has the listeners of all its ListenerSets too. A
+    /// ListenerSet's listener is named `NAMESPACE/LISTENERSET/NAME`; no section name has a slash.
     pub(crate) fn config_name(&self) -> ListenerName {
         if self.parent.kind == Kind::Gateway {
             self.name.clone()
@@ -78,7 +78,7 @@ pub(crate) fn listener_namespace(listener: &ListenerName, of_gateway: &str) -> S
 /// fields changes.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub(crate) struct ParentListener {
-    /// The listener's parent and name.
+    /// The listener's Gateway or ListenerSet, and its name.
     pub(crate) key: ListenerKey,
     /// The Gateway whose data planes serve the listener.
     pub(crate) gateway: ObjectKey,

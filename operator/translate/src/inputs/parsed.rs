@@ -17,10 +17,10 @@ type Shared = Arc<dyn Any + Send + Sync>;
 /// Each parsed object with its parse result, by kind and name.
 type Results = BTreeMap<ObjectRef, (Shared, Shared)>;
 
-/// Maximum size in bytes of all expressions that are kept.
+/// Maximum size in bytes of all regular expressions whose check results are cached.
 const MAX_EXPRESSIONS: usize = 4 << 20;
 
-/// The most entries in the cache that is keyed by the content of settings.
+/// The most results that `Parsed::once` caches, each under the settings that it was computed from.
 const MAX_RECENT: usize = 32;
 
 /// The caches of parse results, for all kinds.
@@ -40,7 +40,7 @@ struct Expressions {
 }
 
 impl Parsed {
-    /// Returns the result for an object. Each kind has one function `parse`.
+    /// Returns the cached result of `parse` for an object. All callers must use the same `parse` for one kind.
     pub(super) fn get<K: Input + Send + Sync, V: Send + Sync + 'static>(
         &self,
         key: &ObjectKey,
@@ -59,7 +59,7 @@ impl Parsed {
         result
     }
 
-    /// Returns the result of `make`, which is not called if equal settings have had one recently.
+    /// Returns the result of `make`, which is not called if a result for equal settings is still cached.
     pub(super) fn once<S: Any + Clone + PartialEq + Send, V: Any + Clone + Send>(
         &self,
         settings: &S,

@@ -2,7 +2,7 @@
 //! so that a new object never displaces an existing one.
 //!
 //! Where Ingresses are served with their annotations, those that share a host count as one, at the age of the oldest, and so do
-//! the routes that a host is converted into. Otherwise, a host's unguarded paths could get the requests for its guarded paths.
+//! the routes that a host is converted into. Otherwise, a host's open paths could get the requests for its protected paths.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,7 +69,7 @@ impl Usage {
         let mut objects = BTreeSet::from_iter(changes.routes_and_parents());
         objects.extend(changes.objects::<OwnFilter>().map(|key| (Kind::OwnFilter, key)));
         if changes.objects::<IngressClass>().next().is_some() {
-            // Any Ingress may have become ours, or another controller's.
+            // After a change of the IngressClasses, any Ingress may have become ours, or another controller's.
             let ingresses = [old, new].into_iter().flat_map(|objects| objects.ingresses.keys());
             objects.extend(ingresses.map(|key| (Kind::Ingress, key.clone())));
         }
@@ -110,7 +110,7 @@ impl Usage {
         beyond.is_some_and(|(_, quota)| *quota == EXPRESSIONS)
     }
 
-    /// Refuses a part of an object that is beyond a quota.
+    /// Refuses a route, or the listener at index `place` of an object, if it is beyond a quota of its namespace.
     pub(super) fn admit(&self, kind: Kind, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         let of = self.namespaces.get(&key.namespace).filter(|of| !of.beyond.is_empty());
         let beyond = of.and_then(|of| of.beyond.get(&(kind, key.clone())));
@@ -205,7 +205,7 @@ fn of_filter(filter: &OwnFilter) -> Amounts {
     [0, 0, usize::from(spec.regex_rewrite.is_some() || spec.regex_redirect.is_some()) + conditions, 0]
 }
 
-/// Counts the regular expressions.
+/// Counts the regular expressions in one match of an HTTPRoute rule.
 fn in_http_match(wanted: &HttpRouteMatch) -> usize {
     let path = wanted.path.as_ref().and_then(|path| path.kind.as_ref());
     let in_path = usize::from(path == Some(&PathMatchType::RegularExpression));
@@ -250,8 +250,8 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: b
     beyond
 }
 
-/// Returns the first part that exceeds a quota, and all younger ones. A smaller part is not admitted instead, since it would be
-/// displaced again once the larger one fits. Parts that share one of their `hosts` are admitted or refused together.
+/// Returns the first route or listener that exceeds a quota, and all younger ones. A smaller one is not admitted instead, since
+/// it would be displaced again once the larger one fits. Those that share one of their `hosts` are admitted or refused together.
 fn rest(
     mut parts: Vec<(Part<'_>, Amounts)>,
     limits: &Amounts,
@@ -271,7 +271,8 @@ fn rest(
         for (_, (_, amounts)) in together {
             sum.iter_mut().zip(amounts).for_each(|(sum, amount)| *sum += amount);
         }
-        // The quota of regular expressions takes precedence, because it also decides which matches a protected route keeps.
+        // The quota of regular expressions takes precedence, because it also decides which matches a refused route with access
+        // checks keeps.
         let of_expressions = (sum[EXPRESSIONS] > limits[EXPRESSIONS]).then_some(EXPRESSIONS);
         quota = of_expressions.or(quota).or_else(|| exceeded(&sum, limits));
         let Some(quota) = quota else { continue };

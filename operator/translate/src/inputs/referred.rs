@@ -32,12 +32,12 @@ pub struct Referred {
     crossing: BTreeSet<ObjectRef>,
     /// How the annotations of Ingresses are applied, if they are.
     annotations: Option<Annotations>,
-    /// Whether the ConfigMap of a class lets annotations do without ReferenceGrants.
+    /// Whether ingress-nginx's ConfigMap for some class lets annotations refer to other namespaces without ReferenceGrants.
     is_open: bool,
 }
 
 impl Referred {
-    /// The kinds whose objects decide what is referred to.
+    /// The kinds whose objects decide which Secrets and ConfigMaps are referred to.
     pub const KINDS: [Kind; 10] = [
         Kind::AccessPolicy,
         Kind::BackendTlsPolicy,
@@ -98,7 +98,8 @@ impl Referred {
         let of_streams =
             settings.all().flat_map(|class| class.tcp_services.iter().chain(&class.udp_services));
         for key in settings.config_maps().into_iter().chain(of_streams).cloned() {
-            // The settings name this ConfigMap, so it counts as its own referrer. The administrator needs no grants.
+            // The operator's settings name ingress-nginx's ConfigMap, so it counts as its own referrer. The administrator needs
+            // no grants.
             let named = data(&key).into_iter().flat_map(|data| named_globally(data, &key.namespace));
             let targets = named.chain([key.clone()]).map(|key| (Kind::ConfigMap, key)).collect();
             self.set_targets(&(Kind::ConfigMap, key), targets, &mut changed);
@@ -156,7 +157,7 @@ impl Referred {
                 let [before, after] = [before, after].map(|it| it.relations(*kind, key).targets);
                 after.iter().any(|target| !before.contains(target))
             }
-            // The ConfigMap of ingress-nginx has the settings for all Ingresses, including guards.
+            // The ConfigMap of ingress-nginx has the settings for all Ingresses, including access checks.
             Kind::ConfigMap => true,
             Kind::Gateway => {
                 let Some((before, after)) = before.gateways.get(key).zip(after.gateways.get(key)) else {

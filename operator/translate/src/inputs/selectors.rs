@@ -46,14 +46,14 @@ type Found<'a> = Vec<(&'a ObjectKey, Option<&'a ObjectMeta>)>;
 pub(crate) struct Selectable {
     /// Returns the objects of a namespace.
     pub(super) in_namespace: for<'a> fn(&'a ObjectSet, &str) -> Found<'a>,
-    /// Returns the objects that were added, removed or relabeled between the old and the new state.
+    /// Returns the objects that were added, removed or relabeled between the old and the new set of objects.
     pub(super) relabeled: for<'a> fn([&'a ObjectSet; 2]) -> Found<'a>,
     /// Returns why an object is missing, and a hint: see [`Inputs::missing`].
     pub(crate) missing: fn(&Inputs<'_>, &ObjectKey) -> (&'static str, String),
 }
 
 impl Selectable {
-    /// Returns the functions for a kind.
+    /// Returns the functions that find the objects of a kind for `targetSelectors`.
     pub(crate) fn new(kind: ObjectKind) -> Self {
         match kind {
             ObjectKind::Gateway => Self::of::<Gateway>(),

@@ -38,7 +38,7 @@ impl From<BackendKind> for ObjectKind {
 }
 
 impl ObjectKind {
-    /// Returns all kinds.
+    /// Returns all kinds that policies can target.
     pub(super) fn all() -> impl Iterator<Item = Self> {
         let others = [Self::Gateway, Self::ListenerSet, Self::Service, Self::ServiceImport, Self::XBackend];
         others.into_iter().chain(RouteKind::ALL.iter().copied().map(Self::Route))
@@ -230,7 +230,8 @@ fn named<'a>(policy: &AnyDescendant<'a>) -> impl Iterator<Item = Place> + use<'a
     let (key, is_for_tls) = (policy.key, policy.kind == Kind::BackendTlsPolicy);
     policy.target_refs.iter().filter_map(move |reference| {
         let target = match is_for_tls && reference.is_misspelled_service() {
-            // The misspelling makes the policy invalid, so the Service fails closed instead of getting cleartext.
+            // A misspelled target kind or group makes a BackendTLSPolicy invalid, so the Service fails closed instead of getting
+            // cleartext.
             true => {
                 Target { kind: ObjectKind::Service, key: ObjectKey::new(&key.namespace, &reference.name) }
             }

@@ -37,7 +37,7 @@ pub(crate) fn of<'a>(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<&'a Cla
     own.or_else(|| has_others().then_some(&annotations.common))
 }
 
-/// Refuses an IngressClass whose Gateway runs with another class's settings, because the ignored settings may have guards.
+/// Refuses an IngressClass whose Gateway runs with another class's settings, because the ignored settings may have access checks.
 pub(crate) fn check_class(inputs: &Inputs<'_>, name: &str, gateway: &ObjectKey) -> Result<(), Refusal> {
     let annotations = inputs.settings.annotations.as_ref().filter(|all| !all.classes.is_empty());
     let Some((annotations, in_force)) = annotations.and_then(|all| Some((all, of(inputs, gateway)?))) else {
@@ -63,7 +63,7 @@ pub(crate) fn check_class(inputs: &Inputs<'_>, name: &str, gateway: &ObjectKey) 
     )))
 }
 
-/// Returns the data of the controller's ConfigMap. It can have guards for all Ingresses, so no Ingress is served without it.
+/// Returns the data of ingress-nginx's ConfigMap. It can have access checks for all Ingresses, so none is served without it.
 pub(crate) fn config_map(
     inputs: &Inputs<'_>,
     class: &ClassSettings,
@@ -92,7 +92,7 @@ pub(crate) fn default_backend<'c>(
 }
 
 impl Annotations {
-    /// Returns the capabilities that the drop-in switch selects.
+    /// Returns which behaviors of ingress-nginx are reproduced, which depends on whether Postern runs as its drop-in replacement.
     pub(crate) fn mode(&self) -> Capabilities {
         Capabilities::of_served(self.is_drop_in)
     }

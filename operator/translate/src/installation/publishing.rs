@@ -14,7 +14,7 @@ use crate::stage::{Context, OfObject};
 /// The addresses that each Gateway publishes in the status of its Ingresses.
 pub(crate) type Publishings = Memo<ObjectKey, Publishing>;
 
-/// The publishing options of a Gateway's class, resolved.
+/// The addresses for the status of a Gateway's Ingresses, resolved from the settings of its IngressClass.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Publishing {
     /// The addresses to publish; `None` publishes the Gateway's addresses.
@@ -38,7 +38,7 @@ impl OfObject for Publishing {
             let addresses = context.inputs.service_with_status(name).map(of_service);
             // A Service in a file has no address yet.
             publishing.addresses = addresses.filter(|all| is_in_cluster || !all.is_empty());
-            // Removing the addresses would make external-dns delete the records.
+            // Removing the addresses from the statuses of Ingresses would make external-dns delete the records.
             publishing.is_off = is_in_cluster && publishing.addresses.is_none();
             publishing.warning = publishing.is_off.then(|| {
                 let why = context.inputs.why_missing::<Service>(name, "does not exist: create it");

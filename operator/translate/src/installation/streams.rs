@@ -1,4 +1,4 @@
-//! The TCP and UDP services in the ConfigMaps of a class, as listeners that its Gateway has in addition to its own.
+//! The TCP and UDP services in the ConfigMaps of ingress-nginx, as listeners that a Gateway has in addition to its own.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +10,9 @@ use postern_convert::ingress_nginx::{Cluster, Stream, streams};
 use crate::inputs::Inputs;
 use crate::installation;
 
-/// The prefix of the names of these listeners. No listener name in a spec can contain it.
+/// The name prefix of the listeners that are generated for TCP and UDP services. No listener name in a spec can contain it.
 const MARK: char = '_';
-/// How many entries with a mistake the status of a Gateway names.
+/// The most invalid entries of the TCP and UDP services ConfigMaps that the status of a Gateway names.
 const SHOWN: usize = 8;
 
 /// The entries of the TCP and UDP services ConfigMaps of one Gateway.
@@ -28,13 +28,13 @@ pub(crate) fn is_listener(name: &str) -> bool {
     name.starts_with(MARK)
 }
 
-/// Returns the name of the listener of a service.
+/// Returns the name of the listener for an entry of the TCP or UDP services ConfigMap.
 pub(crate) fn listener_name(stream: &Stream) -> String {
     format!("{MARK}{}", stream.name())
 }
 
 impl Streams {
-    /// Reads the ConfigMaps. As in ingress-nginx, one that is missing counts as empty.
+    /// Reads the TCP and UDP services ConfigMaps of a Gateway. As in ingress-nginx, one that is missing counts as empty.
     pub(crate) fn of(inputs: &Inputs<'_>, gateway: &ObjectKey) -> Self {
         let mut all = Self::default();
         let Some(class) = installation::of(inputs, gateway) else { return all };
@@ -54,7 +54,7 @@ impl Streams {
         all
     }
 
-    /// Adds the ports that expect the PROXY protocol to the parameters from the controller's ConfigMap, if those turn it on.
+    /// Adds the ports that expect the PROXY protocol to the parameters from ingress-nginx's ConfigMap, if those turn it on.
     /// Turning it on here would need trusted proxies, which the HTTP ports would then trust too.
     pub(crate) fn add_proxy_ports(&self, derived: &mut PosternParametersSpec) {
         let ports = derived
@@ -67,7 +67,7 @@ impl Streams {
         }
     }
 
-    /// Returns the listeners to add to a Gateway's `own` listeners, and warnings about the entries that do not work.
+    /// Returns the listeners to add to a Gateway's `own` listeners, and warnings about the TCP and UDP services that do not work.
     pub(crate) fn listeners(
         mut self,
         inputs: &Inputs<'_>,
@@ -98,7 +98,8 @@ impl Streams {
     }
 }
 
-/// Returns the fix if a port cannot be opened. `parameters` is `None` if they are invalid: the pods then keep their old ones.
+/// Returns the fix if the port of a TCP or UDP service cannot be opened. `parameters` is `None` if they are invalid: the pods
+/// then keep their old ones.
 fn obstacle(
     stream: &Stream,
     own: &[Listener],

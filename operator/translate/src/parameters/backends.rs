@@ -1,4 +1,5 @@
-//! Special cases of the parameter `backends`: what the class forbids, and what applies while a Gateway's parameters are invalid.
+//! Special cases of the parameter `backends`: what the GatewayClass forbids, and what applies while a Gateway's parameters are
+//! invalid.
 //!
 //! A Gateway with invalid parameters keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a
 //! mistake in another field must not undo that.
@@ -32,7 +33,7 @@ pub(super) fn forbids_unverified_tls(parameters: &Found<'_>) -> bool {
     parameters.spec.pointer("/backends/unverifiedTLS") == Some(&json!(UnverifiedTls::Forbid))
 }
 
-/// Forbids TLS without verification, whatever the spec says.
+/// Forbids TLS to backends without certificate verification, whatever the parameters in `spec` say.
 pub(super) fn forbid_unverified_tls(spec: &mut PosternParametersSpec) {
     spec.backends.get_or_insert_default().unverified_tls = Some(UnverifiedTls::Forbid);
 }

@@ -49,7 +49,8 @@ impl ClientTrust {
         }
     }
 
-    /// Returns the fields of `dataPlane` whose change in `newer` can make guards see another address than the client's.
+    /// Returns the fields of `dataPlane` whose change in `newer` can make access checks and rate limits see another address than
+    /// the client's.
     pub fn changed_address_sources(&self, newer: &Self) -> Vec<&'static str> {
         let [old_proxies, new_proxies] =
             [self, newer].map(|trust| BTreeSet::from_iter(trust.trusted_proxies.iter().flatten()));

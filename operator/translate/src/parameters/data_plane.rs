@@ -12,7 +12,7 @@ use postern_config::parameters::{
 
 use super::KIND;
 
-/// Checks the values of one object. Fails with the field and the fix.
+/// Checks the `dataPlane` of one PosternParameters object. Fails with the field and the fix.
 pub(super) fn check(parameters: &DataPlaneParameters) -> Result<(), String> {
     in_range("streamsPerConnection", parameters.streams_per_connection, STREAMS_PER_CONNECTION)?;
     in_range("adminPort", parameters.admin_port, 1..=u16::MAX.into())?;

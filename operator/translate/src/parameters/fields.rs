@@ -1,8 +1,8 @@
-//! The one table of the fields of parameters that are treated differently from the others.
+//! The table of the PosternParameters fields that need special treatment, such as those that only a GatewayClass may set.
 
 use self::Trait::{ClassOnly, KeepsPods, NeedsPods, OfDeployment, WithoutCluster};
 
-/// A property of a parameter field that needs special treatment.
+/// A property of a PosternParameters field, such as that only a GatewayClass may set it.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(crate) enum Trait {
     /// Only the parameters of a class may set the field, since it reaches beyond the namespace of a Gateway.
@@ -17,7 +17,7 @@ pub(crate) enum Trait {
     OfDeployment,
 }
 
-/// The fields that have a trait, in the order in which messages name them.
+/// The parameter fields that need special treatment, each with its properties, in the order in which messages name them.
 const FIELDS: &[(&str, &[Trait])] = &[
     ("autoscaling", &[KeepsPods]),
     ("backends", &[KeepsPods, WithoutCluster]),
@@ -45,12 +45,12 @@ const FIELDS: &[(&str, &[Trait])] = &[
 ];
 
 impl Trait {
-    /// Returns the fields that have this trait.
+    /// Returns the parameter fields that have this property.
     pub(super) fn fields<'a>(self) -> impl Iterator<Item = &'a str> {
         FIELDS.iter().filter(move |(_, traits)| traits.contains(&self)).map(|(field, _)| *field)
     }
 
-    /// Returns whether a field has this trait.
+    /// Returns whether a parameter field has this property.
     pub(crate) fn is_of(self, field: &str) -> bool {
         self.fields().any(|other| other == field)
     }

@@ -1,5 +1,5 @@
-//! What a class limits besides the fields of parameters: the labels and annotations of Gateways, their external IPs, and the
-//! listeners of ListenerSets.
+//! What a GatewayClass limits besides the fields of parameters: the labels and annotations of Gateways, their external IPs, and
+//! the listeners of ListenerSets.
 
 use postern_api::kinds::parse;
 use postern_api::types::{

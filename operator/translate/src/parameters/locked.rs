@@ -33,7 +33,7 @@ fn counterpart(field: &str) -> Option<&'static str> {
         _ => match field {
             "telemetry.tracing.samplingRate" => Some("telemetry.tracing.routes"),
             "rollout.maxUnavailable" => Some("rollout.strategy"),
-            // The second field would admit or trust peers that the class's locked field excludes.
+            // The field on the right would admit or trust peers that the class's locked field excludes.
             "dataPlane.proxyProtocol.ports" => Some("dataPlane.proxyProtocol.optional"),
             "dataPlane.trustedProxies" => Some("dataPlane.clientAddress.hops"),
             _ => None,

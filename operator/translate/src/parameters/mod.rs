@@ -33,10 +33,10 @@ const INSTALL: &str = "helm install postern-crds charts/postern-crds";
 
 /// The field with the settings of logs, traces and metrics.
 const TELEMETRY: &str = "telemetry";
-/// Mappings that are one value, and replaced as a whole. The headers for one collector must not reach another.
+/// The parameter fields that a merge replaces as a whole. The headers for one telemetry collector must not reach another.
 const ATOMIC: [&str; 3] = ["clientAddress", "provider", "samplingRate"];
 
-/// Parameters that are well-formed.
+/// A PosternParameters object that exists and is well-formed.
 #[derive(Clone, Debug)]
 pub(crate) struct Found<'a> {
     pub(crate) namespace: String,
@@ -76,7 +76,7 @@ impl GatewayParameters {
         })
     }
 
-    /// Returns a field of a spec that the class has locked.
+    /// Returns a field that `spec` sets although the parameters of the GatewayClass lock it.
     pub(crate) fn locked(&self, spec: &Value) -> Option<&str> {
         locked::violation(&self.class, spec)
     }
@@ -232,7 +232,7 @@ fn find<'a>(inputs: &Inputs<'a>, namespace: &str, name: &str) -> Result<Found<'a
     }))
 }
 
-/// Validates a spec. The API server has checked most of it, unless its CRD is of another version.
+/// Validates the spec of a PosternParameters object. The API server has checked most of it, unless its CRD is of another version.
 fn check(spec: &Value) -> Result<(), String> {
     if spec.is_null() {
         return Ok(());

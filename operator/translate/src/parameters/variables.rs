@@ -10,14 +10,15 @@ use postern_api::types::{
 /// Environment variables of a data plane: names and values.
 pub type Variables = Vec<(&'static str, String)>;
 
-/// The variable with the number of workers.
+/// The environment variable with the number of worker threads.
 pub(crate) const WORKERS: &str = "POSTERN_WORKERS";
 /// The variable with the CPU limit.
 pub(crate) const CPU_LIMIT: &str = "POSTERN_CPU_LIMIT";
 /// The header of request IDs where parameters name none.
 const REQUEST_ID: &str = "x-request-id";
 
-/// Returns the variables of the fields that are set. Unset fields add none, so that a new field replaces no pod until it is used.
+/// Returns the environment variables for the parameters that are set. Unset fields add none, so that a new field replaces no pod
+/// until it is used.
 pub(crate) fn of(spec: &PosternParametersSpec) -> Variables {
     let unset = DataPlaneParameters::default();
     let parameters = spec.data_plane.as_ref().unwrap_or(&unset);

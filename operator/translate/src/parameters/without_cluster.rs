@@ -32,8 +32,8 @@ pub(crate) fn is_deployed(inputs: &Inputs<'_>) -> bool {
     inputs.settings.is_in_cluster() || inputs.settings.predicts_cluster || counts_all(inputs)
 }
 
-/// Returns the variables for the data plane of a Gateway, with notes about fields that depend on ignored ones. Returns nothing
-/// on a cluster, where pods have the variables.
+/// Returns the environment variables for the data plane of a Gateway, with notes about fields that depend on ignored ones.
+/// Returns nothing on a cluster, where pods have the variables.
 pub(crate) fn variables(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,
@@ -67,7 +67,7 @@ pub(crate) fn variables(
         ..all
     };
     let dependent = [("clientAddress", needs_proxies), ("proxyProtocol.optional", is_optional)];
-    // The commands that explain requests apply these fields, so they need no note.
+    // Commands such as `postern route` apply the fields in `dependent`, so they need no note.
     let ignored = dependent.into_iter().filter(|(_, is_set)| *is_set && !inputs.settings.predicts_cluster);
     let notes = ignored.map(|(field, _)| Note {
         kind: Kind::Gateway,
@@ -104,10 +104,10 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
         .chain(of_service.iter().map(String::as_str))
         .chain(present(Trait::NeedsPods));
     let on_request = present(Trait::OfDeployment).filter(|_| !counts_all(inputs));
-    // The commands that explain requests apply `trustedProxies`.
+    // Commands such as `postern route` apply `trustedProxies` without `--all-parameters`.
     let on_request =
         on_request.filter(|field| !inputs.settings.predicts_cluster || *field != "dataPlane.trustedProxies");
-    // The drop-in mode for ingress-nginx does not turn on the source ranges.
+    // The drop-in mode for ingress-nginx does not turn on `service.loadBalancerSourceRanges`.
     let on_request =
         on_request.chain((has_ranges && !inputs.settings.all_parameters).then_some(SOURCE_RANGES));
     let has_cpu = ["requests", "limits"]

@@ -81,7 +81,7 @@ impl Planned for AccessPolicy {
 }
 
 impl AccessPlans {
-    /// Returns a configuration with the guards of its listeners.
+    /// Returns a configuration whose listeners name the AccessPolicies that protect them.
     pub(super) fn guarded(&self, gateway: &ObjectKey, mut base: Arc<Config>) -> Arc<Config> {
         for (name, guards) in self.0.get(gateway).into_iter().flat_map(|plan| &plan.config.listeners) {
             let Some(mut listener) = base.listeners.get(name).cloned() else { continue };
@@ -95,13 +95,14 @@ impl AccessPlans {
         base
     }
 
-    /// Returns a route with its guards; `None` if no policy targets it.
+    /// Returns a route with the names of its AccessPolicies; `None` if no policy targets it.
     pub(super) fn route(&self, gateway: &ObjectKey, name: &RouteName) -> Option<&ServedRoute> {
         self.0.get(gateway)?.config.routes.get(name)
     }
 }
 
-/// Returns the policies of a TCPRoute, TLSRoute or UDPRoute by level. Its rules share their traffic, and so are one level.
+/// Returns the AccessPolicies of a TCPRoute, TLSRoute or UDPRoute, grouped by level of attachment. The route's rules share their
+/// traffic, and so are one level.
 pub(crate) fn layer4_levels<'i>(
     inputs: &'i Inputs<'_>,
     route: &Target,

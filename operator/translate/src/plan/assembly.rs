@@ -24,9 +24,9 @@ pub(super) struct Assembly {
     base: Arc<Config>,
     /// How many references there are to each backend.
     backends: BTreeMap<BackendKey, usize>,
-    /// The standby of each referenced backend that has one.
+    /// The standby (the `fallback` of a BackendPolicy) of each referenced backend that has one.
     fallbacks: BTreeMap<BackendKey, BackendKey>,
-    /// How many backends have each standby.
+    /// For each fallback backend, the number of backends that fail over to it.
     standbys: BTreeMap<BackendKey, usize>,
     /// The routes of each listener that is dedicated to one host, in order.
     host_listeners: BTreeMap<ListenerName, Vec<RouteName>>,
@@ -119,7 +119,8 @@ impl Assembly {
                 Some(ServedRoute::Layer4(route)) => route.attachments.as_slice(),
                 None => continue,
             };
-            // Wildcard listeners track only converted routes. Other routes have no certificates, and may be thousands.
+            // Wildcard listeners track only the routes made from Ingresses. Other routes have no certificates, and may be
+            // thousands.
             let is_wanted = |listener: &ListenerName| name.key.is_converted() || !listener.contains('*');
             for listener in host_listeners::additions(attachments).filter(is_wanted) {
                 let names = self.host_listeners.entry(listener.clone()).or_default();
@@ -149,12 +150,12 @@ impl Assembly {
         self.backends.contains_key(key) || self.standbys.contains_key(key)
     }
 
-    /// Returns whether the data planes need a backend only as the standby of others.
+    /// Returns whether the data planes need a backend only as the fallback of others.
     pub(super) fn is_only_standby(&self, key: &BackendKey) -> bool {
         self.standbys.contains_key(key) && !self.backends.contains_key(key)
     }
 
-    /// Updates the standbys of the outdated backends. Returns the standbys that have gained or lost a target.
+    /// Updates which fallback each outdated backend has. Returns the fallbacks that have gained or lost a backend.
     pub(super) fn follow_fallbacks(&mut self, backends: &ServedBackends) -> Vec<BackendKey> {
         let mut changed = Vec::new();
         for key in &self.outdated.backends {
@@ -176,7 +177,7 @@ impl Assembly {
         self.outdated.backends.insert(key.clone());
     }
 
-    /// Brings everything up to date, and returns the configuration.
+    /// Recomputes the outdated parts of the configuration, and returns it.
     pub(super) fn finish(
         &mut self,
         gateway: &OurGateway,

@@ -19,25 +19,25 @@ use crate::route::owners::Owners;
 use crate::route::rules::ServedRoute;
 use crate::stage::{Context, Stage};
 
-/// A kind of policy that data planes get together with the places where it is attached.
+/// A kind of policy that data planes get together with the listeners and routes that it is attached to.
 pub(crate) trait Planned: Policy + Debug + 'static {
     /// The stage that translates the policies.
     type Translated: Stage<Changed = Vec<ObjectKey>>;
     /// One policy as data planes get it.
     type Settings: Clone + Debug + PartialEq + Send + Sync;
-    /// The entry of a listener that has policies.
+    /// What the configuration stores about the policies of one listener.
     type OnListener: Clone + Debug + Ord + Send + Sync;
-    /// The entry of a route that needs one.
+    /// What the configuration stores about the policies of one route.
     type OnRoute: Clone + Debug + PartialEq + Send + Sync;
     /// Whether [`Self::of_route`] fills [`PolicyPlan::inheriting`], and so has to see routes while there is no policy.
     const TRACKS_INHERITANCE: bool = false;
     /// Whether this kind of policy applies to TCP, TLS and UDP listeners, too.
     const COVERS_LAYER4: bool = false;
 
-    /// Returns the entry of a listener with these levels of policies, of which there is at least one.
+    /// Returns what the configuration stores for a listener, given its policies by level of attachment. `levels` is not empty.
     fn of_listener(levels: &[Vec<AttachedPolicy<'_, Self>>]) -> Self::OnListener;
 
-    /// Returns the entry of a route as the Gateway serves it, if it needs one.
+    /// Returns what the configuration stores about the policies of a route as the Gateway serves it; `None` if nothing is needed.
     fn of_route(
         plan: &mut PolicyPlan<Self>,
         context: &Context<'_>,
@@ -45,17 +45,18 @@ pub(crate) trait Planned: Policy + Debug + 'static {
         route: &ServedRoute,
     ) -> Option<Self::OnRoute>;
 
-    /// Returns the policies in the entry of a listener.
+    /// Returns the names of the policies that the configuration stores for a listener.
     fn on_listener(entry: &Self::OnListener) -> Vec<&PolicyName>;
 
-    /// Returns the policies in the entry of a route.
+    /// Returns the names of the policies that the configuration stores for a route.
     fn on_route(entry: &Self::OnRoute) -> Vec<&PolicyName>;
 
-    /// Brings the settings of these policies up to date. Those that are no longer used have been removed from the plan.
+    /// Brings the settings of the `outdated` policies up to date. Policies that are no longer used have been removed from the
+    /// plan.
     fn update(plan: &mut PolicyPlan<Self>, context: &Context<'_>, outdated: &BTreeSet<PolicyName>);
 }
 
-/// The plans of the Gateways that have policies of one kind.
+/// The policies of one kind with their attachments, for each Gateway that has any.
 #[derive(Debug)]
 pub(crate) struct PolicyPlans<P: Planned>(pub(super) BTreeMap<ObjectKey, PolicyPlan<P>>);
 
@@ -65,7 +66,7 @@ pub(crate) struct PolicyPlan<P: Planned> {
     pub(super) config: PolicyConfig<P>,
     /// How often listeners and routes name each policy.
     pub(super) uses: BTreeMap<PolicyName, usize>,
-    /// The routes whose entries depend on what the policies above them set.
+    /// The routes whose stored policies depend on the settings that they inherit from listeners and the Gateway.
     pub(super) inheriting: BTreeSet<RouteName>,
     /// The policies that exceed a quota, each with the number of its limits that fit.
     pub(super) cut: SharedMap<PolicyName, usize>,
@@ -75,7 +76,7 @@ pub(crate) struct PolicyPlan<P: Planned> {
 pub(super) type PolicyConfig<P> =
     Parts<<P as Planned>::Settings, <P as Planned>::OnListener, <P as Planned>::OnRoute>;
 
-/// See [`PolicyConfig`].
+/// The policies of one kind by name, and their attachments to listeners and routes. See [`PolicyConfig`].
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Parts<S, L, R> {
     pub(super) policies: SharedMap<PolicyName, Arc<S>>,
@@ -92,7 +93,7 @@ pub(crate) struct Reattached {
 }
 
 impl<P: Planned> Stage for PolicyPlans<P> {
-    /// The Gateways whose part of the configuration has changed.
+    /// The Gateways at which the policies of one kind, or their attachments, have changed.
     type Changed = BTreeMap<ObjectKey, Reattached>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Self::Changed {
@@ -159,7 +160,7 @@ impl<P: Planned> PolicyPlans<P> {
 }
 
 impl<P: Planned> PolicyPlan<P> {
-    /// Brings the plan of a Gateway up to date. `base` has its listeners.
+    /// Brings the policies of this kind at a Gateway up to date. `base` has its listeners.
     fn refresh(&mut self, context: &Context<'_>, gateway: &ObjectKey, base: &Config, mut outdated: Outdated) {
         if outdated.listeners {
             let now = Self::of_listeners(&context.inputs, gateway, base);
@@ -183,7 +184,8 @@ impl<P: Planned> PolicyPlan<P> {
             }
             self.inheriting.remove(name);
             let served = context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>());
-            // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.
+            // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted with its
+            // annotations.
             let now = context.inputs.route(name).and_then(|_| P::of_route(self, context, name, served?));
             let before = self.config.routes.get(name).cloned();
             if now != before {
@@ -201,7 +203,7 @@ impl<P: Planned> PolicyPlan<P> {
         P::update(self, context, &outdated.policies);
     }
 
-    /// Returns the entries of those listeners in `base` that have policies.
+    /// Returns what the configuration stores about policies, for each listener in `base` that has any.
     fn of_listeners(
         inputs: &Inputs<'_>,
         gateway: &ObjectKey,
@@ -221,7 +223,7 @@ impl<P: Planned> PolicyPlan<P> {
         entries.collect()
     }
 
-    /// Updates the use counts from the policies of an old entry to those of a new one, and adds all of them to `outdated`.
+    /// Updates how often each policy is used, given the old and new policies of a listener or route. Adds all to `outdated`.
     fn count(&mut self, entries: [Option<Vec<&PolicyName>>; 2], outdated: &mut BTreeSet<PolicyName>) {
         let [old, new] = entries.map(Option::unwrap_or_default);
         outdated.extend(old.iter().chain(&new).copied().cloned());
@@ -229,7 +231,7 @@ impl<P: Planned> PolicyPlan<P> {
     }
 }
 
-/// What has to be brought up to date at one Gateway.
+/// The listeners, routes and policies whose attachments have to be recomputed at one Gateway.
 #[derive(Default)]
 struct Outdated {
     listeners: bool,

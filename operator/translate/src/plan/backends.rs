@@ -36,20 +36,20 @@ pub(crate) struct ServedBackend {
     certificate: Option<(CertificateKey, Pair)>,
     /// The settings of the backend's BackendPolicies, without `fallback`.
     settings: Option<Arc<BackendSettings>>,
-    /// The settings with `fallback`, if the backend has a standby.
+    /// The settings of the backend's BackendPolicies including `fallback`, if the backend has a standby to fail over to.
     with_fallback: Option<Arc<BackendSettings>>,
     /// Whether a filter asks for the backend's cluster IP, whatever the parameters say.
     uses_cluster_ip: bool,
 }
 
-/// The standby that a policy names for a backend.
+/// The backend that a BackendPolicy names as the `fallback` of another backend.
 pub(crate) struct Standby<'c> {
     pub(crate) policy: &'c ObjectKey,
     pub(crate) fallback: Fallback,
     pub(crate) flaw: Option<StandbyFlaw>,
 }
 
-/// Why a standby gets no traffic.
+/// Why the `fallback` backend of a BackendPolicy, its standby, gets no traffic.
 #[derive(Clone, Copy)]
 pub(crate) enum StandbyFlaw {
     /// The standby is the backend itself.
@@ -63,11 +63,12 @@ pub(crate) enum StandbyFlaw {
 }
 
 impl<'c> Standby<'c> {
-    /// Finds the standby of a backend; `None` if it has none, if the reference cannot be followed, or if the backend fails closed.
+    /// Finds the `fallback` of a backend; `None` if it has none, if the reference cannot be followed, or if the backend fails
+    /// closed.
     pub(crate) fn of(context: &'c Context<'_>, key: &BackendKey) -> Option<Self> {
         let policy = policy::backend::fallback_policy(&context.inputs, key)?;
         let fallback = policy::backend::fallback(&context.inputs, policy)?.ok()?;
-        // Endpoints are left out, so that a change of a standby's pods does not invalidate all backends that it stands by for.
+        // Endpoints are left out, so that a change of a fallback's pods does not invalidate all backends that fail over to it.
         let bare = |key: &BackendKey| Some(ServedBackend::alone(context, key, Default::default)?.backend);
         let (target, standby) =
             (bare(key).filter(|target| target.fault.is_none())?, bare(&fallback.backend)?);
@@ -110,7 +111,7 @@ impl ServedBackend {
     /// Resolves a backend that a route or a listener refers to; `None` for an XBackend that is gone.
     pub(crate) fn new(context: &Context<'_>, key: &BackendKey) -> Option<Self> {
         let mut served = Self::alone(context, key, || endpoints::of_backend(&context.inputs, key))?;
-        // A faulty standby stays in the configuration, so that the object with the mistake gets a status.
+        // A fallback backend with invalid settings stays in the configuration, so that the object with the mistake gets a status.
         if let Some(Standby { policy, fallback, flaw: None | Some(StandbyFlaw::Faulty) }) =
             Standby::of(context, key)
         {
@@ -124,12 +125,12 @@ impl ServedBackend {
         Some(served)
     }
 
-    /// Returns the backend's standby.
+    /// Returns the backend that this one fails over to.
     pub(crate) fn standby(&self) -> Option<&BackendKey> {
         Some(&self.with_fallback.as_ref()?.fallback.as_ref()?.backend)
     }
 
-    /// Returns the settings of the backend's BackendPolicies. Standbys do not chain, so a mere standby gets no `fallback`.
+    /// Returns the settings of the backend's BackendPolicies. Failover does not chain, so a mere fallback gets no `fallback`.
     pub(crate) fn settings(
         &self,
         is_only_standby: bool,
@@ -148,7 +149,7 @@ impl ServedBackend {
         Some(Arc::new(settings))
     }
 
-    /// Resolves a backend without its standby. `endpoints` returns those of a Service or a ServiceImport.
+    /// Resolves a backend without its fallback. `endpoints` returns those of a Service or a ServiceImport.
     fn alone(
         context: &Context<'_>,
         key: &BackendKey,
@@ -164,8 +165,8 @@ impl ServedBackend {
             return Some(served);
         }
         served.uses_cluster_ip = filter.uses_cluster_ip;
-        // Each filter has its own counters, so another namespace could multiply the limits. A converted filter without TLS is
-        // exempt: Ingresses that were served before `service-upstream` had an effect have to keep working.
+        // Each Backend filter has its own counters, so another namespace could multiply the backend's limits. An Ingress's filter
+        // without TLS is exempt: Ingresses that were served before `service-upstream` had an effect have to keep working.
         let evades_limits = name.namespace != key.object.namespace
             && served.settings.as_ref().is_some_and(|settings| settings.limits.is_some())
             && (filter.tls.is_some() || !name.is_converted());
@@ -186,7 +187,8 @@ impl ServedBackend {
         Some(served)
     }
 
-    /// Merges a filter's TLS settings and credentials into the backend's. A filter cannot replace the owner's verification.
+    /// Merges a Backend filter's TLS settings and credentials into the backend's. A filter cannot replace the owner's
+    /// verification.
     fn tls_of_filter(
         &mut self,
         context: &Context<'_>,
@@ -215,7 +217,7 @@ impl ServedBackend {
         })
     }
 
-    /// Resolves a backend for references without a filter. The TLS of its policies is used only if `applies_tls` is set.
+    /// Resolves a backend for references without a Backend filter. The TLS of its policies is used only if `applies_tls` is set.
     fn unfiltered(
         context: &Context<'_>,
         key: &BackendKey,

@@ -1,11 +1,11 @@
-//! Finds the routes whose rules may be guarded differently, or reach other backends, after a change of a configuration.
+//! Finds the routes whose rules may have other access checks, or reach other backends, after a change of a configuration.
 
 use std::collections::BTreeSet;
 
 use postern_config::{AccessPolicy, BackendKey, Config, RouteName, RouteRule};
 
-/// Returns the routes that differ between two configurations, themselves or in their listeners, policies or standbys. An edit of
-/// a policy counts if `matters` says so. A route may appear twice.
+/// Returns the routes that differ between two configurations, themselves or in their listeners, policies or fallback backends. An
+/// edit of a policy counts if `matters` says so. A route may appear twice.
 pub(crate) fn changed_routes<'c>(
     old: &'c Config,
     new: &'c Config,

@@ -1,7 +1,7 @@
 //! Finds the headers that backends trust, and the rules that would pass them on from clients.
 //!
-//! A backend that gets `X-User` from a guard of one rule cannot tell that header from one which a client has sent through another
-//! rule, on any Gateway. So all other rules remove it, as for the requests that are exempt from the guard.
+//! A backend that gets `X-User` from the authentication of one rule cannot tell that header from one which a client has sent
+//! through another rule, on any Gateway. So all other rules remove it, as for the requests that are exempt from authentication.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,10 +18,10 @@ use crate::route::rules::failed::{FailedRule, identity_headers};
 use crate::stage::Context;
 use crate::translation::Plan;
 
-/// Headers that backends expect from clients, whatever a guard writes.
+/// Headers that backends expect from clients, even if an AccessPolicy or an authentication filter writes them too.
 const OF_CLIENTS: [&str; 3] = ["authorization", "content-type", "cookie"];
 
-/// A header that the guard of a rule writes.
+/// An identity header that an AccessPolicy or an authentication filter of a rule writes.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 struct Written {
     header: String,
@@ -30,13 +30,13 @@ struct Written {
     is_of_ingress: bool,
 }
 
-/// The failing rules of the routes that have some.
+/// The rules that respond with 500 because of an error, by route.
 type FailedRules = SharedMap<RouteName, Arc<Vec<FailedRule>>>;
 
-/// The identity headers that guards set for each backend, and the headers that each Gateway therefore removes.
+/// The identity headers that policies and filters set for each backend, and the headers that each Gateway therefore removes.
 #[derive(Debug, Default)]
 pub(super) struct TrustedHeaders {
-    /// For each backend and header, the number of [`Way`]s that set the header.
+    /// For each backend and header, how many combinations of listener, rule and backendRef set the header.
     written: BTreeMap<BackendKey, BTreeMap<Written, usize>>,
     failed: FailedRules,
     removed: BTreeMap<ObjectKey, SharedMap<RouteName, Arc<Vec<IdentityHeaders>>>>,
@@ -49,9 +49,9 @@ struct Way<'c> {
     rule: &'c RouteRule,
     /// The filters of the rule and of the backendRef.
     filters: [&'c [Filter]; 2],
-    /// The backend of the backendRef, its standby, or a mirror.
+    /// The backend of the backendRef, its fallback, or a mirror.
     backend: &'c BackendKey,
-    /// The identity headers of the filters, if the rule fails.
+    /// The identity headers that the filters would set, if the rule responds with 500 because of an error.
     of_failed_filters: &'c [String],
 }
 
@@ -127,7 +127,7 @@ impl TrustedHeaders {
         }
     }
 
-    /// Adds to the counts. Returns the backends that have gained or lost a header.
+    /// Adds `balance` to the counts of identity headers. Returns the backends that have gained or lost a header.
     fn count(&mut self, balance: BTreeMap<(BackendKey, Written), isize>) -> BTreeSet<BackendKey> {
         let mut shifted = BTreeSet::new();
         for ((backend, header), more) in balance.into_iter().filter(|(_, more)| *more != 0) {
@@ -147,9 +147,10 @@ impl TrustedHeaders {
             for Written { header, namespace, is_of_ingress } in
                 self.written.get(&way.backend.without_filter()).into_iter().flat_map(BTreeMap::keys)
             {
-                // Only guards in the namespace of the backend or of this route count, so other tenants cannot restrict clients.
+                // Only headers set from the namespace of the backend or of this route count, so other tenants cannot restrict
+                // clients.
                 let has_say = [&way.backend.object, &name.key].iter().any(|key| key.namespace == *namespace);
-                // Between Ingresses, ingress-nginx passes the header on.
+                // If both rules come from Ingresses, the client's header is passed on, as ingress-nginx does.
                 let is_between_ingresses = *is_of_ingress && name.key.is_converted();
                 if has_say && !is_between_ingresses && way.passes(header) {
                     by_rule.entry((way.listener.0, way.rule.index)).or_default().insert(header.clone());
@@ -169,7 +170,7 @@ fn changes_headers(old: &AccessPolicy, new: &AccessPolicy) -> bool {
         || old.audits != new.audits && !new.written_headers.is_empty()
 }
 
-/// Returns the [`Way`]s of a route, including those that its `failed` rules would have.
+/// Returns each path from a listener through a rule of a route to a backend, including those that its `failed` rules would have.
 fn ways<'c>(
     config: &'c Config,
     name: &RouteName,
@@ -214,13 +215,13 @@ fn ways<'c>(
 }
 
 impl<'c> Way<'c> {
-    /// Returns the AccessPolicies that cover this way, including those that another policy replaces.
+    /// Returns the AccessPolicies that cover this listener and rule, including those that another policy replaces.
     fn policies(&self) -> impl Iterator<Item = &'c Arc<AccessPolicy>> {
         let names = self.listener.1.guards.levels.iter().chain(&self.rule.guards.levels).flatten();
         names.filter_map(|name| self.config.access_policies.get(name))
     }
 
-    /// Returns the headers in which the guards of this way give the backend a verified identity.
+    /// Returns the headers in which the policies and filters of this listener and rule give the backend a verified identity.
     fn written(&self) -> impl Iterator<Item = &'c String> {
         let of_policies =
             self.policies().filter(|policy| !policy.audits).flat_map(|policy| &policy.written_headers);

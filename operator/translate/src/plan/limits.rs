@@ -1,4 +1,4 @@
-//! Where RateLimitPolicies are attached, and which of their limits a Gateway has room for.
+//! Where RateLimitPolicies are attached, and which of their limits fit into the memory quota at a Gateway.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,10 +18,11 @@ use crate::stage::Context;
 pub(crate) const MAX_NAMESPACE_KEYS: u64 = 4_194_304;
 /// The least number of keys that a limit is charged. Each limit costs time and message size, so their number needs a bound too.
 pub(crate) const LEAST_CHARGED_KEYS: u32 = 32_768;
-/// The table size of a limit beyond [`MAX_NAMESPACE_KEYS`]. A full table forgets the keys that are furthest from the limit, so a
-/// small one still stops the heaviest clients.
+/// The number of keys that a rate limit tracks once its namespace exceeds [`MAX_NAMESPACE_KEYS`]. A full table forgets the keys
+/// that are furthest from the limit, so a small one still stops the heaviest clients.
 pub(crate) const REDUCED_KEYS: u32 = 1024;
-/// How many reduced limits one namespace can have at one Gateway. Further ones refuse the requests that they would count.
+/// How many rate limits with a reduced table one namespace can have at one Gateway. Further ones refuse the requests that they
+/// would count.
 pub(crate) const MAX_REDUCED_LIMITS: usize = 2048;
 
 /// The RateLimitPolicies of the Gateways that have any.
@@ -72,7 +73,7 @@ impl Planned for RateLimitPolicy {
 }
 
 impl LimitPlans {
-    /// Returns how many of a policy's valid limits a Gateway has room for; `None` if it has room for all.
+    /// Returns how many of a policy's valid limits fit into the namespace's quota at a Gateway; `None` if all fit.
     pub(crate) fn room(&self, inputs: &Inputs<'_>, gateway: &ObjectKey, policy: &ObjectKey) -> Option<usize> {
         inputs.depend_on_serving(&Target::gateway(gateway));
         self.0.get(gateway)?.cut.get(&policy.to_string()).copied()

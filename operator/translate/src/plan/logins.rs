@@ -1,4 +1,4 @@
-//! Tracks the logins whose cookies have a domain. Browsers send these to all its hosts, so every Gateway has to know them.
+//! Tracks the OIDC logins whose cookies have a domain. Browsers send these to all its hosts, so every Gateway has to know them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,12 +10,12 @@ use crate::gateway::Gateways;
 use crate::policy::access::AccessPolicies;
 use crate::stage::Context;
 
-/// The policies with a `cookieDomain`.
+/// The AccessPolicies whose OIDC login has a `cookieDomain`.
 #[derive(Debug, Default)]
 pub(super) struct DomainLogins {
     /// The logins by policy, attached or not: browsers keep their cookies while the Gateway or a target has a mistake.
     known: SharedMap<PolicyName, Arc<DomainLogin>>,
-    /// The Service of each Gateway that has such logins, with the names of their policies.
+    /// The Service of each Gateway that has OIDC logins with a `cookieDomain`, with the names of their policies.
     services: BTreeMap<ObjectKey, Vec<PolicyName>>,
     /// The policies that are attached at several Gateways.
     shared: BTreeSet<PolicyName>,

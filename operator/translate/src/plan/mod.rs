@@ -34,7 +34,7 @@ use crate::route::owners::{Owners, guards};
 use crate::stage::{Context, Stage};
 use crate::translation::Plan;
 
-/// The plans of our Gateways. A refresh replaces only the changed parts of a plan.
+/// The workload and configuration of each of our Gateways. A refresh replaces only the changed parts of a plan.
 #[derive(Debug, Default)]
 pub(crate) struct Plans {
     of_gateways: SharedMap<ObjectKey, Plan>,
@@ -113,7 +113,7 @@ impl Plans {
         let mut referred = self.refresh_backends(context, &context.changes, &mut outdated, |assembly, _| {
             assembly.outdated_backends()
         });
-        // Standbys are known only once their targets are resolved. No cached backend is stale by then.
+        // The fallback of a backend is known only once that backend is resolved. No cached backend is stale by then.
         referred.extend(self.refresh_backends(
             context,
             &Changes::default(),
@@ -171,7 +171,7 @@ impl Plans {
         referred
     }
 
-    /// Returns whether a Gateway needs a backend only as the standby of others.
+    /// Returns whether a Gateway needs a backend only as the fallback of others.
     pub(crate) fn is_only_standby(&self, gateway: &ObjectKey, backend: &BackendKey) -> bool {
         self.assemblies.get(gateway).is_some_and(|assembly| assembly.is_only_standby(backend))
     }

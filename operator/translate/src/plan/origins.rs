@@ -11,12 +11,12 @@ use crate::stage::Context;
 
 type OfGateway = SharedMap<RouteName, Arc<RouteOrigin>>;
 
-/// The origins of routes, by Gateway.
+/// The Ingress and paths that each generated route was made from, by Gateway.
 #[derive(Debug, Default)]
 pub(super) struct Origins(BTreeMap<ObjectKey, OfGateway>);
 
 impl Origins {
-    /// Updates the origins of the changed Ingresses. Returns the Gateways whose origins may have changed.
+    /// Updates what the routes of the changed Ingresses were made from. Returns the Gateways for which that may have changed.
     pub(super) fn refresh(&mut self, context: &Context<'_>) -> BTreeSet<ObjectKey> {
         let mut changed = BTreeSet::new();
         for (ingress, sign) in context.changed::<Ingresses>().balance(context.results::<Ingresses>()) {
@@ -36,7 +36,7 @@ impl Origins {
         changed
     }
 
-    /// Returns the origins of a Gateway's routes.
+    /// Returns what each of a Gateway's routes for Ingresses was made from.
     pub(super) fn at(&self, gateway: &ObjectKey) -> OfGateway {
         self.0.get(gateway).cloned().unwrap_or_default()
     }

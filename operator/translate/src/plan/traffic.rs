@@ -25,7 +25,7 @@ impl Planned for TrafficPolicy {
     type Settings = config::TrafficPolicy;
     type OnListener = Arc<Vec<PolicyLevel>>;
     type OnRoute = Arc<RoutePolicies>;
-    /// A rule that turns retries off needs an entry only if it would inherit retries from a policy.
+    /// A rule that turns retries off has to be recorded in the configuration only if it would inherit retries from a policy.
     const TRACKS_INHERITANCE: bool = true;
 
     fn of_listener(levels: &[Vec<AttachedPolicy<'_, Self>>]) -> Self::OnListener {

@@ -1,4 +1,5 @@
-//! Finds the policies of a kind that cover a scope, in order of precedence, and those that are refused at a target.
+//! Finds the policies of a kind that cover a listener, rule or backend, in order of precedence, and those that are refused at a
+//! target.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -36,10 +37,11 @@ impl<'i, P: Policy> AttachedPolicy<'i, P> {
     }
 }
 
-/// Returns the policies of a kind that are in force in a scope, in order of precedence: at most one if the kind is exclusive.
+/// Returns the policies of a kind that are in force for a listener, rule or backend (the `scope`), in order of precedence: at
+/// most one if the kind is exclusive.
 ///
-/// A policy that targets several levels of the scope is returned for each. The result depends only on the policies that name a target
-/// of the scope, and for guards that name a section, on that target.
+/// A policy that targets several levels of the scope is returned for each. The result depends only on the policies that name a
+/// target of the scope, and for access and rate limit policies that name a section, on that target.
 pub(crate) fn effective<'i, P: Policy>(
     inputs: &'i Inputs<'_>,
     scope: &Scope<'_>,
@@ -77,7 +79,7 @@ pub(crate) fn levels<'i, P: Policy>(
     levels
 }
 
-/// Converts the [`levels`] of guards to the policy names that a configuration holds.
+/// Converts the [`levels`] of AccessPolicies or RateLimitPolicies to the policy names that a configuration holds.
 pub(crate) fn named_guards<P: Policy>(levels: &[Vec<AttachedPolicy<'_, P>>]) -> Guards {
     let name = |policy: &AttachedPolicy<'_, P>| policy.key.to_string();
     Guards {
@@ -177,7 +179,8 @@ impl<'i, P: Policy> Attached<'i, P> {
     /// Makes the policies that name a missing section cover the whole target.
     fn widen(&mut self, inputs: &Inputs<'_>) {
         let sections = self.existing_sections(inputs);
-        // A lingering policy is not widened: the deployment that removes a policy often removes its section too.
+        // A just-removed policy that stays in force for a few seconds is not widened: the deployment that removes a policy often
+        // removes its section too.
         for policy in self.0.iter_mut().filter(|policy| !is_lingering(&policy.key.name)) {
             policy.is_widened = policy.section.take_if(|name| !sections.contains(name)).is_some();
         }

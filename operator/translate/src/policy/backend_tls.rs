@@ -40,7 +40,7 @@ pub(crate) struct TlsSetting {
     pub(crate) tls: Result<BackendTls, Refusal>,
     /// The CAs that the policy names.
     pub(crate) authorities: Authorities,
-    /// Remarks that have no place in a status.
+    /// Warnings about the policy that no status can report.
     pub(crate) notes: Vec<Note>,
 }
 
@@ -61,7 +61,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, policy: &BackendTlsPolicy) -> T
     let from = Referrer { kind: Kind::BackendTlsPolicy, namespace: &key.namespace };
     let references = &policy.spec.validation.ca_certificate_refs;
     let authorities = match references.first().filter(|_| key.is_converted()) {
-        // In a converted policy, the reference is to the Secret that the annotation `proxy-ssl-secret` names.
+        // In a policy that was made from an Ingress, the reference is to the Secret that the annotation `proxy-ssl-secret` names.
         Some(secret) => {
             authorities::of_secret(inputs, from, &ObjectKey::new(from.namespace, secret.name.as_str()), false)
         }

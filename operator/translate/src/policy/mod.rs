@@ -57,7 +57,7 @@ pub(crate) trait Policy: Sized {
         })
     }
 
-    /// Returns whether a guard is additive: it applies in addition to a `replaceable` guard, instead of replacing it.
+    /// Returns whether a policy applies in addition to an inherited `replaceable` policy, instead of replacing it.
     fn only_adds(_policy: &Self::Object) -> bool {
         false
     }

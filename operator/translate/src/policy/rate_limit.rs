@@ -48,7 +48,7 @@ impl OfObject for TranslatedLimits {
 /// A translated RateLimitPolicy.
 #[derive(Debug)]
 pub(crate) struct TranslatedLimits {
-    /// The policy's limits, with a stand-in for each invalid one.
+    /// The policy's limits. Each invalid one is replaced by a placeholder that refuses the requests it may have counted.
     pub(crate) settings: Arc<config::RateLimitPolicy>,
     /// When the policy was created, in seconds since 1970. A policy from a file counts as the oldest.
     pub(crate) created: i64,
@@ -162,7 +162,8 @@ fn limit(
     })
 }
 
-/// Returns the stand-in for an invalid limit. It keeps the valid conditions, so that it refuses as few requests as possible.
+/// Returns the placeholder for an invalid limit, which refuses requests. It keeps the valid conditions, so that it refuses as few
+/// as possible.
 fn stand_in(inputs: &Inputs<'_>, wanted: Option<&LimitSettings>, earlier: &[Limit]) -> Limit {
     let matches = wanted.and_then(|limit| {
         each("", &limit.r#match, |at, wanted| request_match(inputs, at, wanted, "count")).ok()

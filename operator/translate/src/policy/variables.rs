@@ -1,4 +1,4 @@
-//! Finds unsubstituted variables, such as `${API_KEY}`, in guards and their Secrets.
+//! Finds unsubstituted variables, such as `${API_KEY}`, in access and rate limit policies and their Secrets.
 //!
 //! A variable's literal text is no secret and matches no real client, so it is never served as a key or a condition. Files that
 //! are only analyzed may still get their values when they are deployed, and so are explained as usual, with a warning.
@@ -13,16 +13,16 @@ use crate::risks::{Risk, RiskKind};
 /// The most variables that are reported for one policy.
 const FEW: usize = 4;
 
-/// The problem, for messages. They do not name the variable, since it is a part of a value that may be secret.
+/// The message about an unsubstituted variable. It omits the variable's name, which is a part of a value that may be secret.
 pub(super) const FACT: &str = "has a variable without a value";
 pub(super) const HINT: &str = "substitute it, for example with --var NAME=VALUE";
 
-/// Returns whether a key or a condition with a variable makes its guard refuse requests.
+/// Returns whether an unsubstituted variable in a key or a condition makes its policy refuse requests.
 pub(super) fn are_refused(inputs: &Inputs<'_>) -> bool {
     !inputs.settings.predicts_cluster
 }
 
-/// Fails if the value of a condition cannot be served.
+/// Fails if the value of a condition has an unsubstituted variable, unless the files are only analyzed.
 pub(super) fn check(inputs: &Inputs<'_>, field: &str, value: &str) -> Result<(), String> {
     if are_refused(inputs) && has_unset_variable(value) {
         return Err(format!("`{field}` {FACT}: {HINT}"));
@@ -30,7 +30,7 @@ pub(super) fn check(inputs: &Inputs<'_>, field: &str, value: &str) -> Result<(),
     Ok(())
 }
 
-/// Returns the risk of a variable in `place`, which is a field or something that the field refers to.
+/// Returns the warning about an unsubstituted variable in `place`, which is a field or something that the field refers to.
 pub(super) fn risk(field: &str, place: &str) -> Risk {
     let is_condition = ["authorization", "exempt", "limits"].iter().any(|list| field.starts_with(list));
     Risk {
@@ -41,7 +41,7 @@ pub(super) fn risk(field: &str, place: &str) -> Risk {
     }
 }
 
-/// Returns the risks of the variables in all fields of a spec.
+/// Returns the warnings about unsubstituted variables in all fields of a spec.
 pub(super) fn risks(spec: &impl Serialize) -> Vec<Risk> {
     let mut found = Vec::new();
     search("", &serde_json::to_value(spec).unwrap_or_default(), &mut found);

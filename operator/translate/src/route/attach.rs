@@ -77,8 +77,8 @@ pub(super) fn meant(inputs: &Inputs<'_>, route: &AnyRoute<'_>, written: &ParentR
     corrected.filter(|parent| parent.listeners.is_ok()).collect()
 }
 
-/// Returns the part that sibling listeners such as `shop-http` and `shop-https`, or `web-a` and `web-2`, have in common. Names
-/// with the same stem are not taken for typos of each other.
+/// Returns the part of the name that sibling listeners such as `shop-http` and `shop-https`, or `web-a` and `web-2`, have in
+/// common. Names with the same stem are not taken for typos of each other.
 fn stem(name: &str) -> String {
     name.replace("https", "http")
         .replace(char::is_numeric, "")
@@ -99,7 +99,8 @@ fn meant_parent(written: &ParentReference, route: &AnyRoute<'_>) -> Option<Paren
     ParentKey::named(&corrected, &route.key.namespace).filter(|_| is_near)
 }
 
-/// Refuses a protected route's parentRef with a typo in its kind or group, which would otherwise be left to another controller.
+/// Refuses a parentRef with a typo in its kind or group if the route has access checks. The route would otherwise be left to
+/// another controller.
 fn misspelled(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -205,7 +206,7 @@ fn allows(inputs: &Inputs<'_>, listener: &ParentListener, route: &AnyRoute<'_>) 
     // The TLSRoute of an Ingress may also attach to listeners that allow only HTTPRoutes.
     let is_passed_through =
         route.kind == RouteKind::Tls && route.key.is_converted() && listener.kinds.contains(&RouteKind::Http);
-    // Made-up Ingresses come from the administrator's class settings, so their namespace need not be allowed.
+    // Synthetic Ingresses come from the administrator's class settings, so their namespace need not be allowed.
     let is_of_class =
         inputs.settings.mode().configures_gateway && Provenance::of(&route.key.name) == Provenance::MadeUp;
     (listener.kinds.contains(&route.kind) || is_passed_through)

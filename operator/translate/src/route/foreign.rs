@@ -1,4 +1,4 @@
-//! Closes the rules of a route that a guard of another implementation is meant to protect.
+//! Makes the rules of a route fail if another implementation's access check, such as a login policy, is meant to protect them.
 
 use postern_api::kinds::{AnyRoute, Kind};
 use postern_api::types::{Gateway, Listener, ListenerSet, ParentReference, Service, ServiceImport};
@@ -11,8 +11,8 @@ use crate::inputs::foreign::ForeignGuard;
 use crate::inputs::parents::ParentKey;
 use crate::refusal::{Reason, Refusal};
 
-/// Rejects each rule for which a foreign guard targets the rule, its route, one of its Services, or a parent that another
-/// implementation serves.
+/// Rejects each rule for which another implementation's access check targets the rule, its route, one of its Services, or a
+/// parent that another implementation serves.
 pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules) {
     // The annotations of an Ingress are judged when the Ingress is translated, so they are skipped here.
     let metadata = (!route.key.is_converted()).then_some(route.metadata);
@@ -54,19 +54,20 @@ pub(super) fn close(inputs: &Inputs<'_>, route: &AnyRoute<'_>, rules: &mut Rules
     rules.rejected.sort_by_key(|(index, _)| *index);
 }
 
-/// Returns the refusal if one foreign guard closes all rules, so that the status need not repeat it for each rule.
+/// Returns the refusal if one access check of another implementation rejects all rules, so that the status need not repeat it for
+/// each rule.
 pub(super) fn of_whole_route(rules: &Rules) -> Option<Refusal> {
     let (_, first) = rules.rejected.first().filter(|(_, it)| it.reason == Reason::ForeignGuard)?;
     let is_whole = rules.rejected.iter().all(|(_, it)| it == first) && rules.refusal().is_some();
     is_whole.then(|| first.clone())
 }
 
-/// Returns whether a guard of a parent or a Service can check the traffic of a route.
+/// Returns whether another implementation's access check on a parent or a Service could apply to the traffic of a route.
 fn can_check(guard: &ForeignGuard, route: &AnyRoute<'_>) -> bool {
     !guard.needs_http || matches!(route.kind, RouteKind::Http | RouteKind::Grpc)
 }
 
-/// Returns the foreign guard on a parent that another implementation serves. Postern's own parents close their listeners instead.
+/// Returns the access check on a parent that another implementation serves. On Postern's own parents, the listeners fail instead.
 fn of_other_parent(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -111,7 +112,7 @@ fn takes(listener: &Listener, reference: &ParentReference, route: &AnyRoute<'_>)
 }
 
 fn of_backend(inputs: &Inputs<'_>, route: &AnyRoute<'_>, backend: &BackendKey) -> Option<Refusal> {
-    // ingress-nginx ignores foreign guards on a Service, so its drop-in replacement does too.
+    // ingress-nginx ignores other implementations' access checks on a Service, so its drop-in replacement does too.
     if inputs.follows_nginx() {
         return None;
     }

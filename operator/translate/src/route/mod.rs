@@ -85,7 +85,8 @@ pub(crate) struct RouteResult {
     pub(crate) clients: Option<Arc<HostClients>>,
     /// The TLS versions and algorithms of the route's host. Only an Ingress decides them.
     pub(crate) tls: Option<Arc<TlsParameters>>,
-    /// Whether the route's Ingress has an unsupported guard for the whole host, so that no other Ingress may serve the host.
+    /// Whether the route's Ingress has an unsupported access check for the whole host, so that no other Ingress may serve the
+    /// host.
     pub(crate) refuses_hosts: bool,
     /// Whether the route has the ordinary paths of an Ingress. It then claims its host even if all paths are ACME challenges.
     pub(crate) is_never_solver: bool,
@@ -93,7 +94,7 @@ pub(crate) struct RouteResult {
     pub(crate) is_alias: bool,
     /// The listeners that count the route among their `attachedRoutes`.
     pub(crate) attached_listeners: Vec<Arc<ParentListener>>,
-    /// Remarks that have no place in a status.
+    /// Warnings about the route that no status can report.
     pub(crate) notes: Vec<Note>,
 }
 
@@ -141,7 +142,7 @@ impl RouteResult {
         Self { status: Some(Arc::new(status)), served, failed, attached_listeners, notes, ..Self::default() }
     }
 
-    /// Returns the route for a Gateway, before conflicts over hosts are settled.
+    /// Returns the route for a Gateway, before it loses any hosts to their owners.
     pub(crate) fn at(&self, gateway: &ObjectKey) -> Option<&ServedRoute> {
         self.served.iter().find(|(other, _)| other == gateway).map(|(_, route)| route)
     }
@@ -165,14 +166,15 @@ impl RouteResult {
         }
         let key = name.key.ingress()?;
         inputs.depend_on_ingress(&key);
-        // Records a dependency: a converted route counts against the quotas itself, and is marked as changed when it crosses one.
+        // Records a dependency: a route made from an Ingress counts against the quotas itself, and is marked as changed when it
+        // crosses one.
         inputs.route(name);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;
         let route = AnyRoute::new(&name.key, &*host.route, RouteObject::HttpRoute(&host.route));
         let Self { status, mut served, .. } = Self::new(inputs, own_filters, &route, Some(ingress));
         if host.is_solver {
-            // A solver uses the listeners of the host's owner, which is not known yet.
+            // A route for ACME challenges uses the listeners of the host's owner, which is not known yet.
             return Some(Self { status, served, ..Self::default() });
         }
         // Only the catch-all route needs the other hosts of its Ingress.

@@ -25,7 +25,7 @@ pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentL
     attachments
         .extend(own.into_iter().max_by_key(|(listener, _)| rank(listener)).map(|(_, attachment)| attachment));
     host_listeners::attach(attachments, listeners, &[]);
-    // A wildcard, and a host that an HTTPS listener names, get no listener.
+    // A wildcard, and a host that an HTTPS listener names, get no dedicated passthrough listener.
     attachments.retain(|attachment| {
         matches!(ListenerParts::of(&attachment.listener).hostname(), Some(Hostname::Exact(_)))
     });

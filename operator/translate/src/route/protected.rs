@@ -1,4 +1,4 @@
-//! Keeps the requests of a protected route away from unguarded routes when it has a mistake or exceeds a quota.
+//! Keeps the requests of a route with access checks away from open routes when it has a mistake or exceeds a quota.
 
 use postern_api::kinds::AnyRoute;
 use postern_api::types::{AccessPolicy, RateLimitPolicy};
@@ -13,11 +13,11 @@ use crate::inputs::targets::{ObjectKind, Target};
 use crate::policy::Attached;
 use crate::refusal::Refusal;
 
-/// The sentence that the status of a protected route appends to the error.
+/// The sentence that the status of a route with access checks appends to the error.
 const CONSEQUENCE: &str = ". The route is protected, so its requests are refused and go to no other route";
 
-/// Returns whether a guard targets a route, or the route refuses requests by itself. Call this only for routes with a mistake: it
-/// is slow, and makes the route depend on policies.
+/// Returns whether an access or rate limit policy targets a route, or the route refuses requests by itself. Call this only for
+/// routes with a mistake: it is slow, and makes the route depend on policies.
 pub(super) fn is_protected(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> bool {
     let target = Target { kind: ObjectKind::Route(route.kind), key: route.key.clone() };
     Attached::<AccessPolicy>::new(inputs, &target).iter().next().is_some()
@@ -25,8 +25,9 @@ pub(super) fn is_protected(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> bool {
         || unread::has_own_guard(route)
 }
 
-/// Returns a protected route that exceeds a quota, with failing rules, for each of its Gateways, and extends the `refusal`.
-/// Growth of an older route can cause this while it is in use. The annotations of an `ingress` decide whether it is protected.
+/// Returns a route with access checks that exceeds a quota, with failing rules, for each of its Gateways, and extends the
+/// `refusal`. Growth of an older route can cause this while it is in use. The annotations of an `ingress` decide whether it is
+/// protected.
 pub(super) fn beyond_quota(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -48,9 +49,9 @@ pub(super) fn beyond_quota(
         .collect()
 }
 
-/// Returns a protected route with failing rules for each Gateway at which a typo or an unknown field in a parentRef makes it miss
-/// a listener, and extends that parent's refusal. The route fails on the Gateway's other listeners too, since they share its
-/// rules.
+/// Returns a route that has access checks, with failing rules for each Gateway at which a typo or an unknown field in a parentRef
+/// makes it miss a listener, and extends that parent's refusal. The route fails on the Gateway's other listeners too, since they
+/// share its rules.
 pub(super) fn closed(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

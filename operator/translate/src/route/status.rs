@@ -10,7 +10,7 @@ use crate::conditions::{ConditionType, Conditions, with_warning};
 use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal, sentence};
 
-/// The most hosts that a message is about.
+/// The most lost hosts that a status message of a route names.
 const FEW_HOSTS: usize = 8;
 
 /// Returns the entries for our parents, in the order of the parentRefs.
@@ -75,7 +75,7 @@ fn entry(inputs: &Inputs<'_>, route: &AnyRoute<'_>, parent: &ParentResult, rules
 
 /// Adds a condition to the entries of those parents whose data planes refuse a part of the route.
 ///
-/// The specification has none for it: Accepted is about the route alone, which is valid.
+/// The specification has no condition for this case: Accepted is about the route alone, which is valid.
 pub(crate) fn refuse(parents: Vec<&mut ParentStatus>, route: &AnyRoute<'_>, why: &str) {
     let message = format!("the data plane rejected {why}; matching requests get an error response");
     let refusal = Reason::RefusedByDataPlane.because(message);

@@ -75,7 +75,8 @@ fn served_sections<'c, P: Policy>(
 /// Returns the Gateways that serve a route for at least one of its hosts.
 fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> BTreeSet<&'c ObjectKey> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
-    // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.
+    // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted with its
+    // annotations.
     let result = context.inputs.route(name).and_then(|_| routes.peek(name));
     let gateways = result.into_iter().flat_map(|result| &result.served).map(|(gateway, _)| gateway);
     gateways.filter(|gateway| owners.rest(gateway, name, routes).is_some()).collect()

@@ -30,10 +30,10 @@ struct Broken {
     has_obstacle: bool,
 }
 
-/// The broken guards of all listeners.
+/// The AccessPolicies and RateLimitPolicies that fail all requests that they cover, for all listeners.
 #[derive(Debug, Default)]
 pub(crate) struct BrokenGuards {
-    /// The plans at the last run.
+    /// The workloads and configurations of the Gateways when this stage last ran.
     plans: SharedMap<ObjectKey, Plan>,
     /// The broken policies by Gateway and listener. No inner collection is empty.
     broken: BTreeMap<ObjectKey, BTreeMap<String, BTreeSet<Broken>>>,
@@ -78,7 +78,8 @@ impl Stage for BrokenGuards {
 }
 
 impl BrokenGuards {
-    /// Takes note of the plans that have changed. Returns the Gateways and the routes whose marks may be outdated.
+    /// Records the changed configurations. Returns the Gateways and routes whose conditions about broken policies may be
+    /// outdated.
     fn follow(&mut self, plans: &SharedMap<ObjectKey, Plan>) -> (Vec<ObjectKey>, Vec<RouteName>) {
         let (before, empty) = (std::mem::replace(&mut self.plans, plans.clone()), Config::default());
         let (mut gateways, mut routes) = (Vec::new(), Vec::new());
@@ -115,7 +116,7 @@ fn of_listeners(config: &Config) -> BTreeMap<String, BTreeSet<Broken>> {
     all.filter(|(_, broken)| !broken.is_empty()).collect()
 }
 
-/// Returns the broken guards of `listeners` that a route gets through one parentRef, and that its policies do not replace.
+/// Returns the broken policies of `listeners` that a route inherits through one parentRef, and that its own do not replace.
 fn inherited(
     config: &Config,
     name: &RouteName,
@@ -133,7 +134,7 @@ fn inherited(
     all
 }
 
-/// Returns whether a parentRef of a route in `namespace` names the listener of a place in its Gateway.
+/// Returns whether a parentRef of a route in `namespace` names the listener that `place` is on.
 fn leads_to(parent: &ParentReference, namespace: &str, place: &Place<'_>) -> bool {
     let listener = ListenerParts::of(place.listener_name).origin.to_owned();
     listener_set_of(&listener) == (parent.kind == Kind::ListenerSet).then(|| parent.key(namespace))
@@ -141,7 +142,7 @@ fn leads_to(parent: &ParentReference, namespace: &str, place: &Place<'_>) -> boo
         && parent.port.is_none_or(|port| port == place.listener.port.number)
 }
 
-/// Returns the broken guards of a place. Ingresses report their own policies.
+/// Returns the policies that are invalid or cannot run at a listener or rule. Ingresses report their own policies.
 fn at(place: &Place<'_>) -> BTreeSet<Broken> {
     let mut all = BTreeSet::new();
     for guard in place.enforced().filter(|guard| guard.policy.fault.is_some() || guard.obstacle.is_some()) {

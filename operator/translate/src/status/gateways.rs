@@ -27,7 +27,7 @@ pub(super) fn status(
 ) -> GatewayStatus {
     let (observed, mut assignment, not_yet) = observe(key, ours, observed);
     if channel == Channel::Standard {
-        // The API server would drop the field, and the operator would rewrite it in an endless loop.
+        // The API server would drop `routability`, and the operator would rewrite it in an endless loop.
         assignment.addresses.iter_mut().for_each(|address| address.routability = None);
     }
     let states: Vec<Option<Refusal>> = ours
@@ -152,7 +152,7 @@ fn insecure_mode(ours: &OurGateway, conditions: Conditions) -> Conditions {
     conditions.yes(ConditionType::InsecureFrontendValidationMode, Reason::ConfigurationChanged, message)
 }
 
-/// Returns why the Gateway waits for its class.
+/// Returns why the Gateway waits for its GatewayClass.
 fn pending(ours: &OurGateway) -> Option<&Refusal> {
     ours.refusal.as_ref().filter(|refusal| refusal.reason == Reason::Pending)
 }
@@ -289,7 +289,7 @@ pub(super) fn entry(
     }
 }
 
-/// Returns the message for references that are resolved.
+/// Returns the message of a listener's `ResolvedRefs=True`, which says how long its certificates are valid.
 fn resolved(listener: &OurListener) -> String {
     let of_secrets = listener.certificates.iter().filter(|(key, _)| key.name != postern_config::SELF_SIGNED);
     let validity = of_secrets.map(|(key, pair)| format!("`{key}` is valid until {}", pair.until));

@@ -27,16 +27,16 @@ use crate::translation::{IngressOutcome, Statuses, Warning, WarningOrigin};
 /// The most warnings about one Ingress. Each is an Event.
 const MAX_WARNINGS: usize = 16;
 
-/// The outcome for each Ingress. Ingresses of other classes get no address from us. An Ingress whose Gateway belongs to another
-/// controller gets no outcome.
+/// The status and the warnings of each Ingress. Ingresses of other classes get no address from us. An Ingress whose Gateway
+/// belongs to another controller gets no outcome.
 #[derive(Debug, Default)]
 pub(crate) struct IngressOutcomes {
     all: SharedMap<ObjectKey, Arc<IngressOutcome>>,
-    /// The statuses of our Gateways from which the outcomes were computed.
+    /// The statuses of our Gateways from which the statuses and warnings of Ingresses were computed.
     gateways: SharedMap<ObjectKey, Arc<GatewayStatus>>,
-    /// The statuses of policies, filters and XBackends from which the outcomes were computed.
+    /// The statuses of policies, filters and XBackends from which the statuses and warnings of Ingresses were computed.
     descendants: Descendants,
-    /// The published addresses of each Gateway from which the outcomes were computed.
+    /// The published addresses of each Gateway from which the statuses of Ingresses were computed.
     publishings: BTreeMap<ObjectKey, Publishing>,
     /// The Ingresses with `ssl-passthrough`, which any change of a listener or of its policies can affect.
     passing: BTreeSet<ObjectKey>,
@@ -53,7 +53,7 @@ pub(crate) struct WrittenStatuses {
 }
 
 impl WrittenStatuses {
-    /// Removes the statuses of converted objects from a translation. Only changes since the last call are examined.
+    /// Removes the statuses of the objects made from Ingresses from a translation. Only changes since the last call are examined.
     pub(crate) fn remove_converted(&mut self, statuses: &mut Statuses) {
         let before = std::mem::replace(&mut self.all, statuses.descendants.clone());
         for change in before.changes(&self.all).filter(|change| !change.key.1.is_converted()) {
@@ -72,13 +72,13 @@ impl Stage for IngressOutcomes {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The outcomes follow from the results of earlier stages.
+        // The statuses of Ingresses depend only on the results of earlier stages.
         false
     }
 }
 
 impl IngressOutcomes {
-    /// Updates the outcomes of the Ingresses that changed, whose routes changed, or that share a host with a changed route.
+    /// Updates the statuses of the Ingresses that changed, whose routes changed, or that share a host with a changed route.
     fn refresh(&mut self, context: &Context<'_>) {
         let (ingresses, of_ingresses) = (context.results::<Ingresses>(), context.changed::<Ingresses>());
         let (routes, of_routes) = (context.results::<RouteResults>(), context.changed::<RouteResults>());
@@ -101,7 +101,8 @@ impl IngressOutcomes {
         changed.extend(Vec::from_iter(shares.flat_map(|share| &share.guests).cloned()));
         let mut of_changed = Touched::new();
         for ingress in changed.iter().filter_map(|key| ingresses.peek(key)?.as_ref()) {
-            // A conversion has already settled the paths that Ingresses have in common.
+            // For Ingresses that are served with their annotations, the converter has already resolved the paths they have in
+            // common.
             if let Some(gateway) = ingress.gateway.as_ref().filter(|_| ingress.share.is_none()) {
                 of_changed.entry(gateway.clone()).or_default().extend(ingress.routes());
             }

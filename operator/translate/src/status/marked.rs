@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use postern_config::SharedMap;
 
-/// The statuses of one kind.
+/// The statuses of one kind of object, before and after a stage adds its conditions.
 #[derive(Debug)]
 pub(super) struct Marked<K: Ord, S> {
     /// The statuses as the earlier stages made them.
@@ -19,8 +19,8 @@ impl<K: Ord, S> Default for Marked<K, S> {
 }
 
 impl<K: Clone + Ord, S: PartialEq> Marked<K, S> {
-    /// Replaces plain statuses by marked ones. `mark` is called for those that have changed and those that are `outdated`, and returns
-    /// `None` for a status that stays plain.
+    /// Replaces `statuses` with versions that have the added conditions. `mark` adds them. It is called for the statuses that
+    /// have changed or are `outdated`, and returns `None` for a status that needs none.
     pub(super) fn refresh(
         &mut self,
         statuses: &mut SharedMap<K, Arc<S>>,

@@ -26,14 +26,14 @@ type User = Option<RouteName>;
 /// Which Gateways use which HTTPFilters. There may be thousands of routes, so only affected statuses are recomputed.
 #[derive(Debug, Default)]
 pub(crate) struct FilterStatuses {
-    /// The filters that each user names at a Gateway. No set is empty.
+    /// The HTTPFilters that each route, or the listeners, name at a Gateway. No set is empty.
     named: BTreeMap<(ObjectKey, User), BTreeSet<ObjectKey>>,
-    /// The users by filter and Gateway: the reverse of `named`. No entry is empty.
+    /// The routes and listeners that name each HTTPFilter, by filter and Gateway: the reverse of `named`. No entry is empty.
     users: BTreeMap<ObjectKey, BTreeMap<ObjectKey, BTreeSet<User>>>,
     /// The Gateways for which each filter has a status.
     reported: BTreeMap<ObjectKey, Vec<ObjectKey>>,
     watched: Watched,
-    /// What was observed at the last run.
+    /// What the cluster and the data planes had reported when this stage last ran.
     observed: Observed,
 }
 
@@ -77,7 +77,7 @@ impl Stage for FilterStatuses {
 }
 
 impl FilterStatuses {
-    /// Updates the users for the changed Gateways and routes. Returns the filters whose statuses may change with them.
+    /// Updates which HTTPFilters the changed Gateways and routes name. Returns the filters whose statuses may change as a result.
     fn follow_users(&mut self, context: &Context<'_>) -> BTreeSet<ObjectKey> {
         let (gateways, routes) = (context.results::<Gateways>(), context.results::<RouteResults>());
         let (owners, mut outdated) = (context.results::<Owners>(), BTreeSet::new());
@@ -106,7 +106,7 @@ impl FilterStatuses {
         outdated
     }
 
-    /// Replaces the filters that one user names. Returns the filters that were added or removed.
+    /// Replaces the HTTPFilters that one route, or the listeners, name at a Gateway. Returns those that were added or removed.
     fn set(
         &mut self,
         gateway: &ObjectKey,
@@ -177,7 +177,7 @@ fn has_problem(translated: &TranslatedFilter) -> bool {
     translated.filter.is_err() || translated.stale.is_some()
 }
 
-/// Returns the resources that may carry a filter to the data planes of a Gateway.
+/// Returns the parts of the configuration that may carry a filter to the data planes of a Gateway.
 fn resources(context: &Context<'_>, gateway: &ObjectKey, users: &BTreeSet<User>) -> Vec<ResourceKey> {
     let ours = context.results::<Gateways>().peek(gateway).and_then(Option::as_ref);
     let listeners =

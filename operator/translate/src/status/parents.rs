@@ -84,7 +84,8 @@ impl ParentStatuses {
             if self.bases.get(&set.key) != Some(&basis) {
                 self.listener_sets.set(&set.key, Some(Arc::new(listener_sets::status(set, &basis))));
             }
-            // An equal basis is replaced too, because the old one would keep a second copy of the listeners in memory.
+            // The inputs of a status are replaced even if equal, because the old ones would keep a second copy of the listeners
+            // in memory.
             self.bases.insert(set.key.clone(), basis);
         }
     }

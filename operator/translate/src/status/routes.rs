@@ -35,7 +35,7 @@ impl Stage for RouteTotals {
 }
 
 impl RouteTotals {
-    /// Updates the totals for the routes that have changed.
+    /// Updates the statuses and the listeners' route counts for the routes that have changed.
     fn refresh(&mut self, refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) {
         for (result, more) in refreshed.balance(routes) {
             for listener in &result.attached_listeners {

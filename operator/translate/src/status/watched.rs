@@ -1,13 +1,13 @@
-//! Which converted objects need a status. An Ingress reports only their problems, and most of them cannot have any.
+//! Which objects made from Ingresses need a status. An Ingress reports only their problems, and most of them cannot have any.
 
 use std::collections::BTreeSet;
 
 use postern_config::ObjectKey;
 
-/// Beyond this number of namespaces, all namespaces are watched.
+/// Beyond this number of namespaces, the objects made from Ingresses get a status in all namespaces.
 const MAX_NAMESPACES: usize = 1024;
 
-/// The namespaces whose converted objects are examined. None is ever removed: examining more changes no status.
+/// The namespaces in which objects made from Ingresses get a status. None is ever removed: examining more changes no status.
 #[derive(Debug, Default)]
 pub(crate) struct Watched {
     namespaces: BTreeSet<String>,
@@ -25,12 +25,12 @@ impl Watched {
         self.has_grown |= !std::mem::replace(&mut self.has_all, true);
     }
 
-    /// Returns whether anything was added since the last call, so that objects which were skipped have to be examined.
+    /// Returns whether a namespace was added since the last call, so that objects which were skipped have to be examined.
     pub(super) fn take_growth(&mut self) -> bool {
         std::mem::take(&mut self.has_grown)
     }
 
-    /// Returns whether an object is examined. Objects that users wrote always are.
+    /// Returns whether the status of an object is computed. That of an object that a user wrote always is.
     pub(super) fn covers(&self, object: &ObjectKey) -> bool {
         self.has_all || !object.is_converted() || self.namespaces.contains(&object.namespace)
     }

@@ -12,7 +12,7 @@ use postern_config::monitoring::{
 
 use crate::refusal::quoted;
 
-/// The default limit on combinations of labels. Each takes about 90 lines of a scrape.
+/// The default limit on label combinations in ingress-nginx's metrics. Each takes about 90 lines of a scrape.
 const MAX_INGRESS_SERIES: usize = 2_000;
 
 /// Returns the templates of the access log, unless it has another format.
@@ -30,7 +30,7 @@ pub(super) fn template(wanted: &AccessLogParameters) -> Option<LogTemplate> {
     })
 }
 
-/// Returns a warning if the templates have variables that never get a value.
+/// Returns a warning if the access log templates have variables that never get a value.
 pub(crate) fn template_warning(parameters: &PosternParametersSpec) -> Option<String> {
     let template = template(parameters.telemetry.as_ref()?.access_log.as_ref()?)?;
     let unknown = &unknown_variables(&template.request) | &unknown_variables(&template.connection);

@@ -36,7 +36,7 @@ impl Policy for TelemetryPolicy {
     }
 }
 
-/// The policy that decides for a Gateway, and its problems there.
+/// The XTelemetryPolicy that applies to a Gateway, and its problems at that Gateway.
 #[derive(Debug)]
 pub(crate) struct Verdict {
     pub(crate) key: ObjectKey,
@@ -47,7 +47,7 @@ pub(crate) struct Verdict {
     pub(crate) unresolved: Option<Refusal>,
 }
 
-/// Judges the policy that decides for a Gateway, if there is one.
+/// Finds the XTelemetryPolicy that applies to a Gateway, if there is one, and checks it against the Gateway's parameters.
 pub(super) fn judge(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,
@@ -123,7 +123,8 @@ impl Verdict {
             && self.policy.spec.tracing.as_ref().is_some_and(|it| is_enabled(it.mode.as_ref()).is_some())
     }
 
-    /// Returns the tracing settings of a policy that decides; `None` if tracing is off. Records a collector that cannot be found.
+    /// Returns the tracing settings of a policy that turns tracing on or off; `None` if tracing is off. Records a collector that
+    /// cannot be found.
     pub(super) fn tracing(
         &mut self,
         inputs: &Inputs<'_>,

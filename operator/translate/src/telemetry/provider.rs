@@ -1,4 +1,4 @@
-//! The collector that parameters name, and the headers for it.
+//! The OpenTelemetry collector that parameters name, and the headers for it.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::{backend, parameters};
 /// The entry of a Secret that has the headers for a collector.
 pub const HEADERS_ENTRY: &str = "otlp-headers";
 
-/// Follows the references of a provider in the parameters of a namespace.
+/// Follows the references of a telemetry provider in the parameters of a namespace.
 pub(super) fn resolve(
     context: &Context<'_>,
     gateway: &ObjectKey,

@@ -4,7 +4,7 @@
 
 use postern_config::{CipherSuite, KeyExchangeGroup, TlsVersion};
 
-/// What a list selects.
+/// The entries of a list of cipher suites or groups, split into supported and unsupported ones.
 #[derive(Debug, Eq, PartialEq)]
 pub(crate) struct Selection<'a, T> {
     /// The supported entries, in the order of the list and each once.
@@ -24,7 +24,7 @@ pub(crate) fn version(text: &str) -> Option<Option<TlsVersion>> {
     }
 }
 
-/// Reads a list of groups.
+/// Reads a list of TLS key exchange groups.
 pub(crate) fn groups(list: &str) -> Selection<'_, KeyExchangeGroup> {
     let mut selection = Selection { chosen: Vec::new(), unsupported: Vec::new() };
     for entry in entries(list) {
@@ -90,7 +90,7 @@ fn entries(list: &str) -> impl Iterator<Item = &str> {
 fn selects(word: &str, suite: CipherSuite) -> bool {
     const TLS12: &str = "ALL DEFAULT HIGH TLSv1.2 ECDH ECDHE EECDH kECDHE kEECDH";
     const ECDSA: &str = "ECDSA aECDSA";
-    // `RSA` is the key exchange, and `SHA256` the MAC of suites without AEAD.
+    // The keywords `RSA` and `SHA256` are left out: in OpenSSL they mean RSA key exchange, and the MAC of suites without AEAD.
     const RSA: &str = "aRSA";
     const AES128: &str = "AES AES128 AESGCM FIPS";
     const AES256: &str = "AES AES256 AESGCM FIPS";

@@ -18,7 +18,7 @@ pub(crate) fn groups(
     supported(GROUPS, names::groups(value), &one_of(KeyExchangeGroup::ALL), warnings)
 }
 
-/// Returns what a list selects, and warns of the rest. Fails if it selects nothing.
+/// Returns the supported algorithms of a list, and warns of the rest. Fails if there are none.
 pub(crate) fn supported<T>(
     option: &'static str,
     Selection { chosen, unsupported }: Selection<'_, T>,

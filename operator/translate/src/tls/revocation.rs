@@ -11,7 +11,7 @@ use x509_parser::prelude::{CertificateRevocationList, FromDer};
 
 use super::certificates::{pem_of, without_marks};
 
-/// The entry of a ConfigMap that holds the lists.
+/// The entry of a ConfigMap that holds the certificate revocation lists.
 pub const REVOCATION_ENTRY: &str = "ca.crl";
 /// The longest `ca.crl`, in bytes, which is all that a ConfigMap can hold: about 15,000 revoked certificates.
 pub const MAX_REVOCATION_ENTRY: usize = 1024 * 1024;

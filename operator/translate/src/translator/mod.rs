@@ -97,7 +97,7 @@ pub struct Translator {
     previous: Previous,
     /// What Ingresses are converted into, before the stages run.
     conversions: Conversions,
-    /// The statuses of the policies, filters and XBackends that exist in the cluster, without the converted ones.
+    /// The statuses of the policies, filters and XBackends that exist in the cluster, without those made from Ingresses.
     written: WrittenStatuses,
     stages: Vec<Box<dyn AnyStage>>,
     /// The parts of the last translation that several stages update in place.

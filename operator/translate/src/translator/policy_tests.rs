@@ -226,7 +226,7 @@ struct Outcome {
     effective: BTreeMap<String, String>,
     /// The condition Accepted of each policy as `GATEWAY=REASON`, for each ancestor.
     accepted: BTreeMap<String, Vec<String>>,
-    /// The messages of those conditions.
+    /// The messages of the policies' `Accepted` conditions.
     messages: BTreeSet<String>,
     computed: Vec<String>,
     unattached: Vec<Unattached>,
@@ -484,7 +484,7 @@ fn changed_policy_concerns_only_the_routes_below_its_old_and_new_targets() {
         ("Gateway/other", &["app", "blog"]),
     ] {
         cluster.attach("moving", 2020, &[target]);
-        // The operator asks first, and the changes are then kept for the translation.
+        // The operator calls `is_affected` before it translates, and the changes found there must be kept for the translation.
         assert!(cluster.translator.is_affected(&cluster.snapshot));
         assert_eq!(cluster.translate().computed, computed, "{target}");
     }

@@ -72,13 +72,13 @@ pub(crate) struct Assignment {
     pub(crate) addresses: Vec<GatewayStatusAddress>,
     /// Whether a cluster has assigned the addresses.
     is_assigned: bool,
-    /// Whether any request is satisfied.
+    /// Whether any entry of `spec.addresses` is satisfied.
     is_partial: bool,
-    /// The requests that are not satisfied.
+    /// The entries of `spec.addresses` that are not satisfied.
     missing: Vec<Missing>,
 }
 
-/// A request that is not satisfied.
+/// An entry of a Gateway's `spec.addresses` that is not satisfied.
 #[derive(Debug)]
 struct Missing {
     /// The index of the request in `spec.addresses`.
@@ -90,7 +90,7 @@ struct Missing {
 }
 
 impl Assignment {
-    /// Finds the addresses of a Gateway with these requests.
+    /// Finds the addresses of a Gateway whose `spec.addresses` are `requests`.
     pub(crate) fn new(requests: &[GatewayAddress], observed: &ObservedGateway) -> Self {
         let own = in_order_of_listing(observed.addresses.clone());
         let (mut addresses, missing) = match &observed.requested {
@@ -176,7 +176,7 @@ fn assign(
     (addresses, missing)
 }
 
-/// Takes the address for a request out of those that are left.
+/// Takes the address for an entry of `spec.addresses` out of the Gateway's unassigned addresses.
 fn take(
     request: &GatewayAddress,
     own: &mut Vec<GatewayStatusAddress>,
@@ -205,7 +205,8 @@ fn remove(
     Some(from.remove(from.iter().position(fits)?))
 }
 
-/// Returns the default addresses, for a Gateway without requests or without a cluster. Only unsupported requests are missing.
+/// Returns the default addresses, for a Gateway without `spec.addresses` or without a cluster. Only unsupported requests are
+/// missing.
 fn keep(
     requests: &[GatewayAddress],
     mut own: Vec<GatewayStatusAddress>,
@@ -216,7 +217,7 @@ fn keep(
     (own, missing)
 }
 
-/// Returns why a request is not satisfied, and what to do, given the Gateway's default addresses.
+/// Returns why an entry of `spec.addresses` is not satisfied, and what to do, given the Gateway's default addresses.
 fn why(wanted: Wanted<'_>, request: &GatewayAddress, own: &[GatewayStatusAddress]) -> String {
     let has = |kind: &str| own.iter().any(|address| address.kind.as_deref() == Some(kind));
     match wanted {

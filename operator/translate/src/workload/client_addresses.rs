@@ -21,7 +21,7 @@ pub fn tells_about_clients(annotation: &str) -> bool {
     ["-nlb-target-type", "-target-group-attributes", "-type"].contains(&name)
 }
 
-/// Returns whether the Gateway stands in for ingress-nginx, whose address lists check the peer even if it is a proxy.
+/// Returns whether the Gateway replaces ingress-nginx, whose address lists check the peer even if it is a proxy.
 fn follows_nginx(parameters: &PosternParametersSpec) -> bool {
     parameters.data_plane.as_ref().is_some_and(|data_plane| data_plane.ingress_headers.is_some())
 }
@@ -33,9 +33,11 @@ fn trusts_only_for_ingresses(data_plane: &DataPlaneParameters) -> bool {
 /// A reason why a Gateway sees another address than the client's.
 #[derive(Debug, PartialEq)]
 pub struct HiddenClients {
-    /// Whether the reason is assumed from defaults, because the input does not say what the Gateway's class sets.
+    /// Whether it is only assumed from defaults that client addresses are hidden, because the manifests lack the Gateway's class
+    /// settings.
     pub(crate) is_assumed: bool,
-    /// Whether the reason is certain, and comes from a default that the user has not confirmed. Guards then trust no address.
+    /// Whether client addresses are certainly hidden, by a default that the user has not confirmed. Policies then trust no
+    /// address.
     pub(crate) is_unintended: bool,
     peer: Peer,
     data_plane: DataPlaneParameters,
@@ -61,7 +63,8 @@ enum Peer {
 }
 
 impl HiddenClients {
-    /// Examines the `existing` Service, or else the workload's; `None` if it preserves client addresses or is not exposed.
+    /// Returns why the `existing` Service, or else the workload's, hides client addresses; `None` if it does not or is not
+    /// exposed.
     pub(crate) fn of(
         workload: &Workload,
         existing: Option<&Service>,
@@ -104,7 +107,7 @@ impl HiddenClients {
         })
     }
 
-    /// Returns a reason if the parameters trust proxies, but routes do not take the client's address from the proxies' headers.
+    /// Returns why client addresses are hidden if the parameters trust proxies, but routes do not read the proxies' headers.
     pub(crate) fn behind_proxies(parameters: &PosternParametersSpec) -> Option<Self> {
         let data_plane = parameters.data_plane.as_ref()?;
         data_plane.trusted_proxies.as_ref()?.first()?;
@@ -168,7 +171,7 @@ impl HiddenClients {
         }
     }
 
-    /// Returns whether the guards of a route on a listener are known to trust the wrong address.
+    /// Returns whether the policies of a route on a listener are known to trust the wrong address.
     pub fn misleads(&self, listener: &Listener, route: Option<&RouteName>) -> bool {
         !self.is_assumed
             && !self.is_unintended
@@ -176,7 +179,7 @@ impl HiddenClients {
             && !route.is_some_and(|route| self.spares(route))
     }
 
-    /// Returns the ports on which guards must not trust addresses; `None` if there are none.
+    /// Returns the ports on which policies must not trust the client's address; `None` if there are none.
     pub(crate) fn ports(all: &[Self], config: &Config) -> Option<config::HiddenClients> {
         let mut ports = config::HiddenClients::default();
         for hidden in all.iter().filter(|hidden| hidden.is_unintended) {
@@ -204,7 +207,7 @@ impl HiddenClients {
             Peer::AnyByProtocol => return !self.affects_connections(port),
             Peer::Nodes | Peer::NodesOfExistingService | Peer::LoadBalancer => {}
         }
-        // The default source does not count: trusted proxies, such as a CDN, need not include the nodes.
+        // Only an explicit `clientAddress` counts, not its default: trusted proxies, such as a CDN, need not include the nodes.
         let reads_header = (self.data_plane.client_address.as_ref())
             .is_some_and(|address| address.from != ClientAddressSource::Connection);
         self.affects_connections(port) && (is_layer4 || !reads_header)
@@ -218,7 +221,7 @@ impl HiddenClients {
         self.data_plane.proxy_protocol.as_ref().is_none_or(|protocol| !protocol.covers(port.number))
     }
 
-    /// Returns the risk of the Gateway's own limit on the connections of a client, if it has one.
+    /// Returns a warning if the Gateway limits the connections of each client, but does not see the clients' addresses.
     pub(crate) fn of_connection_limit(&self, gateway: &ObjectKey, config: &Config) -> Option<Risk> {
         let is_affected = !self.is_assumed
             && self.data_plane.connections_per_client.is_some()
@@ -227,7 +230,7 @@ impl HiddenClients {
         is_affected.then(|| self.risk(gateway, "spec.infrastructure".into(), effect))
     }
 
-    /// Returns the risk of the field at `path`, which has this effect.
+    /// Returns the warning that the field at `path` does not see the client's address, which has this `effect`.
     pub fn risk(&self, gateway: &ObjectKey, path: String, effect: &str) -> Risk {
         let (source, hint) = self.source_and_fix();
         let premise = if self.is_assumed { "in a cluster with default parameters, " } else { "" };

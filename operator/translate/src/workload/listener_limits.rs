@@ -11,7 +11,7 @@ use serde_json::{Map, Value, json};
 
 use crate::inputs::Inputs;
 
-/// The annotation with the record, as a spec of parameters in JSON.
+/// The annotation that records the last valid limits on a Gateway's listeners, as a spec of parameters in JSON.
 const ANNOTATION: &str = "postern.dev/listener-limits";
 
 /// Returns the metadata of a ServiceAccount with the limits of these parameters.
@@ -45,7 +45,7 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     account
 }
 
-/// Returns the record of a ServiceAccount, if it has one.
+/// Returns the listener limits that are recorded on a ServiceAccount, if any.
 pub fn recorded(account: &ObjectMeta) -> Option<String> {
     account.annotations.as_ref()?.get(ANNOTATION).cloned()
 }

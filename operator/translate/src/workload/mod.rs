@@ -45,7 +45,7 @@ use crate::snapshot::{Infrastructure, ServiceType, Settings};
 
 /// The label that names the Gateway of an object (GEP-1762).
 pub const GATEWAY_LABEL: &str = "gateway.networking.k8s.io/gateway-name";
-/// The label that names the class of that Gateway (GEP-1762).
+/// The label that names the GatewayClass of an object's Gateway (GEP-1762).
 pub const CLASS_LABEL: &str = "gateway.networking.k8s.io/gateway-class-name";
 /// The label on every generated object.
 pub const MANAGED_BY: (&str, &str) = ("app.kubernetes.io/managed-by", "postern");
@@ -76,10 +76,10 @@ pub struct Workload {
     pub daemon_set: Option<DaemonSet>,
     /// The autoscaler of the pods, if parameters ask for one.
     pub autoscaler: Option<HorizontalPodAutoscaler>,
-    /// The budget that keeps the pods from being evicted all at once, if parameters ask for one.
+    /// The PodDisruptionBudget that keeps the pods from being evicted all at once, if parameters ask for one.
     pub disruption_budget: Option<PodDisruptionBudget>,
-    /// The budget for when parameters ask for none. The Gateway does not depend on it, and the operator leaves it out where it
-    /// would block evictions.
+    /// The PodDisruptionBudget for when parameters ask for none. The Gateway does not depend on it, and the operator leaves it
+    /// out where it would block evictions.
     pub default_budget: Option<PodDisruptionBudget>,
     /// The policy that restricts who may connect to the pods, if the operator's settings ask for one.
     pub network_policy: Option<NetworkPolicy>,
@@ -90,7 +90,7 @@ pub struct Workload {
 }
 
 impl Workload {
-    /// Returns the kind and the metadata of the object that runs its pods.
+    /// Returns the kind and the metadata of the object that runs the Gateway's pods.
     pub fn pods(&self) -> (&'static str, &ObjectMeta) {
         self.daemon_set
             .as_ref()
@@ -190,7 +190,7 @@ pub fn name(gateway: &str, class: &str) -> String {
     if name == wanted && name.len() <= LONGEST { name } else { hashed(&name, &wanted, LONGEST) }
 }
 
-/// The longest name of a Service and value of a label.
+/// The most characters in the name of a Service, and in the value of a label.
 const LONGEST: usize = 63;
 
 /// Returns the hash of what the infrastructure and the parameters of a class say about pods.

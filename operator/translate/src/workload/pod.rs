@@ -20,7 +20,8 @@ const ADMIN_PORT: u16 = 15_021;
 const ISTIO_INJECTION: &str = "sidecar.istio.io/inject";
 /// The node label that keeps data planes off Windows nodes, where the image cannot run.
 const NODE_OS: (&str, &str) = ("kubernetes.io/os", "linux");
-/// Raise this with every change of the default pod, so that Gateways get it a few at a time even if the image keeps its name.
+/// The version of the default pod. Raise it with every change of the default pod, so that Gateways get it a few at a time even if
+/// the image keeps its name.
 pub(super) const TEMPLATE_VERSION: u32 = 3;
 
 /// Returns the port for readiness and metrics of the data planes.
@@ -89,7 +90,8 @@ pub(super) fn deployment(
         labels.entry(ISTIO_INJECTION.into()).or_insert_with(|| "false".into());
     }
     let mut spec = json!({
-        // If unset, an autoscaler or a user decides. The operator sets a number only when it creates the Deployment.
+        // If `replicas` is unset, an autoscaler or a user decides. The operator sets a number only when it creates the
+        // Deployment.
         "replicas": parameters.replicas,
         "selector": { "matchLabels": selector(&name) },
         "template": {
@@ -134,7 +136,7 @@ fn pod(
             { "name": "token", "projected": { "sources": [{ "serviceAccountToken": {
                 "audience": AUDIENCE, "expirationSeconds": 3600, "path": "token",
             } }] } },
-            // In memory: private keys are never on a disk.
+            // The state volume is in memory, so that private keys are never on a disk.
             { "name": "state", "emptyDir": { "medium": "Memory", "sizeLimit": "256Mi" } },
         ],
         "topologySpreadConstraints": (!constraints.is_empty()).then_some(constraints),

@@ -28,13 +28,13 @@ pub(super) fn autoscaler(
     HorizontalPodAutoscaler { metadata, spec: Some(typed(spec)), status: None }
 }
 
-/// Returns the budget for a Gateway whose parameters ask for none.
+/// Returns the PodDisruptionBudget for a Gateway whose parameters ask for none.
 pub(super) fn default_budget(mut metadata: ObjectMeta) -> PodDisruptionBudget {
     metadata.annotations.get_or_insert_default().insert(DEFAULT_BUDGET_ANNOTATION.into(), "true".into());
     disruption_budget(&DisruptionParameters::default(), metadata)
 }
 
-/// Returns the budget for the pods of the Deployment of the same name.
+/// Returns the PodDisruptionBudget for the pods of the Deployment of the same name.
 pub(super) fn disruption_budget(
     parameters: &DisruptionParameters,
     metadata: ObjectMeta,

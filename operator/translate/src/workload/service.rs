@@ -59,7 +59,8 @@ pub(super) fn service(
             spec["allocateLoadBalancerNodePorts"] = json!(parameters.allocate_load_balancer_node_ports);
             spec["loadBalancerClass"] = json!(parameters.load_balancer_class);
             spec["loadBalancerSourceRanges"] = json!(parameters.load_balancer_source_ranges);
-            // Guards need the client's address, and the health checks of a load balancer avoid the nodes without a pod.
+            // `Local` is the default: policies need the client's address, and the health checks of a load balancer avoid the
+            // nodes without a pod.
             spec["externalTrafficPolicy"] =
                 json!(parameters.external_traffic_policy.unwrap_or(ExternalTrafficPolicy::Local));
         }

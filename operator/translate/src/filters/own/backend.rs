@@ -20,7 +20,7 @@ pub(crate) struct BackendFilter {
     has_sessions: bool,
     pub(crate) tls: Option<FilterTls>,
     pub(crate) uses_cluster_ip: bool,
-    /// Whether the filter has all of its Ingress's settings for a port, so that the TLS of other Ingresses does not apply.
+    /// Whether the filter has all settings of its Ingress for a Service port, so that other Ingresses' TLS settings do not apply.
     pub(crate) overrides_ingresses: bool,
 }
 
@@ -111,7 +111,8 @@ fn tls(inputs: &Inputs<'_>, filter: &ObjectKey, wanted: &BackendFilterTls) -> Re
         authorities.require_one().map_err(unresolved)?;
         tls.authorities = authorities.found;
     }
-    // Without the drop-in switch, an Ingress that does not verify its backend is served even if this Secret is unavailable.
+    // Unless Postern is a drop-in for ingress-nginx, an Ingress that does not verify its backend is served even if the Secret
+    // with its client certificate is unavailable.
     let is_optional = filter.is_converted() && !inputs.settings.mode().separates_backends;
     let permitted = inputs.permit(from, Kind::Secret, &key);
     if is_optional && (permitted.is_err() || inputs.object::<Secret>(&key).is_none()) {

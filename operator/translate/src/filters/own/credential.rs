@@ -1,4 +1,4 @@
-//! Translates Credential. No message quotes the content of the Secret.
+//! Translates HTTPFilters of the type Credential. No message quotes the content of the Secret.
 
 use postern_api::types::{CredentialSettings, KeyReference, Secret};
 use postern_config::{Credential, ObjectKey, SecretText};
@@ -39,7 +39,7 @@ pub(super) fn translate(
 /// follows "Secret NAME", such as "has no key".
 fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str, String> {
     let secret = opaque(inputs, name, "credential")?;
-    // The operator drops longer entries, so it cannot tell them from missing ones.
+    // The operator drops Secret entries above `MAX_CREDENTIAL` bytes, so it cannot tell them from missing ones.
     let bytes = raw_entry(secret, key).filter(|bytes| bytes.len() <= MAX_CREDENTIAL).ok_or_else(|| {
         format!("has no key `{key}` with a value of at most {} KiB: add it", MAX_CREDENTIAL / 1024)
     })?;

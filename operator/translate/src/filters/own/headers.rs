@@ -16,7 +16,7 @@ use crate::refusal::Refusal;
 /// The longest template of a header's value, in bytes. A Content-Security-Policy can be longer than other texts.
 const MAX_VALUE: usize = 16 << 10;
 
-/// The only list that can replace `Host`.
+/// The path of the only list of headers in which an entry can replace `Host`.
 const REQUEST: &str = "setHeaders.request";
 
 pub(super) fn translate(wanted: &SetHeadersSettings) -> Result<SetHeaders, Refusal> {
@@ -32,7 +32,8 @@ pub(super) fn translate(wanted: &SetHeadersSettings) -> Result<SetHeaders, Refus
     })
 }
 
-/// Translates the list at `field`. Entries apply in order, so a name may be repeated, except to copy two attributes into one header.
+/// Translates the list of computed headers at `field`. Entries apply in order, so a name may be repeated, except to copy two
+/// request attributes into one header.
 pub(crate) fn computed_headers(
     field: &str,
     wanted: &[ComputedHeaderSettings],

@@ -38,9 +38,9 @@ pub(crate) struct TranslatedFilter {
     pub(crate) filter: Result<Option<Filter>, Refusal>,
     /// The translation of a filter of the type Backend, for which `filter` holds `None`.
     pub(crate) backend: Option<BackendFilter>,
-    /// Why the earlier content of a ConfigMap is in use.
+    /// Why the filter still has the earlier content of a ConfigMap key, which is now unusable.
     pub(crate) stale: Option<Refusal>,
-    /// The bytes that the filter adds to a route or a listener on the channel.
+    /// The bytes that the filter adds to a route or a listener in the configuration that is sent to data planes.
     size: usize,
 }
 
@@ -69,8 +69,8 @@ impl TranslatedFilter {
     }
 }
 
-/// Fails with the reason if translation would refuse a converted filter or a policy's computed headers. The conversion checks
-/// this so that its verdict matches what requests get.
+/// Fails with the reason if translation would refuse an HTTPFilter or a policy's computed headers. The conversion of Ingresses
+/// checks this, so that it reports a setting as supported only if requests get it.
 pub fn check_settings(kind: Kind, spec: &Value) -> Result<(), String> {
     let checked = match kind {
         Kind::OwnFilter => parse(spec).ok().map(|filter| check_alone(&filter)),
@@ -88,7 +88,7 @@ fn check_alone(spec: &OwnFilterSpec) -> Result<(), Refusal> {
     spec.response_rewrite.as_ref().map(response::rewrite).transpose().map(drop)
 }
 
-/// Refuses a filter with unknown fields or with the settings of another type, and one beyond the quota of expressions.
+/// Refuses a filter with unknown fields, with the settings of another type, or beyond the quota of regular expressions.
 fn check(inputs: &Inputs<'_>, key: &ObjectKey, spec: &OwnFilterSpec) -> Result<(), Refusal> {
     if let Some(field) = spec.unknown.keys().next() {
         return invalid(format!("the field `{field}` is not known: remove it"));
@@ -162,7 +162,7 @@ fn translate(
     }))
 }
 
-/// Returns the field that has the settings of a type.
+/// Returns the name of the HTTPFilter field that has the settings of a filter type.
 fn field(kind: OwnFilterType) -> &'static str {
     match kind {
         OwnFilterType::RegexRewrite => "regexRewrite",

@@ -11,10 +11,10 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 
 /// The most bytes that HTTPFilters may add to one route or listener. Each reference adds a copy, and a resource that is too large
-/// for the channel would fail as a whole.
+/// for the gRPC connection to data planes would fail as a whole.
 const MAX_TOTAL_SIZE: usize = 2 << 20;
 
-/// Returns the filter that an `ExtensionRef` names, for use at one place; `None` if it names no HTTPFilter.
+/// Returns the filter that an `ExtensionRef` names, for a given route kind and position; `None` if it names no HTTPFilter.
 pub(crate) type Extensions<'a> =
     dyn Fn(&HttpFilter, RouteKind, Position) -> Option<Result<Filter, Refusal>> + 'a;
 
@@ -63,7 +63,7 @@ pub(crate) fn check_fields(filter: &HttpFilter) -> Result<(), Refusal> {
     }
 }
 
-/// Returns a filter with its size on the channel, or why the reference to it cannot be followed.
+/// Returns an HTTPFilter with its encoded size in bytes, or why the reference to it cannot be followed.
 fn follow<'a>(
     inputs: &Inputs<'_>,
     filters: &'a OwnFilters,
@@ -84,7 +84,7 @@ fn follow<'a>(
     }
 }
 
-/// Returns the type of a filter, its place and the fix, if it is not allowed there.
+/// Returns the type of a filter, its location and the fix for an error message, if the filter is not allowed at `position`.
 fn misplaced(
     filter: &Filter,
     route: RouteKind,

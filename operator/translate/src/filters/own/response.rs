@@ -1,4 +1,4 @@
-//! Translates DirectResponse and ResponseRewrite.
+//! Translates HTTPFilters of the types DirectResponse and ResponseRewrite.
 
 use postern_api::types::{
     BodyRewriteSettings, DirectResponseSettings, ResponseRewriteSettings, TextReplacement,
@@ -10,12 +10,12 @@ use crate::bodies;
 use crate::inputs::Inputs;
 use crate::refusal::Refusal;
 
-/// The most texts that are replaced in a body. Each is searched by itself.
+/// The most texts that a ResponseRewrite may replace in a body. Each text needs a search of its own.
 const MAX_BODY_TEXTS: usize = 32;
 /// The longest text that is replaced in a body, in bytes, as in nginx. A streamed response buffers less than this.
 const MAX_BODY_TEXT: usize = 255;
 
-/// Translates a DirectResponse. Sets `stale` if the earlier content of a ConfigMap is in use.
+/// Translates a DirectResponse. Sets `stale` if a ConfigMap key is unusable and its earlier content is served.
 pub(super) fn direct(
     inputs: &Inputs<'_>,
     namespace: &str,

@@ -1,7 +1,7 @@
 //! The client certificate validation that `auth-tls-secret` sets on the dedicated listener of a host.
 //!
-//! Where a certificate is required, the converted routes have an AccessPolicy that requires this very validation, so they refuse
-//! requests wherever it is not in force.
+//! Where a certificate is required, the routes made from the Ingress have an AccessPolicy that requires this very validation, so
+//! they refuse requests wherever it is not in force.
 
 use postern_api::types::Ingress;
 use postern_config::{ClientValidation, ObjectKey};
@@ -33,7 +33,7 @@ enum Mode {
     Off,
 }
 
-/// The validation as data planes get it.
+/// The client certificate validation of a host, as data planes get it.
 #[derive(Clone, Debug)]
 pub(crate) struct HostClients {
     /// The validation settings of the host's listener.
@@ -66,7 +66,7 @@ impl ClientCa {
         self.mode == Mode::On
     }
 
-    /// Reads the Secret.
+    /// Reads the CAs and revocation lists from the Secret that `auth-tls-secret` names.
     pub(super) fn resolve(&self, inputs: &Inputs<'_>) -> Result<HostClients, Refusal> {
         let from = Referrer { kind: Kind::Ingress, namespace: &self.namespace };
         let found = clients::of_secret(inputs, from, &self.secret, !self.is_required(), false);
@@ -74,7 +74,7 @@ impl ClientCa {
             found.validation.map_err(|refusal| found.authorities.refusal.clone().unwrap_or(refusal))?;
         let lists = found.revocation_lists?;
         let revocation_lists = lists.iter().map(|(key, _)| key.clone()).collect();
-        // As in nginx, the handshake then succeeds, and the policy of the routes responds with 400.
+        // As in nginx, the handshake succeeds without a valid certificate, and the AccessPolicy of the routes responds with 400.
         let insecure_fallback = inputs.settings.mode().replaces_nginx && self.mode != Mode::Optional;
         let verify_depth = Some(self.depth);
         Ok(HostClients {

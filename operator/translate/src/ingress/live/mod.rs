@@ -43,7 +43,8 @@ impl Stage for Ingresses {
         let conversions = context.results::<Conversions>();
         let Context { inputs, changes, .. } = context;
         let refreshed = self.refresh(inputs, changes, changes.objects::<Ingress>(), |key| {
-            // A converted Ingress is not among the input objects, but counts as changed when its conversion changes.
+            // An Ingress that is converted with its annotations is not among the input objects, but counts as changed when its
+            // conversion changes.
             match inputs.object::<Ingress>(key) {
                 Some(ingress) => Some(resolve(inputs, key, ingress)),
                 None => {
@@ -70,7 +71,7 @@ pub(crate) struct OurIngress {
     pub(crate) hosts: BTreeMap<ObjectKey, IngressHost>,
     /// Whether an annotation of the Ingress protects all paths of its hosts, also those of other Ingresses.
     pub(crate) refuses_hosts: bool,
-    /// The Ingress, if it has been converted.
+    /// The Ingress, if it has been converted with its annotations.
     converted: Option<Arc<Ingress>>,
     /// Warnings about the parts of the Ingress that are not served.
     pub(crate) warnings: Vec<Refusal>,
@@ -104,14 +105,15 @@ impl OurIngress {
     }
 
     /// Returns the hosts whose unmatched paths go to the Ingress's catch-all route: all its hosts except wildcards and those with
-    /// only ACME challenges. A converted Ingress has none, because each host's routes have rules for such paths.
+    /// only ACME challenges. An Ingress that is converted with its annotations has none, because each host's routes have rules
+    /// for such paths.
     pub(crate) fn exact_hosts(&self) -> Vec<Hostname> {
         let hosts = self.hosts.values().filter(|host| !host.is_solver && self.share.is_none());
         let hosts = hosts.flat_map(|host| &host.route.spec.hostnames);
         hosts.filter_map(|host| host.parse().ok()).filter(|host: &Hostname| !host.is_wildcard()).collect()
     }
 
-    /// Returns whether the Ingress has been converted, and has an annotation that may refuse clients.
+    /// Returns whether the Ingress is served with its annotations, and one of them may refuse clients.
     pub(crate) fn is_guarded(&self) -> bool {
         self.converted.as_deref().is_some_and(quotas::is_guarded)
     }
@@ -174,7 +176,7 @@ impl OurIngress {
         );
     }
 
-    /// Returns the versions and algorithms for the host of a route, and closes the route if they cannot be enforced.
+    /// Returns the TLS versions and algorithms for a route's host. If they cannot be enforced, makes the route fail.
     fn tls(
         &mut self,
         inputs: &Inputs<'_>,
@@ -192,8 +194,8 @@ impl OurIngress {
         }
     }
 
-    /// Returns how the clients of a route's host are validated, if they are. ingress-nginx refuses all requests for a host whose CA
-    /// cannot be read, even if clients need no certificate, so the route is closed unless a policy refuses them.
+    /// Returns how the clients of a route's host are validated, if they are. ingress-nginx refuses all requests for a host whose
+    /// CA cannot be read, even if clients need no certificate, so the route responds with 500 unless a policy refuses them.
     fn clients(
         &mut self,
         inputs: &Inputs<'_>,
@@ -244,7 +246,7 @@ fn resolve(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Option<Ou
     Some(ours)
 }
 
-/// Translates an Ingress that has been converted. It has no `share` if it only answers ACME challenges.
+/// Translates an Ingress that has been converted with its annotations. It has no `share` if it only answers ACME challenges.
 fn of_conversion(
     inputs: &Inputs<'_>,
     key: &ObjectKey,
@@ -270,7 +272,7 @@ fn of_conversion(
     ours
 }
 
-/// Returns warnings about the annotations that have no effect while conversion is off.
+/// Returns warnings about the annotations that have no effect while the settings turn annotations off.
 fn unserved(demands: &Demands) -> Vec<Refusal> {
     let because = |message: String| Reason::UnsupportedValue.because(message);
     if demands.is_canary {

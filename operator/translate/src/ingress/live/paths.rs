@@ -21,7 +21,7 @@ pub(crate) const HTTP: u16 = 80;
 /// The port of HTTPS.
 pub(crate) const HTTPS: u16 = 443;
 
-/// The label of the Ingresses that cert-manager creates for challenges.
+/// The label of the Ingresses that cert-manager creates for ACME challenges.
 const SOLVER_LABEL: &str = "acme.cert-manager.io/http01-solver";
 /// The name prefix of cert-manager's solver Services. With `http01-edit-in-place`, nothing else identifies a solver.
 const SOLVER_SERVICE: &str = "cm-acme-http-solver-";

@@ -1,4 +1,4 @@
-//! Indexes the guards of other implementations by their targets. Postern cannot apply these guards, so their targets fail closed.
+//! Indexes the access checks of other implementations by target. Postern cannot apply these checks, so their targets fail closed.
 
 mod listeners;
 
@@ -21,30 +21,30 @@ use super::targets::ObjectKind;
 use super::{Changes, Inputs};
 use crate::refusal::{Reason, Refusal};
 
-/// Another implementation's guard on one object.
+/// Another implementation's access check on one object, from a policy or an annotation.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct ForeignGuard {
-    /// The listener, rule or port that the guard names; `None` is the whole object.
+    /// The listener, rule or port that the access check names; `None` is the whole object.
     pub(crate) section: Option<String>,
-    /// Whether the guard can only check HTTP requests.
+    /// Whether the access check works only for HTTP requests.
     pub(crate) needs_http: bool,
-    /// The error for the target's status, which names the guard and the fix.
+    /// The error for the target's status, which names the access check and the fix.
     pub(crate) refusal: Refusal,
 }
 
 impl ForeignGuard {
-    /// Returns whether the guard covers `section`, one of `all` in its target. A guard for an unknown section covers them all.
+    /// Returns whether the check covers `section`, one of `all` in its target. A check for an unknown section covers them all.
     pub(crate) fn covers<'a>(&self, section: Option<&str>, mut all: impl Iterator<Item = &'a str>) -> bool {
         self.section.as_deref().is_none_or(|own| Some(own) == section || all.all(|name| name != own))
     }
 }
 
-/// The policies that are guards, by the name and the kind of their targets. A policy is in the namespace of its targets.
+/// Other implementations' access policies, by the name and kind of their targets. A policy is in the namespace of its targets.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ForeignGuards(SharedMap<(ObjectKey, Kind), Arc<[ForeignGuard]>>);
 
 impl ForeignGuards {
-    /// Updates the index from the old to the new objects. A target whose guards differ counts as changed.
+    /// Updates the index from the old to the new objects. A target whose access checks differ counts as changed.
     pub(super) fn refresh(&mut self, states @ [_, objects]: [&ObjectSet; 2], changes: &mut Changes) {
         let namespaces = outdated_namespaces(states, changes);
         if namespaces.is_empty() {
@@ -68,7 +68,7 @@ impl ForeignGuards {
 }
 
 impl Inputs<'_> {
-    /// Returns the guards in the annotations of an object, if it exists, and the policies that target it.
+    /// Returns other implementations' access checks on an object: from its annotations, if it exists, and from policies.
     pub(crate) fn foreign_guards(
         &self,
         kind: Kind,
@@ -95,7 +95,7 @@ fn policies_in<'a>(objects: &'a ObjectSet, namespace: &'a str) -> impl Iterator<
     rest.take_while(move |policy| policy.key.namespace == namespace)
 }
 
-/// Returns the namespaces in which policies may have other targets than before.
+/// Returns the namespaces in which other implementations' policies may have other targets than before.
 fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) -> BTreeSet<String> {
     let mut outdated =
         BTreeSet::from_iter(old.foreign.changed_keys(&new.foreign).map(|(key, _)| key.namespace.clone()));
@@ -105,7 +105,7 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
     let mut touched = BTreeSet::new();
     for (kind, keys) in changes.by_kind() {
         match kind {
-            // Some policies cover the Gateways of their vendor's classes.
+            // Some policies of other implementations cover all Gateways of their vendor's GatewayClasses.
             Kind::GatewayClass => touched.extend(new.foreign.keys().map(|(key, _)| &key.namespace)),
             Kind::Namespace => touched.extend(keys.iter().map(|key| &key.name)),
             _ if kind.is_service() || kind.role() != Role::Support => {
@@ -120,7 +120,7 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
     outdated
 }
 
-/// Returns the guards of a namespace. `by_policies` lists the guards that Postern's policies replace.
+/// Returns other implementations' access checks in a namespace. `by_policies` lists those that Postern's policies replace.
 fn of_namespace(
     objects: &ObjectSet,
     namespace: &str,

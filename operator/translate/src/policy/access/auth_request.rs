@@ -17,7 +17,7 @@ use crate::policy::backend::values::{duration, is_visible};
 
 const FIELD: &str = "external.forwardAuth";
 
-/// Checks the settings even if the service is not `found`, so that the status names both mistakes.
+/// Translates `authRequest`. Checks it even if the service is not `found`, so that the status names both mistakes.
 pub(super) fn translate(
     wanted: &ForwardAuthSettings,
     settings: &AuthRequestSettings,

@@ -128,7 +128,7 @@ fn certificate_rules(
         .filter(|rules| *rules != CertificateRules::default())
 }
 
-/// Returns the valid entries of `claimsToHeaders` of the method in `field`, and records their headers as written.
+/// Returns the valid entries of `claimsToHeaders` of the method in `field`, and records their headers as set by the policy.
 pub(super) fn claim_headers(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -178,7 +178,7 @@ fn keys(draft: &mut Draft<'_, '_>, field: &str, wanted: &ApiKeySettings) -> Opti
     Some(Method::ApiKey(ApiKeys { from, names: Secret::new(names) }))
 }
 
-/// Translates a place where requests carry a credential.
+/// Translates the header or cookie in which requests carry a credential.
 pub(super) fn source(field: &str, wanted: &CredentialLocation) -> Result<CredentialSource, String> {
     match (&wanted.header, &wanted.prefix, &wanted.cookie) {
         (Some(name), prefix, None) => {

@@ -11,7 +11,7 @@ use super::{Draft, clients, each, headers, requests};
 use crate::policy::variables;
 use crate::risks::RiskKind;
 
-/// Translates the rules. `identity` is the `authentication` of the policy.
+/// Translates the `allow` and `deny` rules. `identity` is the `authentication` of the policy.
 pub(super) fn translate(
     draft: &mut Draft<'_, '_>,
     wanted: &AuthorizationSettings,
@@ -135,7 +135,7 @@ pub(super) fn check_headers(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) 
     }
 }
 
-/// Accepts extension methods such as those of WebDAV, with a warning, since the name may be misspelled.
+/// Checks an HTTP method. Accepts extension methods such as those of WebDAV, with a warning, since the name may be misspelled.
 fn method(draft: &mut Draft<'_, '_>, field: &str, method: &str) -> Result<String, String> {
     if method.is_empty() || !method.bytes().all(|byte| byte.is_ascii_uppercase() || byte == b'-') {
         return Err(format!("`{field}` is `{method}`: use a method in upper case, such as GET or POST"));

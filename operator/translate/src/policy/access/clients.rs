@@ -22,7 +22,7 @@ pub(super) fn addresses(wanted: &AddressSettings) -> Result<AddressList, String>
 }
 
 pub(super) fn trusted(spec: &AccessPolicySpec) -> Result<Vec<String>, String> {
-    // Without an authentication to skip, the author would mistake the field for an allowlist.
+    // Without an authentication to skip, the author would mistake `trustedAddresses` for an allowlist.
     if !spec.trusted_addresses.is_empty() && spec.authentication.is_none() && spec.external.is_none() {
         return Err("`trustedAddresses` needs `authentication` or `external`: to admit only some networks, use `addresses.allow`".into());
     }

@@ -21,7 +21,7 @@ use crate::policy::backend::values::{is_http_url, positive_duration};
 use crate::refusal::Refusal;
 use crate::risks::RiskKind;
 
-/// The longest time for which the service's decision to allow a request is cached.
+/// The longest time for which an authorization service's decision to allow a request is cached.
 const LONGEST_ADMISSION: Duration = Duration::from_secs(3600);
 
 /// Returns the external check. After an error, returns `None` and records the error in `draft`.
@@ -72,7 +72,7 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
         _ => Err("`external` needs exactly one of `forwardAuth`, `http` and `grpc`".into()),
     };
     let (service, (backend, protocol)) = (draft.valid(service)?, found?);
-    // gRPC needs HTTP/2, whatever the Service says.
+    // gRPC needs HTTP/2, whatever the `appProtocol` of the Service port says.
     let protocol = if let AuthService::Grpc(_) = service { AppProtocol::H2c } else { protocol };
     Some(ExternalCheck::Service(ExternalAuth {
         backend,
@@ -84,7 +84,8 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorizatio
     }))
 }
 
-/// Returns whether the service is an alternative to `authentication`. Refuses the combinations that would skip another check.
+/// Returns whether the authorization service is an alternative to `authentication`. Refuses the combinations that would skip
+/// another check.
 pub(super) fn is_alternative(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) -> bool {
     let Some(service) = spec.external.as_ref().filter(|service| service.alternative == Some(true)) else {
         return false;
@@ -102,7 +103,7 @@ pub(super) fn is_alternative(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec)
     true
 }
 
-/// Returns the settings of the cache for the service's decisions to allow requests, if there is one.
+/// Returns the settings of the cache for the authorization service's decisions to allow requests, if there is one.
 pub(super) fn cache(service: &ExternalAuthorization) -> Result<Option<AdmissionCache>, String> {
     let Some(wanted) = &service.cache else { return Ok(None) };
     if service.forward_auth.as_ref().is_some_and(|settings| settings.auth_request.is_some()) {
@@ -118,7 +119,7 @@ pub(super) fn cache(service: &ExternalAuthorization) -> Result<Option<AdmissionC
     }))
 }
 
-/// Returns the prefix of the service's own pages, without a trailing slash.
+/// Returns the path prefix of the authorization service's own pages, without a trailing slash.
 pub(super) fn own_prefix(draft: &mut Draft<'_, '_>, wanted: &ExternalAuthorization) -> Option<String> {
     let prefix = wanted.forward_auth.as_ref()?.own_path_prefix.as_deref()?;
     let is_too_wide = prefix == "/" || prefix.contains('*');
@@ -134,19 +135,19 @@ fn within<T>(field: &str, result: Result<T, Refusal>) -> Result<T, String> {
     result.map_err(|refusal| format!("`external.{field}` is invalid. {}", refusal.message))
 }
 
-/// Returns the valid names in `allowedResponseHeaders`, and records them as written.
+/// Returns the valid names in `allowedResponseHeaders`, and records them as headers that the policy sets.
 fn copied(draft: &mut Draft<'_, '_>, kind: &str, wanted: &[String]) -> Vec<String> {
     let field = |index| format!("external.{kind}.allowedResponseHeaders[{index}]");
     let valid = |(index, name): (usize, &String)| draft.valid(headers::replaceable(&field(index), name));
     let mut names = Vec::from_iter(wanted.iter().enumerate().filter_map(valid));
     names.sort();
     names.dedup();
-    // The service has to see the client's credentials. Its response then replaces them.
+    // The authorization service has to see the client's credentials. Its response then replaces them.
     draft.written.extend(names.iter().filter(|name| !headers::is_for_credentials(name)).cloned());
     names
 }
 
-/// Follows the reference in `field`, as far as grants allow.
+/// Follows the reference to a Service in `field`, if ReferenceGrants allow it.
 pub(super) fn resolve(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -164,7 +165,7 @@ pub(super) fn resolve(
     found.map_err(record).ok()
 }
 
-/// Checks the settings even if the service is not `found`, so that the status names both mistakes.
+/// Translates `forwardAuth`. Checks it even if the service is not `found`, so that the status names both mistakes.
 fn forward(
     wanted: &ForwardAuthSettings,
     response_headers: Vec<String>,

@@ -40,7 +40,7 @@ pub(super) fn removable(field: &str, wanted: &str) -> Result<String, String> {
     Ok(name)
 }
 
-/// Returns a name or a prefix in lower case, if a service may replace all headers that it stands for.
+/// Returns a header name or prefix in lower case, if an authorization service may replace all headers that it stands for.
 pub(super) fn replaceable(field: &str, wanted: &str) -> Result<String, String> {
     Patterns::Prefixes.check(wanted).map_err(|error| format!("in `{field}`, {error}"))?;
     if header_list::prefix(wanted).is_none() {
@@ -80,7 +80,7 @@ pub(super) fn check_credentials(draft: &mut Draft<'_, '_>, methods: &[Authentica
     }
 }
 
-/// Returns a header that carries credentials, and is also written.
+/// Returns a header that carries credentials, and that the policy also sets.
 pub(super) fn written_source<'s>(draft: &Draft<'_, '_>, from: &'s [CredentialSource]) -> Option<&'s String> {
     from.iter().find_map(|source| match source {
         CredentialSource::Header { name, .. } => {

@@ -78,7 +78,7 @@ pub(crate) struct TranslatedAccess {
     pub(crate) unresolved: Option<Refusal>,
     /// Warnings about valid settings that may refuse more than their author expects. Settings that may admit more are `risks`.
     pub(crate) warnings: Vec<String>,
-    /// The risks that the policy has wherever it is attached.
+    /// The warnings about settings that protect less than they seem to, wherever the policy is attached.
     pub(crate) risks: Vec<Risk>,
 }
 
@@ -107,7 +107,7 @@ impl<'i, 'a> Draft<'i, 'a> {
         result.map_err(|message| self.refuse(message)).ok()
     }
 
-    /// Records a risk of a field.
+    /// Records a warning that a field protects less than it seems to.
     fn risk(&mut self, kind: RiskKind, field: &str, fact: String, hint: &'static str) {
         self.risks.push(Risk { path: format!("spec.{field}"), fact, hint, kind });
     }
@@ -167,7 +167,7 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
         is_replaceable: spec.replaceable == Some(true),
         exempt,
         exempts_solvers: spec.exempt_acme_solvers == Some(true),
-        // This is set despite a fault too. Otherwise a mistake would make the policy replace the login that it relies on.
+        // `inherits_identity` is set even for an invalid policy. Otherwise that policy would replace the login that it relies on.
         inherits_identity: spec.authentication.is_none() && spec.rules().any(|rule| !rule.claims.is_empty()),
         written_headers: draft.written.into_iter().collect(),
         ..fault.map_or(checks, |refusal| config::AccessPolicy::failing(refusal.into()))
@@ -200,12 +200,12 @@ pub(crate) fn http_checks(spec: &AccessPolicySpec) -> impl Iterator<Item = &'sta
     checks.into_iter().filter_map(|(name, is_set)| is_set.then_some(name))
 }
 
-/// Returns whether a policy closes a TCP, TLS or UDP listener that it names.
+/// Returns whether a policy makes a TCP, TLS or UDP listener that it names refuse all traffic, because its checks need HTTP.
 pub(crate) fn closes_layer4(spec: &AccessPolicySpec) -> bool {
     spec.mode != Some(GuardMode::Audit) && http_checks(spec).next().is_some()
 }
 
-/// Refuses unknown fields in references, and checks of requests for routes that carry none.
+/// Refuses unknown fields in `targetRefs`, and checks that need HTTP on a TCPRoute, TLSRoute or UDPRoute.
 fn check_targets(draft: &mut Draft<'_, '_>, spec: &AccessPolicySpec) {
     if let Some(name) = spec.target_refs.iter().find_map(|it| it.unknown.keys().next()) {
         draft.refuse(format!("the field `{name}` in `targetRefs` is not known: remove it"));

@@ -162,7 +162,7 @@ fn scopes(field: &str, wanted: Option<&[String]>) -> Result<Vec<String>, String>
     let Some(wanted) = wanted else { return Ok(["openid", "profile", "email"].map(Into::into).into()) };
     let mut scopes = vec!["openid".to_owned()];
     for (index, scope) in wanted.iter().enumerate() {
-        // RFC 6749 section 3.3
+        // RFC 6749 section 3.3 allows only these characters in a scope.
         if scope.is_empty() || !scope.bytes().all(|it| it.is_ascii_graphic() && !matches!(it, b'"' | b'\\')) {
             return Err(format!(
                 "`{field}[{index}]` is `{scope}`: use one entry for each scope, without spaces, `\"` and `\\`"

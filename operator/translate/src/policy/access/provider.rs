@@ -10,7 +10,8 @@ use crate::inputs::last_good::MAX_BODY;
 use crate::refusal::Reason;
 use crate::tls::authorities::{self, AUTHORITY_ENTRY, MAX_AUTHORITY_ENTRY};
 
-/// Returns the provider of the method in `field`. After an error, returns `None` and records the error in `draft`.
+/// Returns the identity provider of the authentication method in `field`. After an error, returns `None` and records the error in
+/// `draft`.
 pub(super) fn translate(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -52,7 +53,7 @@ pub(super) fn translate(
 fn trusted(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> Option<String> {
     let (name, key) = (ObjectKey::new(draft.namespace, wanted.name.as_str()), wanted.key.as_deref());
     let key = key.unwrap_or(AUTHORITY_ENTRY);
-    // The operator truncates all other ConfigMap entries after `MAX_BODY`.
+    // The operator truncates ConfigMap entries after `MAX_BODY` bytes, except for `AUTHORITY_ENTRY`.
     let max = if key == AUTHORITY_ENTRY { MAX_AUTHORITY_ENTRY } else { MAX_BODY };
     let parsed = match draft.inputs.get::<ConfigMap>(&name) {
         Some(data) => {
@@ -89,7 +90,7 @@ pub(super) fn check_url(
             "`{field}` is `{url}`, which is not encrypted: use https, or name the provider's Service in `provider.backendRef`"
         ));
     }
-    // Only `postern serve` connects to its own machine.
+    // An identity provider on a loopback address is allowed only for `postern serve`, not in a cluster.
     let allow_loopback = !draft.inputs.settings.is_in_cluster();
     Destination::of(&parsed.host, allow_loopback).map(drop).map_err(|why| {
         format!(

@@ -71,7 +71,7 @@ fn values(
     let mut seen = BTreeSet::new();
     each(field, wanted, |field, wanted| {
         let name = name(&format!("{field}.name"), &wanted.name)?;
-        // An HTTPRoute ignores the later entry. Here that would exempt more than the policy says.
+        // An HTTPRoute ignores a second condition on the same header. Here that would exempt more than the policy says.
         if !seen.insert(name.clone()) {
             return Err(format!("`{field}.name` repeats `{name}`: remove one of the two"));
         }

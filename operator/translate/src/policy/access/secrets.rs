@@ -19,7 +19,7 @@ use crate::kinds::Kind;
 use crate::policy::variables::{self, FACT, HINT};
 use crate::refusal::{Reason, one_of};
 
-/// The most keys of the sessions of one login. A data plane may have to try each of them on a cookie.
+/// The most encryption keys for the session cookies of one OIDC login. A data plane may have to try each of them on a cookie.
 const MAX_SESSION_KEYS: usize = 8;
 
 /// The data of a Secret.
@@ -135,7 +135,7 @@ pub(super) fn key_set(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryRefe
     })
 }
 
-/// Returns an entry that is one line of text. `content` says in messages what belongs there.
+/// Returns a Secret's entry that is one line of text. `content` says in messages what belongs there.
 pub(super) fn line(
     draft: &mut Draft<'_, '_>,
     field: &str,
@@ -153,7 +153,7 @@ pub(super) fn line(
     })
 }
 
-/// Returns an entry without the whitespace around it, such as the newline that ends a file.
+/// Returns a Secret's entry without the whitespace around it, such as the newline that ends a file.
 fn text<'a>(entries: &Entries<'a>, key: &str, content: &str) -> Result<&'a str, String> {
     let bytes = entries.get(key).filter(|it| it.len() <= MAX_CREDENTIAL).ok_or_else(|| {
         format!(
@@ -197,7 +197,7 @@ enum Use<'a> {
     Sent(&'a str),
 }
 
-/// Records the first used entry of a Secret that has a variable without a value.
+/// Records the first used entry of a Secret that contains an unsubstituted variable, such as `${API_KEY}`.
 fn check_variables(draft: &mut Draft<'_, '_>, field: &str, name: &str, used: Use<'_>) {
     let secret = ObjectKey::new(draft.namespace, name);
     let found = entries(draft.inputs, &secret).unwrap_or_default().into_iter().find(|(key, bytes)| {
@@ -243,7 +243,7 @@ fn entries<'a>(inputs: &Inputs<'a>, name: &ObjectKey) -> Result<Entries<'a>, Str
     let mut entries = Entries::from_iter(data);
     // Files may have entries in `stringData`, which the API server would have folded into `data`.
     entries.extend(secret.string_data.iter().flatten().map(|(key, text)| (key.as_str(), text.as_bytes())));
-    // The operator drops longer entries, so it cannot tell them from missing ones.
+    // The operator drops Secret entries above `MAX_CREDENTIAL` bytes, so it cannot tell them from missing ones.
     entries.retain(|key, bytes| bytes.len() <= MAX_CREDENTIAL || PasswordFile::DEFAULT_KEYS.contains(key));
     Ok(entries)
 }

@@ -31,7 +31,7 @@ pub(super) struct CheckedBackend {
     host: String,
     /// The HTTP version of the port that gets the traffic.
     protocol: AppProtocol,
-    /// The number of that port on the endpoints; `None` if the Service's `targetPort` is a name.
+    /// The number of the traffic's port on the endpoints; `None` if the Service's `targetPort` is a name.
     endpoint_port: Option<i32>,
 }
 

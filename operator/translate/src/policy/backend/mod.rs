@@ -109,7 +109,8 @@ pub(crate) fn fallback_policy<'i>(inputs: &'i Inputs<'_>, key: &BackendKey) -> O
     inherited(&policies, BackendSetting::Fallback, |spec| spec.fallback.as_ref()).map(|found| found.policy)
 }
 
-/// Follows the `fallback` of a policy, if it has one. The policy is the referrer, so no grant for routes permits the reference.
+/// Follows the `fallback` of a policy, if it has one. The policy is the referrer, so no ReferenceGrant for routes permits the
+/// reference.
 pub(crate) fn fallback(inputs: &Inputs<'_>, policy: &ObjectKey) -> Option<Result<Fallback, Refusal>> {
     let reference = inputs.get::<BackendPolicy>(policy)?.fallback.as_ref()?;
     let from = Referrer { kind: Kind::BackendPolicy, namespace: &policy.namespace };

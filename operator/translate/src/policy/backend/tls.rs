@@ -67,8 +67,8 @@ fn for_missing_port<P: Policy>(
 ) -> Option<Refusal> {
     let attached = Attached::<P>::new(inputs, target);
     let missing = attached.missing_sections(inputs);
-    // Converted and lingering policies do not count. An Ingress's policy names the port of its route, which fails by itself. A
-    // lingering policy's port has been removed, and was no typo.
+    // Policies made from Ingresses do not count: they name the port of their route, which fails by itself. Neither do
+    // just-removed policies that stay in force for a few seconds: their port has been removed, and was no typo.
     let is_written = |key: &ObjectKey| !key.is_converted() && !is_lingering(&key.name);
     let mut written = attached.iter().filter(|policy| has_tls(policy.object) && is_written(policy.key));
     written.find_map(|policy| {

@@ -51,7 +51,7 @@ impl OfObject for TranslatedPolicy {
 pub(crate) struct TranslatedPolicy {
     /// The policy's valid settings.
     pub(crate) settings: Arc<config::TrafficPolicy>,
-    /// Why other settings are left out.
+    /// Why the policy's invalid settings are left out.
     pub(crate) invalid: Option<Refusal>,
     /// Why references cannot be followed.
     pub(crate) unresolved: Option<Refusal>,
@@ -134,7 +134,7 @@ fn translate(inputs: &Inputs<'_>, namespace: &str, spec: &TrafficPolicySpec) -> 
     }
 }
 
-/// Describes the settings that stand in for those of a policy that cannot be read.
+/// Describes, for a message, the effect of the safe defaults that replace the settings of an unreadable policy.
 fn effect_of_stand_in(settings: &config::TrafficPolicy) -> &'static str {
     match (settings.request_body == Some(SMALLEST_BODY_LIMIT.into()), settings.cache.is_some()) {
         (true, true) => "so nothing is cached, and requests with a body get 413",

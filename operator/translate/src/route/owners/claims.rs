@@ -1,4 +1,4 @@
-//! Claims of hosts, and which of them lose.
+//! Decides which Ingresses and routes lose a host that several of them claim.
 //!
 //! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared literally, except
 //! that a host below an older wildcard of another namespace is refused. A host that only an annotation names, which is called an
@@ -29,7 +29,7 @@ pub(crate) struct Loss {
 }
 
 impl Loss {
-    /// Returns the loss of a route that keeps only `attachments`, or `None` if those are unchanged.
+    /// Returns what is left of a route that keeps only `attachments`, and why; `None` if its attachments are unchanged.
     pub(super) fn new(
         route: &Route,
         attachments: Vec<Attachment>,
@@ -45,7 +45,7 @@ impl Loss {
         Some(Self { refusals, rest })
     }
 
-    /// Converts the loss of the stand-in that [`claiming`] returned into the loss of the real route.
+    /// Turns the remainder of the placeholder route that [`claiming`] returned for a TLSRoute back into a TLSRoute.
     pub(super) fn of(mut self, route: &ServedRoute) -> Self {
         if let (ServedRoute::Layer4(route), Some(ServedRoute::Http(rest))) = (route, &self.rest) {
             let rest = Layer4Route { attachments: rest.attachments.clone(), ..Layer4Route::clone(route) };
@@ -83,7 +83,7 @@ pub(super) fn claiming(name: &RouteName, route: &ServedRoute, hosts: Sharing) ->
     }
 }
 
-/// A group whose claims win or lose together, as `(is_route, is_alias, is_tls, namespace)`.
+/// A group of routes or Ingresses whose claims of a host win or lose together, as `(is_route, is_alias, is_tls, namespace)`.
 type Claimant<'a> = (bool, bool, bool, &'a str);
 
 /// A claim of a host. The first one in this order wins, so an Ingress beats a route of the same age.
@@ -95,13 +95,13 @@ pub(super) struct Claim<'a> {
     pub(super) name: &'a RouteName,
 }
 
-/// The oldest claim of each claimant, by host. `None` is the catch-all host.
+/// The oldest claim of each host by each group of routes or Ingresses. `None` is the catch-all host.
 type Claims<'a> = BTreeMap<Option<Hostname>, BTreeMap<Claimant<'a>, Claim<'a>>>;
 
 /// The Ingresses with an unsupported annotation that protects a whole host, by host and claimant.
 type Protected<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Claim<'a>>;
 
-/// The claims that lose, each with the reason.
+/// The claims of hosts that lose to an owner, each with the reason.
 type Lost<'a> = BTreeMap<(Option<Hostname>, Claimant<'a>), Refusal>;
 
 impl<'a> Claim<'a> {
@@ -117,7 +117,8 @@ impl<'a> Claim<'a> {
         (self.is_route, self.is_alias, is_tls(self.name), self.namespace())
     }
 
-    /// Returns whether this claim of a wildcard precedes a claim of a host below it. An alias's wildcard precedes only aliases.
+    /// Returns whether this claim of a wildcard precedes a claim of a host below it. If only an annotation names the wildcard, it
+    /// precedes only hosts that only annotations name.
     fn reserves(&self, below: &Self) -> bool {
         let age = |it: &Self| (it.created, it.is_route, it.name);
         age(self) < age(below) && (below.is_alias || !self.is_alias)
@@ -178,7 +179,8 @@ impl fmt::Display for Claim<'_> {
     }
 }
 
-/// Returns the hosts that the routes of a Gateway lose, and the ACME challenge guards that their hosts need.
+/// Returns the hosts that the routes of a Gateway lose, and the routes that keep the hosts' ACME challenges from other
+/// namespaces.
 pub(super) fn losses(
     hosts: Sharing,
     gateway: &ObjectKey,
@@ -235,8 +237,8 @@ pub(super) fn losses(
     (losses, guards.unwrap_or_default())
 }
 
-/// Returns whether claims count at a port and host. A catch-all route on a port other than 80 and 443 stands for a separate nginx
-/// server, which does not take the catch-all and the health check away from Ingresses.
+/// Returns whether a port and host can have an owner. A catch-all route on a port other than 80 and 443 stands for a separate
+/// nginx server, which does not take the catch-all and the health check away from Ingresses.
 fn is_contested(place: &Place, hosts: Sharing) -> bool {
     !hosts.shares_ingresses
         || hosts.have_owners
@@ -315,11 +317,11 @@ pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     ))
 }
 
-/// Returns the claims that lose, each with the reason.
+/// Returns the claims of hosts that lose, each with the reason.
 fn settle<'a>(hosts: Sharing, claims: &Claims<'a>) -> Lost<'a> {
     let mut lost = Lost::new();
     let mut owners: BTreeMap<Hostname, Claim<'a>> = BTreeMap::new();
-    // Wildcards are settled before the hosts below them.
+    // Wildcards get their owners before the hosts below them.
     let mut sorted: Vec<_> = claims.iter().collect();
     sorted.sort_by_key(|(host, _)| host.as_ref().map(|host| (host.characters(), !host.is_wildcard())));
     for (host, claims) in sorted {

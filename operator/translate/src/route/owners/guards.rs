@@ -22,20 +22,20 @@ const HTTP: u16 = 80;
 /// The port to which an ACME server follows a redirect.
 const HTTPS: u16 = 443;
 
-/// The ACME challenge guards of a Gateway, keyed by the oldest route of the hosts that each one guards.
+/// A Gateway's routes that block the ACME challenges which no route of a host matches, by the oldest route of those hosts.
 pub(super) type Guards = BTreeMap<RouteName, ServedRoute>;
 
-/// Returns the name under which the guard for the hosts of a route is served. No object has a colon in its name.
+/// Returns the name of the route that blocks unmatched ACME challenges for the hosts of `route`. No object's name has a colon.
 pub(crate) fn name(route: &RouteName) -> RouteName {
-    // A guard handles HTTP requests, so the guard of a TLSRoute is an HTTPRoute.
+    // ACME challenges are HTTP requests, so the route that blocks them is an HTTPRoute even for a TLSRoute.
     let (kind, suffix) =
         if is_tls(route) { (RouteKind::Http, "tls-challenges") } else { (route.kind, "challenges") };
     let key = ObjectKey::new(route.key.namespace.as_str(), format!("{}:{suffix}", route.key.name));
     RouteName { key, kind }
 }
 
-/// Returns the guards of a Gateway of `namespace`. `owners` are the claims that have won, by host, and `served` is what is left of
-/// the routes that are no solvers.
+/// Returns the routes that block unmatched ACME challenges at a Gateway of `namespace`. `owners` are the winning claims by host,
+/// and `served` has the routes that do more than answer challenges, without their lost hosts.
 pub(super) fn of_owners(
     namespace: &str,
     listeners: &Listeners<'_>,
@@ -66,7 +66,7 @@ pub(super) fn of_owners(
             if at(Some(host.clone())).is_some_and(|(_, takes_all)| takes_all) {
                 continue;
             }
-            // Only the nearest wildcard counts: the challenges that it does not match reach that wildcard's own guard.
+            // Only the nearest wildcard counts: the challenges that it does not match reach that wildcard's own blocking route.
             let Some((next, _)) = wildcards_above(host).map(Some).chain([None]).find_map(at) else {
                 continue;
             };

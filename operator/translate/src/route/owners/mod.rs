@@ -1,6 +1,7 @@
 //! Decides who owns a host of a Gateway: Ingresses or routes, and of which namespace. The oldest claim wins.
 //!
-//! A route can lose only to routes with one of its hosts, or a wildcard above one. So a change is settled among these alone.
+//! A route can lose only to routes with one of its hosts, or a wildcard above one. So after a change, only those routes are
+//! compared.
 
 mod claims;
 pub(crate) mod guards;
@@ -96,12 +97,12 @@ impl Owners {
         self.loss(gateway, route).map_or_else(|| routes.peek(route)?.at(gateway), |loss| loss.rest.as_ref())
     }
 
-    /// Returns the guard that a Gateway serves for the hosts of a route, if they need one.
+    /// Returns the route that blocks unmatched ACME challenges for the hosts of `route` at a Gateway, if they need one.
     pub(crate) fn guard(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&ServedRoute> {
         self.0.get(gateway)?.guards.get(route)
     }
 
-    /// Returns the losses of all routes, each with its Gateway and route.
+    /// Returns the hosts that routes have lost to other owners, each entry with its Gateway and route.
     pub(crate) fn losses(&self) -> impl Iterator<Item = (&ObjectKey, &RouteName, &Loss)> {
         self.0
             .iter()
@@ -142,7 +143,7 @@ impl OfGateway {
             return touched.extend(std::mem::take(&mut self.losses).into_keys());
         }
         changed.extend(self.hosts_of(touched));
-        // A route without a hostname takes no host from others, but decides whether they need guards.
+        // A route without a hostname takes no host from others, but decides whether their ACME challenges need blocking.
         let concerns_guards = hosts.have_owners && changed.contains(&None);
         if was_shared || concerns_guards || changed.iter().flatten().any(Hostname::is_wildcard) {
             touched.extend(self.hosts.keys().cloned());

@@ -16,7 +16,7 @@ use crate::route::host_listeners::{Listeners, wildcards_above};
 /// The port on which clients get the certificate that a challenge is for.
 const HTTPS: u16 = 443;
 
-/// The ownership of hosts, as settled among the routes of a Gateway that are not solvers.
+/// The ownership of hosts, as decided among the routes of a Gateway that do more than answer ACME challenges.
 pub(super) struct Settled<'a> {
     pub(super) hosts: Sharing,
     /// The namespace of the Gateway.
@@ -29,7 +29,8 @@ pub(super) struct Settled<'a> {
 }
 
 impl Settled<'_> {
-    /// Returns the changed attachments and lost hosts of a solver; `None` if it is served as written.
+    /// Returns the changed attachments and lost hosts of a route that only answers ACME challenges; `None` if it is served as
+    /// written.
     pub(super) fn loss(&self, name: &RouteName, route: &Route) -> Option<Loss> {
         let solver = Claim::new(name, route);
         let (mut refusals, mut attached) = (Vec::new(), BTreeMap::<ListenerName, Vec<Hostname>>::new());
@@ -61,14 +62,14 @@ impl Settled<'_> {
         Loss::new(route, attachments.collect(), refusals)
     }
 
-    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A solver never creates a
-    /// dedicated listener for its host, which would take all other requests from the host's routes.
+    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A route for ACME challenges never
+    /// creates a dedicated listener for its host, which would take all other requests from the host's routes.
     fn taker(&self, listener: &ListenerName, hostname: Option<&Hostname>) -> ListenerName {
         let own = hostname.map(|host| ListenerParts::join(listener, host));
         own.filter(|own| self.host_listeners.contains(own)).unwrap_or_else(|| listener.clone())
     }
 
-    /// Returns why a solver may not answer for some hosts on a listener, if it may not.
+    /// Returns why a route for ACME challenges may not answer for some hosts on a listener, if it may not.
     fn refusal(
         &self,
         solver: &Claim<'_>,

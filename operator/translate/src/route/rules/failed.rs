@@ -1,4 +1,5 @@
-//! Records the backends and identity headers of failing rules. A broken guard must not let other rules pass forged identities on.
+//! Records the backends and identity headers of failing rules. A broken access check must not let other rules pass forged
+//! identities on.
 
 use postern_api::types::{HttpFilter, OwnFilter};
 use postern_config::{BackendKey, BackendRef, Filter, ObjectKey, RouteRule, RuleAction};
@@ -25,7 +26,7 @@ impl FailedRule {
         }
     }
 
-    /// Describes a rule that is about to be closed; `None` if it fails already.
+    /// Records the backends and identity headers of a rule that is about to be made to fail; `None` if it fails already.
     pub(crate) fn of(rule: &RouteRule) -> Option<Self> {
         let RuleAction::Forward { filters, backends, .. } = &rule.action else { return None };
         Some(Self::new(rule.index, filters, backends))

@@ -7,7 +7,7 @@ use super::http::{headers, plain_start, regex, unknown};
 use super::{RegexCheck, RuleDraft};
 use crate::refusal::{Reason, Refusal};
 
-/// Reads the rules.
+/// Parses the matches of a GRPCRoute's rules, and collects what is wrong with each rule.
 pub(super) fn drafts<'a>(check: RegexCheck<'_>, spec: &'a GrpcRouteSpec) -> Vec<RuleDraft<'a>> {
     let drafts = spec.rules.iter().enumerate().map(|(index, rule)| {
         let mut refusals = Vec::new();

@@ -14,7 +14,7 @@ use super::{RegexCheck, RuleDraft};
 use crate::patterns::split_flags;
 use crate::refusal::{Reason, Refusal, known, not_understood};
 
-/// Reads the rules.
+/// Parses the matches, timeouts and retries of an HTTPRoute's rules, and collects what is wrong with each rule.
 pub(super) fn drafts<'a>(check: RegexCheck<'_>, spec: &'a HttpRouteSpec) -> Vec<RuleDraft<'a>> {
     let drafts = spec.rules.iter().enumerate().map(|(index, rule)| {
         let mut refusals = Vec::new();

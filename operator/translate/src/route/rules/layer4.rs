@@ -9,7 +9,7 @@ use crate::backend;
 use crate::inputs::Inputs;
 use crate::inputs::grants::Referrer;
 
-/// Translates the rule. `unknown` are the fields of the spec that we do not know.
+/// Translates the rule of a TCP, TLS or UDP route. `unknown` are the fields of the spec that we do not know.
 ///
 /// A rule that cannot be honored keeps its place and closes all connections, or drops all datagrams: without it, they would go to
 /// another route.

@@ -1,7 +1,8 @@
 //! Keeps the precedence of matches that cannot be read.
 //!
 //! A rule with such a match fails, and takes at least the requests that its author meant. But a wider match ranks lower, so an
-//! unguarded rule could win them. The rules of protected routes therefore also get matches that rank as the intended one would.
+//! open rule could win them. The rules of routes with access checks therefore also get matches that rank as the intended one
+//! would.
 
 use postern_api::kinds::RouteObject;
 use postern_api::types::{
@@ -107,7 +108,7 @@ fn headers(wanted: &[HttpHeaderMatch], read: &RouteMatch) -> Vec<HeaderMatch> {
     with_names(&read.headers, names.map(|name| name.to_string()))
 }
 
-/// Adds a condition that holds for any value, for each name that has none.
+/// Returns the conditions in `read`, plus one that holds for any value for each of the `names` that has no condition.
 fn with_names(read: &[HeaderMatch], names: impl Iterator<Item = String>) -> Vec<HeaderMatch> {
     let mut all = read.to_vec();
     for name in names {

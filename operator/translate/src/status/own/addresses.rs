@@ -17,14 +17,14 @@ use crate::route::rules::ServedRoute;
 use crate::stage::Context;
 use crate::workload::client_addresses::HiddenClients;
 
-/// A field that decides by the client's address.
+/// A policy field that decides by the client's address.
 pub(super) struct AddressUse {
     field: &'static str,
     /// Whether the field allows or exempts a private network. Nodes are in such networks, so it would favor every client.
     favors_private: bool,
     /// Whether the field applies to TCP, TLS and UDP too.
     covers_layer4: bool,
-    /// The kind of risk that the field is where a default setting hides the client's address.
+    /// The kind of warning that the field gets where a default setting hides the client's address.
     if_hidden: RiskKind,
 }
 
@@ -80,7 +80,8 @@ impl AddressUse {
         is_used.then_some(Self { field: "limits", favors_private, covers_layer4: false, if_hidden })
     }
 
-    /// Returns the risk, if a Gateway serves a target or its `section` on a listener that does not see its clients.
+    /// Returns a warning about the field if a Gateway serves a target, or its `section`, on a listener that sees no client
+    /// addresses.
     pub(super) fn risk(
         &self,
         context: &Context<'_>,
@@ -90,7 +91,7 @@ impl AddressUse {
     ) -> Option<Risk> {
         context.inputs.depend_on_serving(&Target::gateway(gateway));
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
-        // If the hiding is only assumed, warn only where it would open the policy to every client.
+        // If it is only assumed that client addresses are hidden, warn only where that would open the policy to every client.
         let mut causes =
             ours.plan.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
         let served = (gateway, &*ours.plan.config);

@@ -22,12 +22,12 @@ use crate::stage::{Context, Stage};
 use crate::status::marked::Marked;
 use crate::status::routes::gateway_of;
 
-/// The most policies that the condition names.
+/// The most policies that a condition such as `postern.dev/TrafficPolicyAffected` names.
 const FEW: usize = 8;
 
-/// A kind of policy that marks its targets.
+/// A kind of policy whose targets get a condition such as `postern.dev/TrafficPolicyAffected`.
 pub(crate) trait Marking: OwnPolicy {
-    /// The type of the condition.
+    /// The type of the condition that the policy's targets get.
     const CONDITION: &str;
     /// The plural of the kind, for messages.
     const PLURAL: &str;
@@ -132,7 +132,7 @@ fn marked_route<P: Marking>(
     status
 }
 
-/// Adds the condition if there are policies.
+/// Adds the condition that says which policies of kind `P` affect an object, if there are any.
 fn mark<P: Marking>(conditions: &mut Vec<Condition>, policies: &BTreeSet<&ObjectKey>) {
     let names = quoted(policies.iter().take(FEW));
     let message = match policies.len() {

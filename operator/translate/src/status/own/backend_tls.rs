@@ -14,7 +14,7 @@ use crate::inputs::{Changes, Inputs};
 use crate::stage::{Context, Stage};
 use crate::status::marked::Marked;
 
-/// The statuses of Gateways, with and without the condition.
+/// The statuses of Gateways, with and without the condition `postern.dev/BackendPolicyAffected`.
 #[derive(Debug, Default)]
 pub(crate) struct BackendTlsMarks {
     affected: BTreeSet<ObjectKey>,
@@ -52,7 +52,8 @@ impl Stage for BackendTlsMarks {
     }
 }
 
-/// Returns the Gateways for whose backends a BackendPolicy turns on TLS. Converted policies, which no cluster has, do not count.
+/// Returns the Gateways for whose backends a BackendPolicy turns on TLS. Policies made from Ingresses, which no cluster has, do
+/// not count.
 fn affected_gateways(context: &Context<'_>) -> BTreeSet<ObjectKey> {
     let has_tls =
         |key: &ObjectKey| context.inputs.get::<BackendPolicy>(key).is_some_and(|spec| spec.tls.is_some());

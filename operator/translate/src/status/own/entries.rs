@@ -20,7 +20,7 @@ use crate::status::risks::assign;
 /// The most other policies, or missing sections, that a message names.
 const FEW: usize = 8;
 
-/// Returns what is reported of a policy; `None` if it is gone.
+/// Returns the status, the Gateways and the warnings of a policy; `None` if it is gone.
 pub(super) fn report<P: OwnPolicy>(
     context: &Context<'_>,
     key: &ObjectKey,
@@ -134,7 +134,7 @@ impl Subject<'_, '_> {
         let warning = |texts: Vec<String>| (!texts.is_empty()).then(|| texts.join("; "));
         // GEP-713: a policy that is not accepted has no condition Programmed.
         if let Some(Refusal { reason, message }) = joined(&refusals) {
-            // The message of a guard or of an unreadable policy already says what happens to the requests.
+            // The message of an access, rate limit or unreadable policy already says what happens to the requests.
             let rest = if decides && P::MERGE != Merge::Guards && !message.contains("cannot be read") {
                 ". The rest of the policy applies"
             } else {
@@ -183,7 +183,7 @@ impl Subject<'_, '_> {
     }
 }
 
-/// Returns the missing sections and the conflicts.
+/// Returns an error for the missing sections that a policy names, and for its conflicts with other policies.
 fn not_attached(findings: &[&Finding]) -> Vec<Refusal> {
     let (mut sections, mut rivals) = (Vec::new(), BTreeMap::<_, BTreeSet<_>>::new());
     for finding in findings {

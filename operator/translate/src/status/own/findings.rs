@@ -31,13 +31,13 @@ pub(super) enum Finding {
     Superseded { by: String, setting: &'static str },
     /// The Gateway does not allow a setting that the policy decides. The text is a message for the author.
     Forbidden(String),
-    /// A setting that the policy decides is a risk. The text is a message for the author.
+    /// A setting that the policy decides is unsafe. The text is a message for the author.
     Warning(String),
     /// The policy protects less than it seems to.
     Risk(Risk),
-    /// The named policy, which is at a lower level, replaces this guard.
+    /// The named policy, which is at a lower level, replaces this AccessPolicy.
     Replaced(PolicyName),
-    /// The policy decides a setting, or is a guard in force.
+    /// The policy decides a setting, or is an access or rate limit policy in force.
     Decides,
 }
 
@@ -50,11 +50,11 @@ pub(crate) struct Findings {
     pub(super) affecting: BTreeSet<(ObjectKey, Option<String>, ObjectKey)>,
 }
 
-/// The Gateways that serve a target, each with the different ways that its requests take through the target.
+/// The Gateways that serve a target, each with the chains of listener, rule or port that its requests pass there.
 pub(super) type Places<'c> = BTreeMap<&'c ObjectKey, Vec<Scope<'c>>>;
 
 impl Findings {
-    /// Examines a target; `None` if it has no policy.
+    /// Finds where the policies of a target apply, and which policies override them; `None` if it has no policy.
     pub(super) fn new<P: OwnPolicy>(context: &Context<'_>, target: &Target) -> Option<Self> {
         let inputs = &context.inputs;
         let attached = Attached::<P>::new(inputs, target);

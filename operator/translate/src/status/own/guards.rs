@@ -77,7 +77,7 @@ impl OwnPolicy for AccessPolicy {
             true => "The policy checks nothing",
             false => "The requests that the policy covers get 500, and TCP, TLS and UDP traffic is refused",
         };
-        // Unlike a setting, a guard does not apply in part, so a reference that cannot be followed makes it invalid too.
+        // Unlike a policy with settings, an AccessPolicy does not apply in part, so an unresolved reference makes it invalid too.
         let cause = policy.invalid.as_ref().or(policy.unresolved.as_ref());
         Problems {
             refusal: cause.map(|it| Reason::Invalid.because(format!("{}. {effect}", it.message))),
@@ -153,7 +153,7 @@ fn add(
     }
 }
 
-/// Returns the risk of a policy without a check. The policy is valid, since it replaces one on another listener or target.
+/// Returns the warning about an AccessPolicy without a check. It is valid, since it replaces one on another listener or target.
 fn without_check() -> Risk {
     Risk {
         path: "spec".into(),
@@ -172,7 +172,7 @@ fn without_identity() -> Risk {
     }
 }
 
-/// Returns the risk of a policy with HTTP checks on a layer 4 listener. On a layer 4 route, such checks make it invalid.
+/// Returns the warning about a policy with HTTP checks on a layer 4 listener. On a layer 4 route, such checks make it invalid.
 fn without_http(
     attached: &AttachedPolicy<'_, AccessPolicy>,
     settings: &postern_config::AccessPolicy,

@@ -45,7 +45,8 @@ const UNSELECTIVE_CLAIMS: &[&str] = &[
     "workflow",
 ];
 
-/// Returns a risk for each method with a public issuer, unless rules on claims or a service choose among its accounts.
+/// Returns a warning for each authentication method with a public issuer, unless rules on claims or an authorization service
+/// choose among its accounts.
 pub(super) fn risks(spec: &AccessPolicySpec) -> Vec<Risk> {
     let allowed = spec.authorization.as_ref().and_then(|rules| rules.allow.as_ref());
     let chooses_accounts = allowed.is_some_and(|rules| {

@@ -45,22 +45,22 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
         BTreeMap::new()
     }
 
-    /// Returns the risks in the settings of a policy.
+    /// Returns warnings about the settings of a policy that do less than they seem to.
     fn risks(_context: &Context<'_>, _policy: &ObjectKey) -> Vec<Risk> {
         Vec::new()
     }
 
-    /// Adds the namespaces whose converted policies and routes may need a status after the latest changes.
+    /// Adds the namespaces in which the policies and routes made from Ingresses may need a status after the latest changes.
     fn watch(_context: &Context<'_>, watched: &mut Watched) {
         watched.add_all();
     }
 
-    /// Examines a target; `None` if it has no policy.
+    /// Finds where the policies of a target apply, and which policies override them; `None` if it has no policy.
     fn findings(context: &Context<'_>, target: &Target) -> Option<Findings> {
         Findings::new::<Self>(context, target)
     }
 
-    /// Returns the resources that may carry a policy with these targets to the data planes of a Gateway.
+    /// Returns the parts of the configuration that may carry a policy with these targets to the data planes of a Gateway.
     fn carriers(
         context: &Context<'_>,
         policy: &ObjectKey,
@@ -111,7 +111,7 @@ impl OwnPolicy for TrafficPolicy {
         policy.map_or_else(Vec::new, |policy| patterns::of_traffic(&policy.settings))
     }
 
-    /// A valid converted policy needs no status, unless a user has a policy for the same route or for its listeners.
+    /// A valid policy made from an Ingress needs no status, unless a user has a policy for the same route or for its listeners.
     fn watch(context: &Context<'_>, watched: &mut Watched) {
         let mut targets = context.changes.policy_targets::<Self>();
         if targets.any(|target| matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet)) {
@@ -193,15 +193,16 @@ pub(crate) struct OwnStatuses<P> {
     tallies: BTreeMap<ObjectKey, Tally>,
     policies: Memo<ObjectKey, Reported>,
     watched: Watched,
-    /// What was observed at the last run.
+    /// What the cluster and the data planes had reported when this stage last ran.
     observed: Observed,
     kind: PhantomData<fn() -> P>,
 }
 
-/// What is reported of a policy.
+/// The status of a policy, with the Gateways that it reaches and its warnings.
 #[derive(Debug)]
 struct Reported {
-    /// The status; `None` if no Gateway of ours serves the existing targets, or if the policy is converted and has no problem.
+    /// The status; `None` if no Gateway of ours serves the existing targets, or if the policy is made from an Ingress and has no
+    /// problem.
     status: Option<Arc<PolicyStatus>>,
     generation: i64,
     /// All Gateways that the policy reaches. A status may have room for only some of them.
@@ -265,7 +266,8 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
 }
 
 impl<P> OwnStatuses<P> {
-    /// Updates the tallies from the examined targets. Returns the policies that have gained or lost a finding.
+    /// Updates the counts of each policy's findings from the `examined` targets. Returns the policies that have gained or lost
+    /// one.
     fn count(&mut self, examined: &Refreshed<Target, Findings>) -> BTreeSet<ObjectKey> {
         let mut balance = BTreeMap::new();
         for (findings, more) in examined.balance(&self.targets) {

@@ -81,8 +81,8 @@ pub(in crate::status) fn set_generation(
     }
 }
 
-/// Limits the entries to what a status has room for. If they do not fit, the last entry names the GatewayClass and sums up the
-/// remaining Gateways: each of its conditions is the worst of theirs.
+/// Limits the ancestors of a policy to what a status has room for. If they do not fit, the last entry names the GatewayClass and
+/// sums up the remaining Gateways: each of its conditions is the worst of theirs.
 pub(in crate::status) fn within_bounds(
     inputs: &Inputs<'_>,
     mut entries: Vec<AncestorStatus>,

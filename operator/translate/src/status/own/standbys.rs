@@ -1,4 +1,4 @@
-//! Reports the standbys that exist, but get no traffic of a target.
+//! Reports the `fallback` backends of BackendPolicies that exist, but get no traffic of a target.
 
 use super::findings::{Finding, Findings};
 use crate::backend::{self, services::ServiceView};
@@ -25,14 +25,14 @@ pub(super) fn examine(context: &Context<'_>, target: &Target, findings: &mut Fin
     }
 }
 
-/// Returns the finding about a standby. The messages do not name the target, because a policy may select thousands.
+/// Returns the finding about a `fallback` backend. The messages do not name the target, because a policy may select thousands.
 fn finding(standby: &Standby<'_>, is_only_standby: bool, may_get_http: bool) -> Option<Finding> {
     let name = &standby.fallback.backend;
     Some(match (standby.flaw, is_only_standby) {
         (None, false) if may_get_http && standby.fallback.is_layer4_only => Finding::Warning(format!(
             "only TCPRoutes and TLSRoutes use the standby `{name}`, because its appProtocol is not supported for HTTP or requires TLS"
         )),
-        // A policy that selects all Services of a namespace also selects its own standby, which needs no warning.
+        // A policy that selects all Services of a namespace also selects its own `fallback` Service, which needs no warning.
         (None, false) | (Some(StandbyFlaw::Itself), true) => return None,
         (_, true) => Finding::Warning(
             "`fallback` has no effect on a target that is only a standby itself, because standbys form no chains".into(),

@@ -1,4 +1,4 @@
-//! Decides which rules are risks, by themselves or because they undermine another rule.
+//! Finds the route rules that are unsafe, by themselves or because they undermine the access checks of another rule.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -17,7 +17,7 @@ use crate::risks::{ObjectRisk, Risk, RiskKind};
 /// The most pairs of matches that are compared for one route. A match counts once for each listener and hostname.
 const MAX_PAIRS: usize = 16_384;
 
-/// A way with its route.
+/// A rule on one listener, together with its route.
 #[derive(Clone, Copy)]
 struct Rule<'a> {
     route: &'a Ways,
@@ -27,7 +27,7 @@ struct Rule<'a> {
 /// A match, for one of the route's own hostnames.
 type Entry<'a> = (Option<&'a Hostname>, &'a RouteMatch);
 
-/// Returns the risks of a route. Its rules are compared with each other, and with those of `others`.
+/// Returns the warnings about a route's unsafe rules. Its rules are compared with each other, and with those of `others`.
 pub(super) fn risks(route: &Ways, others: &[&Ways]) -> Vec<ObjectRisk> {
     let mut found = BTreeMap::new();
     // A rule has at most one risk of each kind at a Gateway.
@@ -95,7 +95,7 @@ impl<'a> Rule<'a> {
         self.route.rank(self.way, mine.0, mine.1) < other.route.rank(other.way, theirs.0, theirs.1)
     }
 
-    /// Returns a risk whose fact continues the name of the rule.
+    /// Returns a warning whose text is the name of the rule, followed by `predicate`.
     fn risk(self, kind: RiskKind, predicate: &str, hint: &'static str) -> Risk {
         let index = self.way.rule().index;
         let subject =
@@ -120,7 +120,8 @@ impl<'a> Rule<'a> {
                 port,
                 ..
             }) => {
-                // Another port may be mapped to 443, so only a rule that names its listener is taken to mean a move.
+                // The listener's port may be mapped to 443, so a redirect without a port is taken to lead to another listener
+                // only if the route names its own listener.
                 let is_same_port = port.unwrap_or(Scheme::Https.port()) == way.listener.port.number
                     || port.is_none() && self.route.takes_any_listener;
                 is_same_port && (hostname.is_none() || way.hostnames().any(|own| way.hosts(own) == *hostname))
@@ -172,7 +173,7 @@ impl<'a> Rule<'a> {
         format!("{role}{} `{}`", backend.kind, backend.object)
     }
 
-    /// Returns a backend that this rule reaches, and that the other one names.
+    /// Returns a backend that this rule reaches, and that `other` names.
     fn common_backend(self, other: Self) -> Option<&'a BackendKey> {
         self.way
             .reached()
@@ -244,11 +245,11 @@ impl<'a> Rule<'a> {
             .filter(|_| !is_decided && !is_for_preflights)
     }
 
-    /// Returns whether it precedes another rule for the same hosts and path.
+    /// Returns whether this rule takes precedence over `other` for the same hosts and path.
     fn takes_requests(self, other: Self) -> bool {
         let takes = |mine: Entry<'a>, theirs: Entry<'a>| {
             let (wanted, protected) = (mine.1, theirs.1);
-            // As when everyone may read, and only some may write.
+            // Rules of one route that differ by method are deliberate, as when everyone may read and only some may write.
             let is_split_by_method = self.route.name == other.route.name
                 && wanted.method != protected.method
                 && wanted.headers.is_empty()
@@ -263,11 +264,11 @@ impl<'a> Rule<'a> {
             && self.entries().any(|mine| other.entries().any(|theirs| takes(mine, theirs)))
     }
 
-    /// Returns whether it is the public part of an application of which another rule protects a part.
+    /// Returns whether this rule is the public part of an application of which another rule protects a part.
     fn is_public_part(self, protected: Self) -> bool {
         let is_same_route = self.route.name == protected.route.name;
         if is_same_route && self.way.gateway != protected.way.gateway {
-            // As with an internal and a public Gateway.
+            // One route on two Gateways may be protected differently on purpose, as with an internal and a public Gateway.
             return true;
         }
         let is_here = |rule: &Self| {

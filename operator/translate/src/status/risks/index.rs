@@ -1,7 +1,8 @@
 //! Finds the few routes that a route has to be compared with, and the routes that a change of another one concerns.
 //!
-//! A route offers the topics on which others could undermine it, and asks for those on which it could undermine others. Only an
-//! offer that is stronger than the question counts, so routes with the same policy of their Gateway are never compared.
+//! A topic is a backend, a path or a redirect. A route "offers" the topics on which others could undermine it, and "asks" for
+//! those on which it could undermine others. Only an offer with more access checks than the question counts, so routes with the
+//! same policy of their Gateway are never compared.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,12 +14,12 @@ use postern_config::{BackendKey, Hostname, ObjectKey, Protocol, RouteName};
 use super::ways::{Way, Ways, path_text};
 use crate::route::host_listeners::wildcards_above;
 
-/// The most routes that one route is compared with.
+/// The most routes that one route is compared with in the search for bypassed access checks.
 const MAX_COMPARED: usize = 16;
-/// The most topics that a route offers, and the most that it asks for.
+/// The most backends, paths and redirects under which a route is indexed, and the most that are looked up for it.
 const MAX_TOPICS: usize = 512;
 
-/// What two routes can have in common. The places are Gateways with the name of a listener.
+/// A backend, a path or a redirect that two routes can have in common. The pairs are a Gateway and the name of a listener.
 #[derive(Hash)]
 enum Topic<'a> {
     Backend(&'a BackendKey),
@@ -26,16 +27,17 @@ enum Topic<'a> {
     Redirect((&'a ObjectKey, &'a str), Option<Hostname>),
 }
 
-/// The hash of a topic. A collision only costs a comparison.
+/// The hash of a backend, path or redirect that routes can have in common. A collision only costs a comparison.
 type Digest = u64;
-/// The number of checks on a way.
+/// The number of access checks that requests pass at a rule on one listener.
 type Strength = usize;
-/// A route in an ordered set. No entry has `None`, which is where those of a topic begin.
+/// A route in an ordered set. No entry has `None`, which is where the entries with one hash begin.
 type Member = Option<Arc<RouteName>>;
-/// The topics whose leading offers have changed, each with the strongest of those.
+/// The backends, paths and redirects whose best-protected routes have changed, each with the most access checks among those.
 pub(super) type Shifts = BTreeMap<Digest, Strength>;
 
-/// The offers and the questions of all routes. While there is no offer, it keeps no question either.
+/// An index of routes by the backends, paths and redirects that they protect (offers) or use (questions). While no route protects
+/// anything, it keeps no questions either.
 #[derive(Debug, Default)]
 pub(super) struct Index {
     offering: BTreeMap<Arc<RouteName>, Ways>,
@@ -50,7 +52,7 @@ impl Index {
         self.offering.is_empty()
     }
 
-    /// Replaces the offers of a route, and adds what that changes to `shifts`.
+    /// Replaces the backends, paths and redirects that a route protects, and adds what that changes to `shifts`.
     pub(super) fn offer(&mut self, name: &RouteName, ways: Option<Ways>, shifts: &mut Shifts) {
         if self.offering.get(name) == ways.as_ref() {
             return;
@@ -77,7 +79,8 @@ impl Index {
         self.offering.insert(name, ways);
     }
 
-    /// Returns the routes that have to be examined again. Some come twice.
+    /// Returns the routes with fewer access checks than a changed route in `shifts`, which need a new comparison. Some come
+    /// twice.
     pub(super) fn concerned(&self, shifts: &Shifts) -> Vec<Arc<RouteName>> {
         let weaker = shifts
             .iter()
@@ -85,7 +88,7 @@ impl Index {
         weaker.filter_map(|(.., name)| name.clone()).collect()
     }
 
-    /// Replaces the questions of a route, and returns the other routes to compare it with.
+    /// Replaces the backends, paths and redirects that a route uses, and returns the better-protected routes to compare it with.
     pub(super) fn others(&mut self, name: &RouteName, ways: Option<&Ways>) -> Vec<&Ways> {
         if let Some((name, old)) = self.asking.remove_entry(name) {
             for (topic, strength) in old {
@@ -103,7 +106,7 @@ impl Index {
         others.filter_map(|other| self.offering.get(other)).collect()
     }
 
-    /// Returns the first routes whose offer of a topic is stronger than `above`.
+    /// Returns the first routes that protect a backend, path or redirect with more than `above` access checks.
     fn leading(&self, topic: Digest, above: Strength) -> impl Iterator<Item = &Arc<RouteName>> {
         let stronger =
             self.offers.range((topic, Reverse(Strength::MAX), None)..(topic, Reverse(above), None));
@@ -131,7 +134,7 @@ fn questions(ways: &Ways) -> Vec<(Digest, Strength)> {
     }))
 }
 
-/// Returns these backends and the paths of a way, with its strength.
+/// Returns `backends` and the paths of a rule on one listener, each with the rule's number of access checks.
 fn targets<'a>(
     way: &'a Way,
     backends: impl Iterator<Item = &'a BackendKey>,

@@ -1,5 +1,5 @@
-//! The stage that finds the risks of routes, and adds them to the statuses of routes and Ingresses. Those of policies are findings
-//! of `status::own`.
+//! The stage that finds the unsafe rules of routes, and adds warnings to the statuses of routes and Ingresses. Those about
+//! policies come from `status::own`.
 //!
 //! It reads finished configurations, and examines only the routes that have changed there, and those that are compared with them.
 
@@ -28,19 +28,20 @@ use crate::stage::{Context, Stage};
 use crate::status::routes::gateway_of;
 use crate::translation::{IngressOutcome, Plan, Warning, WarningOrigin};
 
-/// The most risks that the status of an object names for one Gateway.
+/// The most warnings about unsafe rules that the status of an object names for one Gateway.
 const FEW: usize = 4;
 
-/// The risks of all routes.
+/// The warnings about the unsafe rules of all routes.
 #[derive(Debug, Default)]
 pub(crate) struct RouteRisks {
-    /// The plans at the last run.
+    /// The workloads and configurations of the Gateways when this stage last ran.
     plans: SharedMap<ObjectKey, Plan>,
     index: Index,
-    /// Whether users have had routes. Until then, only solvers have risks, since Ingresses are not compared with each other.
+    /// Whether users have had routes. Until then, only routes for ACME challenges are examined, since Ingresses are not compared
+    /// with each other.
     has_routes: bool,
     found: BTreeMap<RouteName, Box<[Arc<ObjectRisk>]>>,
-    /// The risks that the statuses below have.
+    /// The warnings that have been added to the statuses in `routes` and `ingresses`.
     marked: Risks,
     routes: Marked<RouteName, RouteStatus>,
     ingresses: Marked<ObjectKey, IngressOutcome>,

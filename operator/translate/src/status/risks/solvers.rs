@@ -9,12 +9,12 @@ use crate::risks::{ObjectRisk, Risk, RiskKind};
 use crate::route::RouteResults;
 use crate::stage::Context;
 
-/// Returns whether a valid policy can refuse the challenges of a server that has no credentials and no known address.
+/// Returns whether a valid policy can refuse the challenges of an ACME server that has no credentials and no known address.
 pub(in crate::status) fn blocks(policy: &AccessPolicy) -> bool {
     !policy.exempts_solvers && guards_challenges(policy)
 }
 
-/// Returns the same for a route that `exemptACMESolvers` does not apply to.
+/// Returns whether a valid policy can refuse an ACME server's challenges on a route that `exemptACMESolvers` does not apply to.
 pub(super) fn guards_challenges(policy: &AccessPolicy) -> bool {
     let refuses_strangers = !policy.authentication.is_empty()
         || policy.inherits_identity
@@ -27,7 +27,7 @@ pub(super) fn guards_challenges(policy: &AccessPolicy) -> bool {
 fn spares_challenges(Exemption { hostnames, request }: &Exemption) -> bool {
     let has_path = match &request.path {
         PathMatch::RegularExpression(pattern) => pattern.contains("acme-challenge"),
-        // A public host says nothing about the challenges of the others.
+        // Exempting all paths of one host does not exempt the ACME challenges of the remaining hosts.
         path if *path == PathMatch::default() => hostnames.is_empty(),
         path => covers_path(path, &PathMatch::PathPrefix(CHALLENGES.into())),
     };
@@ -44,7 +44,8 @@ pub(in crate::status) fn may_get_challenges(config: &Config, listener: &Listener
         && config.listeners.values().any(|other| other.protocol.termination().is_some())
 }
 
-/// Returns the risk of a policy that [`blocks`] on such a listener. A solver exists only during a renewal, which is too late.
+/// Returns the warning about a policy that [`blocks`] ACME challenges on the HTTP port. It does not wait for a route for the
+/// challenges, which exists only during a renewal, when it is too late.
 pub(in crate::status) fn of_policy() -> Risk {
     Risk {
         path: "spec".into(),
@@ -56,7 +57,7 @@ pub(in crate::status) fn of_policy() -> Risk {
     }
 }
 
-/// Returns the risks of a route, if it is a solver.
+/// Returns warnings about the policies that block a route, if that route only answers ACME challenges.
 pub(super) fn of_route(context: &Context<'_>, name: &RouteName) -> Vec<ObjectRisk> {
     let served = context.results::<RouteResults>().peek(name).into_iter().flat_map(|result| &result.served);
     let risks = served.filter_map(|(gateway, _)| {

@@ -1,4 +1,4 @@
-//! The ways that requests take through a route, each with the checks that they pass.
+//! The combinations of a listener and a rule through which requests pass a route, each with its access checks.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -20,7 +20,7 @@ use crate::stage::Context;
 /// The most combinations of a rule and a listener that are examined for one route.
 const MAX_WAYS: usize = 128;
 
-/// A route on all of its Gateways.
+/// A route with each of its rules on each listener of all of its Gateways.
 #[derive(Debug, PartialEq)]
 pub(super) struct Ways {
     pub(super) name: RouteName,
@@ -29,7 +29,7 @@ pub(super) struct Ways {
     pub(super) all: Vec<Way>,
 }
 
-/// A rule on one listener, or one of its backendRefs if those have guards of their own.
+/// A rule on one listener, or one of its backendRefs if those have authentication filters of their own.
 #[derive(Debug, PartialEq)]
 pub(super) struct Way {
     pub(super) gateway: ObjectKey,
@@ -37,17 +37,17 @@ pub(super) struct Way {
     route: Arc<Route>,
     /// The positions of the attachment and of the rule in `route`.
     position: (usize, usize),
-    /// The positions of its backendRefs.
+    /// The positions in the rule of the backendRefs that this value covers.
     references: Range<usize>,
-    /// The standbys of its backends.
+    /// The `fallback` backends of the rule's backends.
     standbys: Vec<BackendKey>,
-    /// What can keep a client out. It is sorted, and has no duplicates.
+    /// The policies and filters that can keep a client out, sorted and without duplicates.
     pub(super) checks: Vec<Check>,
     /// Whether a policy replaces another here, so that weaker checks are intended.
     pub(super) replaces: bool,
-    /// A header that the rule matches and its own policy writes, which closes it.
+    /// A header that the rule matches and its own policy writes, which makes the rule fail.
     pub(super) matched_header: Option<(String, PolicyName)>,
-    /// A policy that reads a header before it is written, with that obstacle in words.
+    /// A policy that reads a header before another policy writes it, with a description of that problem.
     pub(super) early_reader: Option<(PolicyName, String)>,
 }
 
@@ -91,7 +91,7 @@ pub(super) fn changes_risks(old: &AccessPolicy, new: &AccessPolicy) -> bool {
         || old.header_conditions().any(|header| old.refuses_senders(header) != new.refuses_senders(header))
 }
 
-/// Returns the rest of what the risks of routes take from a policy.
+/// Returns the parts of a policy, apart from its header conditions, on which the warnings about routes depend.
 fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
     let effects = [
         policy.audits,
@@ -100,7 +100,7 @@ fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
         policy.exempts_solvers,
         super::solvers::guards_challenges(policy),
     ];
-    // These decide whether a policy finds an identity to inherit.
+    // The flags in `identity` decide whether a policy finds an identity to inherit.
     let identity = [
         policy.inherits_identity,
         policy.inherits_identity && policy.claim_conditions().any(|claim| claim.name != "sub"),
@@ -112,7 +112,7 @@ fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
 }
 
 impl Ways {
-    /// Collects the ways of a route; `None` if it serves no HTTP requests apart from ACME challenges.
+    /// Collects each rule of a route on each of its listeners; `None` if it serves no HTTP requests apart from ACME challenges.
     pub(super) fn of(context: &Context<'_>, name: &RouteName) -> Option<Self> {
         let served =
             context.results::<RouteResults>().peek(name)?.served.iter().filter_map(|(gateway, _)| {
@@ -136,7 +136,7 @@ impl Ways {
         (!all.is_empty()).then(|| Self { name: name.clone(), takes_any_listener, all })
     }
 
-    /// Returns the precedence of a match of one of these ways, for one of its hostnames.
+    /// Returns the precedence of a match of one of the route's rules on a listener, for one of its hostnames.
     pub(super) fn rank<'a>(
         &'a self,
         way: &Way,
@@ -157,7 +157,7 @@ impl Ways {
     }
 }
 
-/// Returns the positions of the backendRefs of a rule, in groups that have the same guards.
+/// Returns the positions of the backendRefs of a rule, in groups that have the same authentication filters.
 fn alike_references(rule: &RouteRule) -> Vec<Range<usize>> {
     let backends = rule.backend_refs();
     if backends.iter().flat_map(|backend| &backend.filters).any(is_check) {
@@ -184,7 +184,7 @@ pub(super) fn path_text(path: &PathMatch) -> &str {
 }
 
 impl Way {
-    /// Returns `None` if no request gets to the rule's action.
+    /// Describes a rule on one listener. Returns `None` if no request gets to the rule's action.
     fn new(
         gateway: &ObjectKey,
         config: &Config,
@@ -284,17 +284,18 @@ impl Way {
         if self.forwards() { self.action().1 } else { &[] }
     }
 
-    /// Returns the backends that it names and forwards to. Only these count as protected by it: a standby is often a public page.
+    /// Returns the backends that the rule names and forwards to. Only these count as protected: a fallback is often a public
+    /// page.
     pub(super) fn backends(&self) -> impl Iterator<Item = &BackendKey> {
         self.references().iter().filter_map(|backend| backend.target.backend())
     }
 
-    /// Returns the backends that can get its requests, standbys included.
+    /// Returns the backends that can get the rule's requests, including `fallback` backends.
     pub(super) fn reached(&self) -> impl Iterator<Item = &BackendKey> {
         self.backends().chain(&self.standbys)
     }
 
-    /// Returns whether it only sends cleartext requests to HTTPS.
+    /// Returns whether the rule only redirects cleartext requests to HTTPS.
     pub(super) fn upgrades(&self) -> bool {
         self.listener.protocol == Protocol::Http && self.rule().only_redirects_to_https()
     }

@@ -11,7 +11,7 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::workload::{Workload, service};
 
-/// How many mismatches the status of a Gateway names.
+/// How many mismatches between the pods and an existing Service the status of a Gateway names.
 const SHOWN: usize = 4;
 
 /// Returns whether a Service of their namespace selects pods with these labels.
@@ -46,7 +46,7 @@ pub(crate) fn examine(
             let subject = format!("port {} of Service `{key}`", port.port);
             match pods.target(port) {
                 Ok(target) if pods.open.contains(&target) => {}
-                // HTTP/3 clients fall back to TCP, so this must not keep the pods from starting.
+                // HTTP/3 clients fall back to TCP, so a missing UDP port must not keep the pods from starting.
                 Ok((number, protocol)) if protocol == "UDP" && is_https(config, number) => warnings.push(format!(
                     "{subject} leads to UDP port {number}, where the Gateway does not offer HTTP/3: set `dataPlane.http3` and see the \
                      status of the listener, or remove the port"

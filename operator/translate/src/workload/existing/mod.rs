@@ -37,12 +37,12 @@ fn key(existing: &ExistingServiceParameters) -> ObjectKey {
     ObjectKey::new(existing.namespace.as_str(), existing.name.as_str())
 }
 
-/// Returns the Service with its status, unless it is missing.
+/// Returns the Service that `existingService` names with its status, unless it is missing.
 pub(crate) fn service<'a>(inputs: &Inputs<'a>, existing: &ExistingServiceParameters) -> Option<&'a Service> {
     inputs.service_with_status(&key(existing))
 }
 
-/// Returns the addresses of the Service.
+/// Returns the addresses of the Service that `existingService` names.
 pub(crate) fn addresses(
     inputs: &Inputs<'_>,
     existing: &ExistingServiceParameters,
@@ -50,7 +50,7 @@ pub(crate) fn addresses(
     service(inputs, existing).map(|service| address_services::of_service(service).0).unwrap_or_default()
 }
 
-/// Changes a workload so that the Service selects its pods.
+/// Changes a workload so that the existing Service selects its pods.
 ///
 /// The Service's labels replace the labels by which our own objects usually select the pods. Those objects then select by two
 /// other labels, which the pods of the other proxy do not have.

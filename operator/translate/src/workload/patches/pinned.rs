@@ -18,7 +18,7 @@ const PINNED: &str = "cannot be changed by a patch: remove it from the patch";
 const WEAKENS: &str =
     "would give the pods more privileges than a data plane is allowed: remove it from the patch";
 
-/// The labels by which objects are found.
+/// The labels by which the operator and Kubernetes find a Gateway's objects.
 const LABELS: [&str; 7] = [
     "app.kubernetes.io/component",
     "app.kubernetes.io/instance",
@@ -28,7 +28,7 @@ const LABELS: [&str; 7] = [
     GATEWAY_LABEL,
     MANAGED_BY.0,
 ];
-/// The variables that tie a data plane to its operator, its volumes and its probe.
+/// The environment variables that tie a data plane to its operator, its volumes and its probe.
 const VARIABLES: [&str; 5] =
     ["POSTERN_ADMIN", "POSTERN_CA", "POSTERN_CHANNEL", "POSTERN_STATE", "POSTERN_TOKEN"];
 

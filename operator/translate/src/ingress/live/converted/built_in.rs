@@ -1,7 +1,7 @@
 //! What ingress-nginx serves without any Ingress: its health check on unknown hosts, and its TCP and UDP services.
 //!
-//! Their routes belong to a made-up Ingress in the namespace of the Gateway. It is converted by itself, so no guard and no mistake
-//! of a real Ingress can fail the probes of a load balancer.
+//! Their routes belong to a synthetic Ingress in the namespace of the Gateway. It is converted by itself, so no access check and
+//! no mistake of a real Ingress can fail the probes of a load balancer.
 
 use std::sync::Arc;
 
@@ -29,7 +29,8 @@ use crate::installation::streams::{Streams, listener_name};
 /// The spec of the HTTPFilter that responds to health checks.
 const HEALTHY: &str = r#"{ "type": "DirectResponse", "directResponse": { "statusCode": 200 } }"#;
 
-/// Returns the made-up Ingress for one of our classes. It is younger than all real ones, so it loses every conflict.
+/// Returns the synthetic Ingress that owns the built-in routes of one of our IngressClasses. It is younger than all real
+/// Ingresses, so it loses every conflict.
 pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     let gateway = postern_api::ingress::gateway_of(class)?;
     let metadata = ObjectMeta {
@@ -42,7 +43,8 @@ pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     Some(Ingress { metadata, spec: Some(spec), status: None })
 }
 
-/// Returns the built-in objects of a Gateway, if a group consists of the made-up Ingresses. The first of those owns them.
+/// Returns the objects for a Gateway's health check and its TCP and UDP services, if `members` are the synthetic Ingresses for
+/// built-in routes. The first member owns the objects.
 pub(super) fn objects(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) -> Option<Read> {
     let (&owner, ingress) = members.first_key_value().filter(|(key, _)| MadeUpIngress::BuiltIn.is(key))?;
     let path = installation::of(inputs, gateway).and_then(|class| class.health_check_path.as_deref());

@@ -1,5 +1,5 @@
-//! What the conversion of a group may read. An Ingress sees nothing of another namespace unless a ReferenceGrant or the settings
-//! permit it.
+//! What the conversion of a group of Ingresses may read. An Ingress sees nothing of another namespace unless a ReferenceGrant or
+//! the settings permit it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,7 @@ use crate::kinds::Kind;
 use crate::refusal::{Reason, Refusal, quoted};
 use crate::snapshot::ClassSettings;
 
-/// The Services and ConfigMaps that are visible to some Ingresses.
+/// The Services and ConfigMaps that the conversion of one group of Ingresses may read.
 pub(super) struct Visible<'i, 'a> {
     inputs: &'i Inputs<'a>,
     class: &'i ClassSettings,
@@ -26,11 +26,11 @@ pub(super) struct Visible<'i, 'a> {
     config_maps: BTreeSet<ObjectKey>,
     /// The ConfigMaps that an Ingress names and may not read, as the Ingress and the reason.
     pub(super) refusals: Vec<(ObjectKey, Refusal)>,
-    /// See [`Options::forbidden_secrets`].
+    /// The Secrets that Ingresses may not use, each with the namespace of the Ingress. See [`Options::forbidden_secrets`].
     pub(super) forbidden_secrets: BTreeSet<(String, ObjectKey)>,
 }
 
-/// Returns the warning about the keys of the controller's ConfigMap that are not applied. One warning names all, since each
+/// Returns the warning about the keys of ingress-nginx's ConfigMap that are not applied. One warning names all, since each
 /// Ingress gets it as an Event.
 pub(super) fn unapplied(class: &ClassSettings, options: &Options) -> Option<Refusal> {
     let keys = Vec::from_iter(unapplied_keys(options).map(|(key, _)| key));
@@ -45,7 +45,7 @@ pub(super) fn unapplied(class: &ClassSettings, options: &Options) -> Option<Refu
 }
 
 impl<'i, 'a> Visible<'i, 'a> {
-    /// Finds what the Ingresses of a group may read. `settings` is the data of the controller's ConfigMap.
+    /// Finds what the Ingresses of a group may read. `settings` is the data of ingress-nginx's ConfigMap.
     pub(super) fn new(
         inputs: &'i Inputs<'a>,
         ingresses: impl Iterator<Item = (&'i ObjectKey, &'i Ingress)>,
@@ -65,7 +65,8 @@ impl<'i, 'a> Visible<'i, 'a> {
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
                 if kind == Kind::Secret {
-                    // Later stages do not know the class of an Ingress, so they permit a Secret if any class's ConfigMap does.
+                    // Translation stages do not know the class of an Ingress, so they permit a Secret if any class's ConfigMap
+                    // does.
                     let converted =
                         annotated::referrers(kind).iter().map(|kind| Referrer { kind: *kind, ..from });
                     if is_shared && converted.chain([from]).all(|from| permit(from).is_err()) {
@@ -110,7 +111,8 @@ impl Cluster for Visible<'_, '_> {
             || default_backend.is_some_and(|(service, _)| service == key)
             || referrers.any(|from| self.inputs.permit(from, Kind::Service, key).is_ok());
         let spec = is_visible.then(|| self.inputs.get::<Service>(key))??.as_ref()?;
-        // Without their addresses, selectors and node ports, many Services are equal, and their Ingresses can share a template.
+        // Without their addresses, selectors and node ports, many Services are equal, and their Ingresses can share one cached
+        // conversion.
         let port = |port: &ServicePort| ServicePort { node_port: None, ..port.clone() };
         Some(ServiceSpec {
             ports: spec.ports.as_ref().map(|all| all.iter().map(port).collect()),

@@ -19,7 +19,7 @@ use crate::inputs::disjoint_sets::DisjointSets;
 use crate::inputs::{Inputs, Memo, Refreshed};
 use crate::refusal::Refusal;
 
-/// The Gateway of a group, and its namespace, which is empty where namespaces share hosts.
+/// The Gateway of a group of Ingresses, and the group's namespace, which is empty where namespaces share hosts.
 type Scope = (ObjectKey, String);
 
 /// The Ingresses of a group, without the paths of cert-manager's solvers.
@@ -32,11 +32,11 @@ pub(crate) struct Member {
     pub(crate) ingress: Arc<Ingress>,
     /// The Gateway that serves the Ingress, or why none does.
     pub(crate) gateway: Result<ObjectKey, Refusal>,
-    /// What can put the Ingress into a group with others; `None` if there is nothing to convert.
+    /// The hosts and Services through which the Ingress can affect others; `None` if there is nothing to convert.
     links: Option<Links>,
 }
 
-/// The hosts and Services that can put an Ingress into a group with others.
+/// The hosts and Services that can tie an Ingress to others, so that they have to be converted together.
 #[derive(Debug, PartialEq)]
 struct Links {
     scope: Scope,
@@ -61,7 +61,7 @@ impl Member {
         let is_shared = is_shared
             && gateway.as_ref().is_ok_and(|gateway| classes::admits(inputs, gateway, &key.namespace));
         let namespace = if is_shared { "" } else { key.namespace.as_str() };
-        // No namespace has this name, so built-in objects are in no group with those of users.
+        // No namespace is named `_`, so the synthetic Ingress for built-in routes is never grouped with the Ingresses of users.
         let namespace = if MadeUpIngress::BuiltIn.is(key) { "_" } else { namespace };
         let scope = gateway.as_ref().ok().map(|gateway| (gateway.clone(), namespace.to_owned()));
         let links = scope.and_then(|scope| {
@@ -126,7 +126,7 @@ pub(super) struct Group {
     pub(super) gateway: ObjectKey,
 }
 
-/// The groups of all scopes.
+/// The groups of Ingresses that are converted together, by Gateway and namespace.
 #[derive(Debug, Default)]
 pub(super) struct Partition(BTreeMap<Scope, BTreeSet<Group>>);
 
@@ -168,7 +168,7 @@ impl Partition {
     }
 }
 
-/// Returns the groups among the Ingresses of one scope, which are given in order.
+/// Returns the groups that are converted together among the Ingresses of one Gateway and namespace, which are given in order.
 fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> {
     let links = || all.iter().map(|(_, links)| *links).enumerate();
     let mut sets = DisjointSets::new(all.len());

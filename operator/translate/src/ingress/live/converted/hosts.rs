@@ -1,4 +1,5 @@
-//! What the hosts of a group need beyond their routes: certificates, and the warnings about paths that several Ingresses have.
+//! What the hosts of a group of Ingresses need beyond their routes: certificates, and the warnings about paths that several
+//! Ingresses have.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -45,7 +46,7 @@ impl Host {
     }
 }
 
-/// The TLS settings of the hosts that the rules of a group name. As with ingress-nginx, the oldest Ingress decides.
+/// The TLS settings of the hosts that a group of Ingresses names. As with ingress-nginx, the oldest Ingress decides.
 #[derive(Default)]
 pub(super) struct Hosts {
     secrets: BTreeMap<String, ObjectKey>,
@@ -54,7 +55,7 @@ pub(super) struct Hosts {
 }
 
 impl Hosts {
-    /// Collects the settings of a group.
+    /// Collects the TLS settings of the hosts of a group of Ingresses.
     pub(super) fn new(members: &Members<'_>) -> Self {
         let mut all = Self::default();
         let members = oldest_first(members);

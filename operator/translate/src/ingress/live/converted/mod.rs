@@ -1,5 +1,5 @@
-//! Ingresses with their annotations: converts them as `from-ingress` does, and adds the result to the objects that all stages
-//! read.
+//! Ingresses with their annotations: converts them to routes and policies as `postern from-ingress` does, and adds those to the
+//! objects that all translation stages read.
 //!
 //! This runs before the stages, on inputs of its own. `groups` finds the Ingresses that affect each other, `shares` converts each
 //! group, and the result stays cached until one of its inputs changes.
@@ -47,12 +47,12 @@ pub(crate) struct Conversions {
     partition: Partition,
     accepted: Accepted,
     groups: Memo<Group, Shares>,
-    /// The results of all groups, by Ingress.
+    /// What each Ingress has been converted into, collected from all groups of Ingresses.
     shares: Shares,
-    /// The Ingresses with objects that are in force only while certain routes are served.
+    /// The Ingresses with generated objects, such as a policy for a Service, that apply only while certain routes are served.
     conditional: BTreeSet<ObjectKey>,
     objects: Merged,
-    /// The Ingresses whose results the stages have not seen yet.
+    /// The Ingresses whose new routes and policies the translation stages have not seen yet.
     changed: BTreeSet<ObjectKey>,
 }
 
@@ -87,7 +87,7 @@ impl Conversions {
         is_outdated
     }
 
-    /// Converts the groups that have changed since the last call.
+    /// Converts the groups of Ingresses that have changed since the last call.
     pub(crate) fn refresh(&mut self, snapshot: &Snapshot) {
         if !are_wanted(&snapshot.settings) {
             let changed = self.members.iter().map(|(key, _)| key.clone()).collect();
@@ -130,14 +130,14 @@ impl Conversions {
         self.changed.insert(ingress);
     }
 
-    /// Returns the snapshot that the stages read, which has the converted objects in place of the Ingresses; `None` if that is the
-    /// snapshot as it is.
+    /// Returns the snapshot that the translation stages read, in which the Ingresses are replaced by the routes and policies made
+    /// from them; `None` if annotations are off, and the snapshot needs no change.
     pub(crate) fn expand(&mut self, snapshot: &Snapshot) -> Option<Snapshot> {
         are_wanted(&snapshot.settings).then(|| self.objects.expand(snapshot))
     }
 
-    /// Withholds the objects whose routes a translation does not serve, and restores the others. Returns whether the stages have to
-    /// run again. Which routes are served does not depend on these objects, so one more run is enough.
+    /// Removes the generated objects that need a route which `translation` does not serve, and restores the rest. Returns whether
+    /// translation has to run again. Which routes are served does not depend on these objects, so one more run is enough.
     pub(crate) fn withhold(&mut self, translation: &Translation) -> bool {
         let mut has_changed = false;
         for share in self.conditional.iter().filter_map(|key| self.shares.get(key)) {
@@ -150,18 +150,18 @@ impl Conversions {
         has_changed
     }
 
-    /// Adds the converted objects that are in force to a snapshot.
+    /// Adds the routes and policies that were made from Ingresses, and are in force, to a snapshot.
     pub(crate) fn add_to(&self, snapshot: &mut Snapshot) {
         let all = self.shares.values().flat_map(|share| &share.objects);
         all.for_each(|it| self.objects.copy_to(snapshot, &it.object));
     }
 
-    /// Returns an Ingress with its Gateway and links, or `Some(None)` if it is not ours.
+    /// Returns an Ingress with its Gateway and the hosts and Services that group it, or `Some(None)` if it is not ours.
     pub(crate) fn member(&self, ingress: &ObjectKey) -> Option<&Option<Member>> {
         self.members.peek(ingress)
     }
 
-    /// Returns what an Ingress has been converted into.
+    /// Returns the routes, policies and warnings that an Ingress has been converted into.
     pub(crate) fn share(&self, ingress: &ObjectKey) -> Option<&Arc<Share>> {
         self.shares.get(ingress)
     }
@@ -172,7 +172,8 @@ fn are_wanted(settings: &Settings) -> bool {
     settings.hosts.ingresses && settings.annotations.is_some()
 }
 
-/// Returns the snapshot that conversion reads. It includes made-up Ingresses for the default backend and built-in routes.
+/// Returns the snapshot that the conversion of Ingresses reads, with synthetic Ingresses for the default backend and built-in
+/// routes.
 fn own_inputs(snapshot: &Snapshot) -> Snapshot {
     let settings = &snapshot.settings;
     for_conversion(snapshot, |name, class, services| {

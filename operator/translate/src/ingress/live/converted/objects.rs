@@ -1,5 +1,5 @@
-//! Reads the objects that the converter has made. No API server has validated them, so that is done here, and the routes that depend
-//! on an invalid one respond with 500.
+//! Reads the objects that the converter has made from Ingresses. No API server has validated them, so that is done here, and the
+//! routes that depend on an invalid one respond with 500.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -33,10 +33,10 @@ pub(crate) struct Object {
     pub(crate) origin: Option<Arc<RouteOrigin>>,
 }
 
-/// The objects of a group, each with its Ingress, and why paths of Ingresses respond with 500.
+/// The objects made from a group of Ingresses, each with its Ingress, and the errors for which paths respond with 500.
 pub(super) type Read = (Vec<(ObjectKey, Object)>, Vec<(ObjectKey, Refusal)>);
 
-/// Reads the objects of a group. Fails if the group cannot be served at all, because the matches of a route are not known.
+/// Parses the objects made from a group of Ingresses. Fails if the matches of a route are unknown, so that none can be served.
 pub(super) fn read(values: &[Value], ingresses: &Members<'_>, accepted: &Accepted) -> Result<Read, Refusal> {
     let routes = Routes::new(values);
     let (mut objects, mut refusals, mut failing) = (Vec::new(), Vec::new(), BTreeSet::new());
@@ -92,7 +92,7 @@ fn invalid(kind: &str, error: &str) -> Refusal {
     ))
 }
 
-/// Returns a copy in which the names of converted objects are replaced by valid Kubernetes names, for validation.
+/// Returns a copy in which the names of objects made from Ingresses are replaced by valid Kubernetes names, for validation.
 fn with_valid_names(value: &Value) -> Value {
     match value {
         Value::Array(items) => items.iter().map(with_valid_names).collect(),
@@ -110,7 +110,7 @@ fn with_valid_names(value: &Value) -> Value {
     }
 }
 
-/// The HTTPRoutes of a group.
+/// The HTTPRoutes that were made from a group of Ingresses.
 #[derive(Default)]
 struct Routes<'v> {
     all: BTreeSet<ObjectKey>,

@@ -13,7 +13,7 @@ use super::resources;
 use crate::kinds::Kind;
 use crate::refusal::Refusal;
 
-/// What a group is converted into.
+/// What a group of Ingresses is converted into.
 #[derive(Clone, PartialEq)]
 pub(super) struct Outcome {
     /// The objects, each with its Ingress.
@@ -26,7 +26,7 @@ pub(super) struct Outcome {
 }
 
 impl Outcome {
-    /// Converts a group. Fails if nothing of it can be served.
+    /// Converts a group of Ingresses. Fails if nothing of it can be served.
     pub(super) fn of(
         members: &Members<'_>,
         options: &Options,

@@ -46,7 +46,7 @@ fn is_foreign(backend: &IngressBackend) -> bool {
     group.is_some_and(|group| !["", X_GROUP, MULTICLUSTER_GROUP].contains(&group))
 }
 
-/// Restores the `resource` backends in the references of a converted object.
+/// Restores the `resource` backends in the references of an object that was made from an Ingress.
 pub(super) fn restore(value: &mut Value) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(restore),

@@ -28,12 +28,12 @@ use crate::translation::{Warning, WarningOrigin};
 /// What Ingresses have been converted into, by Ingress.
 pub(super) type Shares = BTreeMap<ObjectKey, Arc<Share>>;
 
-/// The caches that all groups share during one refresh.
+/// The caches that the conversions of all groups of Ingresses share during one refresh.
 #[derive(Default)]
 pub(super) struct Common {
     accepted: Accepted,
     templates: Templates,
-    /// The warning about the ConfigMap of each Gateway.
+    /// For each Gateway, the warning about the keys of ingress-nginx's ConfigMap that are not applied.
     unapplied: RefCell<BTreeMap<ObjectKey, Option<Refusal>>>,
 }
 
@@ -48,15 +48,15 @@ impl Common {
 pub(crate) struct Share {
     /// The Gateway that serves the Ingress.
     pub(super) gateway: ObjectKey,
-    /// The converted objects, including the routes.
+    /// The routes, policies and other objects that were made from the Ingress.
     pub(crate) objects: Vec<Object>,
     /// The Ingress's HTTPRoutes, each with the settings of its host.
     pub(crate) hosts: Vec<Host>,
     /// Warnings about the parts that are not served, apart from the [differences](Self::differences).
     pub(crate) warnings: Vec<Refusal>,
-    /// The verdicts of the conversion.
+    /// Whether each setting of the Ingress is supported, as the converter reports it.
     pub(crate) findings: Vec<Finding>,
-    /// The warning about the ConfigMap.
+    /// The warning about the keys of ingress-nginx's ConfigMap that are not applied.
     unapplied: Option<Refusal>,
     /// For an Ingress without routes of its own, such as a canary: a route of another Ingress for each of its hosts.
     pub(crate) hosted_by: Vec<RouteName>,
@@ -72,7 +72,7 @@ impl Share {
     }
 }
 
-/// What the converter says about a group.
+/// What the converter reports about a group of Ingresses, apart from the objects that it makes.
 #[derive(Default)]
 struct Verdicts {
     findings: BTreeMap<ObjectKey, Vec<Finding>>,
@@ -81,7 +81,7 @@ struct Verdicts {
     tls_options: BTreeMap<ObjectKey, BTreeMap<String, String>>,
 }
 
-/// Converts a group.
+/// Converts a group of Ingresses, and returns the result for each Ingress.
 pub(super) fn of(inputs: &Inputs<'_>, group: &Group, common: &Common) -> Shares {
     let member = |key| Some((key, without_challenges(inputs.object::<Ingress>(key)?)?));
     let members: Members<'_> = group.ingresses.iter().filter_map(member).collect();
@@ -132,7 +132,7 @@ fn routes(objects: &[Object]) -> impl Iterator<Item = &Arc<HttpRoute>> {
     })
 }
 
-/// Runs the converter. Fails if nothing of the group can be served.
+/// Runs the converter on a group of Ingresses. Fails if none of them can be served.
 fn converted(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,
@@ -171,7 +171,7 @@ fn converted(
     Ok((objects, warnings))
 }
 
-/// Returns the warning about a finding, unless requests are handled as by ingress-nginx.
+/// Returns the warning about an Ingress setting that the converter reports on, unless the setting works as in ingress-nginx.
 fn warning(Finding { subject, verdict, .. }: &Finding) -> Option<Refusal> {
     let refusal = match verdict {
         Verdict::Kept | Verdict::Unneeded(_) => return None,
@@ -191,12 +191,12 @@ fn warning(Finding { subject, verdict, .. }: &Finding) -> Option<Refusal> {
     Some(refusal)
 }
 
-/// Returns routes that keep the hosts of a group, and respond with 500 to all of their requests.
+/// Returns routes that keep the hosts of a group of Ingresses, and respond with 500 to all of their requests.
 fn closed(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>, refusal: &Refusal) -> Read {
     let mut objects = Vec::new();
     for (&key, ingress) in members {
         for host in paths::rules(inputs, key, ingress).0.into_keys() {
-            // One rule takes everything, since annotations can make a path match more than it says.
+            // One rule matches all requests for the host, since annotations can make a path match more than it says.
             let route = paths::route(&ingress.metadata, gateway, &host, vec![Default::default()]);
             let object = AnyObject::HttpRoute(route);
             objects.push((key.clone(), Object { kind: Kind::HttpRoute, object, needs: None, origin: None }));

@@ -21,12 +21,15 @@ use super::objects::Object;
 use super::outcome::Outcome;
 use crate::refusal::Refusal;
 
-/// A template costs about two conversions, so it is made only after this many Ingresses of a shape have lacked one.
+/// A template (a reusable conversion) costs about two conversions, so it is made only after this many Ingresses that differ only
+/// in their names have lacked one.
 const MISSES_FOR_TEMPLATE: usize = 4;
-/// The most templates that are made for one shape. They differ in what the converter has read, such as the ports of Services.
+/// The most templates (reusable conversions) for Ingresses that differ only in their names. The templates differ in what the
+/// converter has read, such as the ports of Services.
 const MAX_TEMPLATES: usize = 8;
 
-/// The templates by Gateway and shape. They last for one refresh, in which the options of a Gateway stay the same.
+/// The reusable conversions of Ingresses, by Gateway and by the Ingress without its names. They last for one refresh, in which
+/// the options of a Gateway stay the same.
 #[derive(Default)]
 pub(super) struct Templates(RefCell<BTreeMap<(ObjectKey, String), OfShape>>);
 
@@ -36,7 +39,7 @@ struct OfShape {
     templates: Vec<Template>,
 }
 
-/// The conversion of an Ingress with placeholders.
+/// The conversion of an Ingress whose names are replaced by placeholders, for reuse with other names.
 struct Template {
     outcome: Outcome,
     /// The objects that the converter read while it made the template.
@@ -91,7 +94,8 @@ impl Templates {
 }
 
 impl Template {
-    /// Converts a shape. Returns `None` if a path fails, or a Service has an ExternalName, which may contain the real namespace.
+    /// Converts an Ingress with placeholder names. Returns `None` if a path fails, or a Service has an ExternalName, which may
+    /// contain the real namespace.
     fn new(shape: &Shape, options: &Options, cluster: &dyn Cluster) -> Option<Self> {
         let key = kinds::key(&shape.ingress.metadata);
         let members = Members::from([(&key, Arc::new(shape.ingress.clone()))]);
@@ -118,7 +122,7 @@ impl Template {
         })
     }
 
-    /// Returns the outcome for an Ingress with this shape.
+    /// Returns the template's conversion with the real names of `ingress` in place of the placeholders.
     fn copy(&self, shape: &Shape, ingress: &Ingress) -> Outcome {
         let (owner, mut outcome) = (kinds::key(&ingress.metadata), self.outcome.clone());
         for (key, object) in &mut outcome.objects {
@@ -167,7 +171,7 @@ fn restored(shape: &Shape, key: &ObjectKey) -> ObjectKey {
     ObjectKey::new(namespace, name)
 }
 
-/// Gives an object the names and the age of an Ingress.
+/// Gives an object from a template the real names and the creation time of an Ingress.
 fn restore_object(shape: &Shape, ingress: &ObjectMeta, Object { object, needs, origin, .. }: &mut Object) {
     let metadata = object.metadata_mut();
     metadata.name.iter_mut().for_each(|name| shape.restore(name));
