@@ -58,7 +58,7 @@ const MAX_FRAME: u32 = 64 * 1024;
 /// The largest head of a response over HTTP/2. h2 takes it in 20 frames at most, which follows from these two.
 const MAX_HEAD: u32 = 1024 * 1024;
 
-/// How many cancelled streams h2 remembers for a second. It answers each late frame of any other with a reset.
+/// How many cancelled streams h2 remembers for five seconds. It answers each late frame of any other with a reset.
 const REMEMBERED_RESETS: usize = 1000;
 
 /// h2's limit on streams until SETTINGS replace it. No endpoint can announce this value, so its change shows that they have

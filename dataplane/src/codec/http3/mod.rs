@@ -1,6 +1,6 @@
 //! HTTP/3 for clients, as an adapter between QUIC streams and the crate `h3`.
 //!
-//! h3 buffers every frame but DATA up to its declared length, and takes an empty DATA frame for the end of a body. So it gets no
+//! h3 buffers up to 1 MiB of a head whatever our limit is, and takes an empty DATA frame for the end of a body. So it gets no
 //! QUIC stream. [`frames`] splits the streams, and [`session`] hands h3 whole frames of bounded size, in memory. Bodies bypass it.
 
 pub(crate) mod connection;

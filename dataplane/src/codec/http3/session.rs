@@ -8,7 +8,6 @@ use h3::error::{ConnectionError, LocalError, StreamError};
 use h3::proto::coding::Encode as _;
 use h3::proto::frame::Frame;
 use h3::proto::stream::StreamType;
-use h3::proto::varint::VarInt;
 use h3::server::{Connection, RequestResolver};
 use http::request::Parts;
 use tokio::task::coop::unconstrained;
@@ -21,7 +20,7 @@ use crate::codec::headers::section::HEAD_ROOM;
 
 /// The limit on a frame of the control stream, unless it is ignored. Browsers send settings of about 50 bytes.
 const MAX_CONTROL_FRAME: u64 = 4096;
-/// A larger head could have more fields than a `HeaderMap` holds, and h3 would panic.
+/// A larger head could have more fields than a `HeaderMap` holds, which h3 would report as malformed and not as too large.
 const MAX_SECTION: u32 = 768 * 1024;
 
 /// Returns the size of the largest head that is decoded, for a limit on the heads that are served.
@@ -76,18 +75,12 @@ impl Session {
 
     /// Returns the decoder for a new request. Fails if an earlier head has broken the connection.
     pub(crate) fn decoder(&mut self) -> Result<HeadDecoder, Code> {
-        // Each decoded head leaves a message in a queue of h3, which this empties.
+        // Each decoder leaves a message in a queue of h3, which this empties.
         self.run()?;
         Ok(HeadDecoder(self.h3.create_resolver(Pipe::default().into_frames())))
     }
 
     fn hand_over(&mut self, kind: u64, payload: &[u8]) -> Result<(), Code> {
-        // The others have one number. h3 would take further bytes for the next frame, whose length nobody has checked.
-        if kind != SETTINGS
-            && payload.first().map(|first| VarInt::encoded_size(*first)) != Some(payload.len())
-        {
-            return Err(Code::H3_FRAME_ERROR);
-        }
         self.to_h3.write(|out| {
             write_head(out, kind, payload.len());
             out.extend_from_slice(payload);

@@ -183,8 +183,10 @@ fn frame(kind: u64, payload: &[u8]) -> Vec<u8> {
 /// Returns the frame with the head of a request for the host `a`. Names and values have less than 127 bytes.
 fn head(method: &str, path: &str, headers: &[(&str, &str)]) -> Vec<u8> {
     let pseudo = [(":method", method), (":scheme", "https"), (":authority", "a"), (":path", path)];
+    // A repeated pseudo-header is refused whatever its value, so one among `headers` replaces the usual one.
+    let usual = pseudo.iter().filter(|(name, _)| headers.iter().all(|(other, _)| other != name));
     let mut section: Vec<u8> = vec![0, 0];
-    for (name, value) in pseudo.iter().chain(headers) {
+    for (name, value) in usual.chain(headers) {
         section.push(0x20 | name.len().min(7) as u8);
         section.extend((name.len() as u8).checked_sub(7));
         section.extend(name.bytes().chain([value.len() as u8]).chain(value.bytes()));

@@ -1,5 +1,5 @@
-//! Chooses the proxy for the API server as kubectl does. kube compares `NO_PROXY` with the address of the proxy, not of the
-//! server.
+//! Chooses the proxy for the API server as kubectl does. kube ignores `HTTP_PROXY`, applies `NO_PROXY` to the `proxy-url` of a
+//! kubeconfig too, and uses a proxy even for a server on loopback.
 
 use std::net::IpAddr;
 
