@@ -163,13 +163,19 @@ pub fn check_certificate(certificate: &Certificate) -> Result<(), String> {
     load(certificate, &rustls::crypto::ring::default_provider()).map(drop)
 }
 
+fn self_signed() -> Result<Certificate, rcgen::Error> {
+    // rcgen's default is P-384, which makes handshakes slower.
+    let pair = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    // The name is that in the certificate of ingress-nginx.
+    let made = rcgen::CertificateParams::new(["ingress.local".to_owned()])?.self_signed(&pair)?;
+    Ok(Certificate { chain: made.pem(), key: PrivateKey::new(pair.serialize_pem()) })
+}
+
 fn load(certificate: &Certificate, provider: &CryptoProvider) -> Result<CertifiedKey, String> {
     if *certificate == Certificate::self_signed() {
-        // The name is that in the certificate of ingress-nginx.
-        let made = rcgen::generate_simple_self_signed(["ingress.local".to_owned()])
-            .map_err(|error| format!("cannot create a self-signed certificate: {error}"))?;
-        let key = PrivateKey::new(made.signing_key.serialize_pem());
-        return load(&Certificate { chain: made.cert.pem(), key }, provider);
+        let made =
+            self_signed().map_err(|error| format!("cannot create a self-signed certificate: {error}"))?;
+        return load(&made, provider);
     }
     let chain = CertificateDer::pem_slice_iter(certificate.chain.as_bytes())
         .collect::<Result<Vec<_>, _>>()

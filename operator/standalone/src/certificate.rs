@@ -136,7 +136,7 @@ fn secret_key(namespace: &str, reference: &SecretObjectReference) -> Option<Obje
 
 /// Generates a certificate. Fails if a name is not valid in one.
 fn generate(key: &ObjectKey, names: &BTreeSet<String>) -> Result<Secret, rcgen::Error> {
-    let pair = KeyPair::generate()?;
+    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
     let mut names = Vec::from_iter(names.iter().cloned());
     names.push("127.0.0.1".into());
     let certificate = CertificateParams::new(names)?.self_signed(&pair)?;

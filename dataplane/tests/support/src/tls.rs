@@ -39,7 +39,7 @@ impl CertificateAuthority {
         let name = format!("authority {}", COUNT.fetch_add(1, Relaxed));
         params.distinguished_name.push(DnType::CommonName, name);
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-        (params, KeyPair::generate().expect("a key"))
+        (params, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key"))
     }
 
     /// Issues a certificate for these names.
@@ -68,7 +68,7 @@ impl CertificateAuthority {
     }
 
     fn issue(&self, params: CertificateParams) -> Certificate {
-        self.issue_for(params, &KeyPair::generate().expect("a key"))
+        self.issue_for(params, &KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key"))
     }
 
     fn issue_for(&self, params: CertificateParams, key: &KeyPair) -> Certificate {

@@ -15,7 +15,7 @@ use postern_dataplane::Challenges;
 use postern_explain::describe::first_few;
 use postern_output::failure::Failure;
 use postern_output::notice::Notice;
-use rcgen::{CertificateParams, CustomExtension, KeyPair};
+use rcgen::{CertificateParams, CertificateSigningRequest, CustomExtension, DistinguishedName, KeyPair};
 use rustls::pki_types::PrivateKeyDer;
 use rustls::sign::CertifiedKey;
 use serde::{Deserialize, Serialize};
@@ -52,6 +52,8 @@ pub(super) enum OrderError {
     Timeout,
     #[error("the CA sent a response that is not valid in ACME")]
     Malformed,
+    #[error("cannot create the request for a certificate: {0}")]
+    Request(rcgen::Error),
     #[error("cannot create the certificate of a challenge: {0}")]
     Proof(#[from] rcgen::Error),
     #[error("cannot present the certificate of a challenge: {0}")]
@@ -185,7 +187,8 @@ impl Ca {
             let cause = failed_validation(&mut order).await;
             return Err(cause.or(status.err().map(OrderError::Acme)).unwrap_or(OrderError::Malformed));
         }
-        let key = order.finalize().await?;
+        let (request, key) = signing_request(hosts).map_err(OrderError::Request)?;
+        order.finalize_csr(request.der()).await?;
         let chain = order.poll_certificate(&POLLING).await?;
         Ok(Stored { directory: self.directory.clone(), hosts: hosts.clone(), obtained_at: now(), chain, key })
     }
@@ -277,9 +280,19 @@ async fn bounded<T>(
     ended.map_err(|_| OrderError::Timeout)?.unwrap_or(Err(OrderError::Malformed))
 }
 
+/// Creates the request for a certificate, and its key in PEM. instant-acme would choose P-384, which makes handshakes slower.
+fn signing_request(hosts: &Hosts) -> Result<(CertificateSigningRequest, String), rcgen::Error> {
+    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let mut parameters = CertificateParams::new(Vec::from_iter(hosts.iter().cloned()))?;
+    // A CA would take rcgen's default common name for another host.
+    parameters.distinguished_name = DistinguishedName::new();
+    Ok((parameters.serialize_request(&pair)?, pair.serialize_pem()))
+}
+
 /// Creates the certificate of a challenge (RFC 8737, section 3).
 fn proof(host: &str, digest: &[u8]) -> Result<CertifiedKey, OrderError> {
-    let (pair, mut parameters) = (KeyPair::generate()?, CertificateParams::new([host.to_owned()])?);
+    let (pair, mut parameters) =
+        (KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?, CertificateParams::new([host.to_owned()])?);
     parameters.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
     let certificate = parameters.self_signed(&pair)?;
     let key = rustls::crypto::ring::sign::any_ecdsa_type(&PrivateKeyDer::Pkcs8(pair.serialize_der().into()))?;

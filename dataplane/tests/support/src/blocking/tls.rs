@@ -10,8 +10,10 @@ use crate::any_certificate;
 /// Makes a self-signed certificate for `names`, as it appears in a configuration.
 pub fn certificate(names: &[&str]) -> Value {
     let names: Vec<_> = names.iter().map(ToString::to_string).collect();
-    let made = rcgen::generate_simple_self_signed(names).expect("a certificate");
-    json!({ "chain": made.cert.pem(), "key": made.signing_key.serialize_pem() })
+    let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
+    let made =
+        rcgen::CertificateParams::new(names).expect("host names").self_signed(&key).expect("a certificate");
+    json!({ "chain": made.pem(), "key": key.serialize_pem() })
 }
 
 /// Opens a TLS connection with a server name and ALPN protocols.

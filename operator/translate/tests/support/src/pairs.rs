@@ -38,7 +38,7 @@ fn pair(name: &str) -> (String, String) {
 }
 
 fn make(name: &str) -> (String, String) {
-    let key = KeyPair::generate().expect("a key of the default kind");
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
     let mut params = CertificateParams::new(vec![name.to_owned()]).expect("a host name");
     params.not_before = rcgen::date_time_ymd(2020, 1, 1);
     params.not_after = rcgen::date_time_ymd(if name.starts_with("expired") { 2021 } else { 2036 }, 1, 1);
