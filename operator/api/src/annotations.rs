@@ -1,4 +1,4 @@
-//! Reads the names and values of an Ingress's annotations. The conversion, relations and the handling of invalid input use this.
+//! Reads the names and values of an Ingress's annotations. The converter, `relations` and `unread` share this module.
 
 use postern_config::{Hostname, ObjectKey};
 
@@ -25,7 +25,7 @@ const CONTROLLERS: [&str; 14] = [
     "zalando.org",
 ];
 
-/// Words that suggest a guard in another controller's annotation. Any middleware, plugin or filter may be a login.
+/// Words that suggest an access check in another controller's annotation. Any middleware, plugin or filter may be a login.
 const GUARDS: [&str; 20] = [
     "allow-list",
     "allowed_",
@@ -60,7 +60,7 @@ pub fn is_of_other_controller(name: &str) -> bool {
     !name.starts_with(NGINX_PREFIX) && CONTROLLERS.iter().any(|domain| is_of_domain(name, domain))
 }
 
-/// Returns whether the part of an annotation after its slash could name a guard of another Ingress controller.
+/// Returns whether the part of an annotation after its slash could name an access check of another Ingress controller.
 pub fn resembles_foreign_guard(name: &str) -> bool {
     let rest = name.split_once('/').map_or(name, |(_, rest)| rest);
     GUARDS.iter().any(|word| rest.contains(word))

@@ -116,7 +116,7 @@ pub const NGINX_CLASS: &str = "nginx";
 /// The annotation that marks the default IngressClass, which applies to Ingresses that name no class.
 pub const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
 /// An annotation on an IngressClass, whose value is the value of [`CLASS_ANNOTATION`] that selects the class, or empty if none
-/// does. The name of such a class counts only in `ingressClassName`.
+/// does. The name of a class with this annotation counts only in `ingressClassName`.
 pub const SELECTED_BY: &str = "postern.dev/class-annotation";
 
 /// Returns the class of an Ingress, if it is Postern's. Calls `named` if the Ingress has `ingressClassName`, and `all` otherwise.
@@ -153,7 +153,7 @@ pub fn controller(class: &IngressClass) -> &str {
     class.spec.as_ref().and_then(|spec| spec.controller.as_deref()).unwrap_or_default()
 }
 
-/// Returns the Gateway that a class of ours names.
+/// Returns the Gateway that an IngressClass of Postern names in its `parameters`.
 pub fn gateway_of(class: &IngressClass) -> Option<ObjectKey> {
     let named = class.spec.as_ref()?.parameters.as_ref().filter(|_| controller(class) == CONTROLLER)?;
     let is_gateway = named.api_group.as_deref() == Some(GROUP) && named.kind == Kind::Gateway;

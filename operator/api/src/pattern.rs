@@ -1,10 +1,10 @@
-//! The patterns of the API, each with a description for people.
+//! The regular expressions that the CRDs use to validate fields, each with a description for people.
 
 use std::sync::OnceLock;
 
 use regex_automata::meta::Regex;
 
-/// A regular expression as upstream writes it. Without anchors, it may match anywhere in a value.
+/// A regular expression as a CRD or Kubernetes writes it. Without anchors, it may match anywhere in a value.
 pub(crate) struct Pattern {
     pub text: &'static str,
     /// A description that follows "must be".

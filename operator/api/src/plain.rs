@@ -23,7 +23,7 @@ pub fn message(error: &impl Display) -> String {
     }
 }
 
-/// Describes what serde expected.
+/// Describes the type that serde expected, in YAML's terms.
 fn kind(wanted: &str) -> &str {
     match wanted {
         "i8" | "i16" | "i32" | "i64" | "u8" | "u16" | "u32" | "u64" | "usize" => "a whole number",

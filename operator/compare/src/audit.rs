@@ -10,23 +10,23 @@ use crate::{Decision, SampleRequest};
 
 /// The findings about a routing table.
 pub struct Audit<'a, A> {
-    /// The matches that get no request, in the order of ports, listeners and precedence.
+    /// The route matches that get no request, in the order of ports, listeners and precedence.
     pub obscured: Vec<Obscured<'a, A>>,
     /// Matches of different routes that accept the same request, where only the age or name of the routes decides.
     pub ties: Vec<Tie<'a, A>>,
-    /// The hosts whose matches could not be checked.
+    /// The hosts whose route matches could not be checked for shadowing and ties.
     pub undecided: Vec<Undecided>,
 }
 
 /// A match that gets no request.
 pub struct Obscured<'a, A> {
-    /// The port of its listener.
+    /// The port of the match's listener.
     pub port: Port,
-    /// The name of its listener.
+    /// The name of the match's listener.
     pub listener: &'a str,
-    /// The match.
+    /// The route match that gets no request.
     pub candidate: &'a Candidate<A>,
-    /// The matches that get its requests instead. Empty if no host leads to the match, or if one of its conditions is invalid.
+    /// The matches that get the obscured match's requests. Empty if no host leads to it, or if it has an invalid condition.
     pub by: Vec<&'a Candidate<A>>,
 }
 
@@ -120,7 +120,7 @@ impl<'a, A> Search<'a, A> for Reach<'a, A> {
     }
 }
 
-/// Returns the reason why `a` precedes `b`, if only age or name of their routes distinguishes them.
+/// Returns the reason why `a` precedes `b`, if only the age or name of their routes distinguishes them.
 fn tie<A>(a: &Candidate<A>, b: &Candidate<A>) -> Option<Advantage> {
     let advantage = a.rank().advantage_over(&b.rank());
     advantage.filter(|advantage| matches!(advantage, Advantage::OlderRoute | Advantage::Name))

@@ -18,7 +18,7 @@ const MAX_SIZE: usize = 32 << 20;
 /// Maximum size in bytes of all automata of a comparison.
 const MAX_TOTAL_SIZE: usize = 512 << 20;
 
-/// The pattern indexes of the domain's two expressions in an automaton. The other expressions start at `OTHERS`.
+/// The pattern indexes of a `Domain`'s two expressions in an automaton. The routes' expressions start at `OTHERS`.
 const READABLE: usize = 0;
 const ALL: usize = 1;
 const OTHERS: usize = 2;
@@ -26,9 +26,9 @@ const OTHERS: usize = 2;
 /// The set of values that a part of a request, such as the path, can have.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
 pub(crate) struct Domain {
-    /// An expression for the printable values. Sample requests use only these.
+    /// A regular expression for the printable values of the request part. Sample requests use only these.
     readable: &'static str,
-    /// An expression for all values.
+    /// A regular expression for all values of the request part, printable or not.
     all: &'static str,
 }
 
@@ -54,7 +54,7 @@ pub(crate) struct TextClass {
 /// Builds automata and caches them.
 pub(crate) struct Automata {
     known: HashMap<(Domain, BTreeSet<String>), Result<Arc<Automaton>, Obstacle>>,
-    /// The bytes that are left for further automata.
+    /// The remaining memory budget for new automata, in bytes.
     left: usize,
     /// The maximum size in bytes of one automaton.
     max_size: usize,
@@ -114,12 +114,12 @@ impl Automaton {
         Ok(automaton)
     }
 
-    /// Returns the state after a text; `None` if no value of the domain begins with that text.
+    /// Returns the DFA state after reading a text; `None` if no value of the domain begins with that text.
     pub(crate) fn after(&self, text: &str) -> Option<StateID> {
         text.bytes().try_fold(self.start, |state, byte| self.next(state, byte))
     }
 
-    /// Returns the state after another byte; `None` if no expression can match after it.
+    /// Returns the DFA state after reading one more byte; `None` if no expression can match after it.
     pub(crate) fn next(&self, state: StateID, byte: u8) -> Option<StateID> {
         Some(self.states.next_state(state, byte)).filter(|next| !self.states.is_dead_state(*next))
     }

@@ -10,7 +10,7 @@ use regex_syntax::hir::{Class, Hir, HirKind, Look};
 /// The work budget of one [`RegexCombiner`], and of one of its operations, counted in visited nodes of expressions.
 const ALL_WORK: usize = 4 << 20;
 const WORK_OF_OPERATION: usize = 128 << 10;
-/// The most bytes that an operation steps through.
+/// The longest prefix, in bytes, that an intersection or subtraction of regular expressions steps through.
 const LONGEST_PREFIX: usize = 200;
 
 /// Combines expressions that match whole texts, with bounded work.
@@ -22,11 +22,11 @@ pub struct RegexCombiner {
 /// Which texts of a first expression a second expression also matches.
 #[derive(Debug, Eq, PartialEq)]
 pub enum Overlap {
-    /// No text of the first expression.
+    /// The second expression matches no text of the first.
     Nothing,
-    /// All texts of the first expression.
+    /// The second expression matches all texts of the first.
     Everything,
-    /// The texts that this expression matches.
+    /// The two expressions share only some texts, which this regular expression matches.
     Part(String),
     /// The expressions are too complex, or not supported.
     Unknown,
@@ -143,7 +143,7 @@ impl Bytes {
 enum Node {
     Start,
     End,
-    /// `.*`
+    /// The regular expression `.*`, which matches any text.
     Anything,
     Byte(Bytes),
     Sequence(Vec<Node>),
@@ -259,7 +259,7 @@ impl Node {
     }
 }
 
-/// An intersection or a subtraction. Its methods return `None` when they give up.
+/// An intersection or a subtraction of two regular expressions. Its methods return `None` when they give up.
 struct Operation {
     wants_second: bool,
     work_left: usize,

@@ -1,4 +1,4 @@
-//! Finds the connections and datagrams that two tables forward differently.
+//! Finds the connections and datagrams that two routing tables forward differently.
 
 use std::collections::{BTreeSet, HashSet};
 
@@ -9,21 +9,21 @@ use crate::hosts::Hostnames;
 
 /// The TCP, TLS and UDP routes of a Gateway, together with the table that has its listeners.
 pub struct Connections<'a, A, B> {
-    /// The listeners.
+    /// The routing table that has the Gateway's listeners.
     pub listeners: &'a RouteTable<A>,
-    /// The routes.
+    /// The Gateway's TCP, TLS and UDP routes.
     pub routes: &'a Layer4Table<B>,
 }
 
-/// Connections or datagrams that are forwarded differently.
+/// Connections or datagrams that are forwarded differently by two routing tables.
 pub struct ConnectionDifference<'a, B> {
-    /// The port.
+    /// The listener port that the connections or datagrams arrive at.
     pub port: Port,
     /// The server name (SNI) of one such connection. It only matters where connections begin with TLS.
     pub server_name: String,
-    /// The route that gets the connections in the first table.
+    /// The route that gets the connections in the old routing table.
     pub old: Option<&'a Layer4Candidate<B>>,
-    /// The route that gets the connections in the second table.
+    /// The route that gets the connections in the new routing table.
     pub new: Option<&'a Layer4Candidate<B>>,
 }
 

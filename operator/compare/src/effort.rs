@@ -1,4 +1,4 @@
-//! Bounds the time of a comparison, whatever the tables are.
+//! Bounds the time that comparing two routing tables takes, however large they are.
 
 use postern_config::routing::Candidate;
 use postern_config::routing::compiled::PathCondition;
@@ -9,17 +9,17 @@ use crate::Obstacle;
 /// less than a fast one.
 const MAX: u64 = 10_000_000_000;
 
-/// The remaining budget of a comparison, in estimated nanoseconds.
+/// The remaining budget for comparing routing tables, in estimated nanoseconds.
 pub(crate) struct Effort(u64);
 
 impl Effort {
-    /// The cost of skipping a pair of matches.
+    /// The cost of skipping a pair of route matches, in estimated nanoseconds.
     pub(crate) const PAIR: u64 = 10;
-    /// The cost of evaluating one condition.
+    /// The cost of evaluating one condition of a route match, in estimated nanoseconds.
     pub(crate) const CONDITION: u64 = 50;
-    /// The cost of one step in the search for a sample path.
+    /// The cost of one step in the search for a sample path, in estimated nanoseconds.
     pub(crate) const STEP: u64 = 200;
-    /// The cost of making a sample request, or of routing it in the tables.
+    /// The cost of making a sample request, or of routing it in the compared tables, in estimated nanoseconds.
     pub(crate) const SAMPLE: u64 = 1_000;
 
     /// Creates a budget of this many estimated nanoseconds.
@@ -27,7 +27,7 @@ impl Effort {
         Self(nanoseconds)
     }
 
-    /// Returns the cost of finding the candidates for a path. Only regular expressions are tried one by one.
+    /// Returns the cost of finding the route matches for a path. Only regular expressions are tried one by one.
     pub(crate) fn of_lookup(candidates: &[&Candidate<()>]) -> u64 {
         let expressions = candidates
             .iter()
@@ -35,7 +35,7 @@ impl Effort {
         Self::SAMPLE + Self::CONDITION * expressions.count() as u64
     }
 
-    /// Returns the cost of making a sample, and of trying each of these candidates on it.
+    /// Returns the cost of making a sample request, and of trying each of these route matches on it.
     pub(crate) fn of_request(candidates: &[&Candidate<()>]) -> u64 {
         let others = candidates.iter().flat_map(|candidate| &candidate.other);
         let conditions: usize =

@@ -19,11 +19,11 @@ pub(crate) type Pair<'a, A> = [Option<&'a Candidate<A>>; 2];
 /// Hosts whose requests could not all be examined.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Undecided {
-    /// The port.
+    /// The listener port of the hosts.
     pub port: Port,
     /// The most specific hostname that matches these hosts; `*` for all other hosts.
     pub hostname: String,
-    /// The reason.
+    /// Why the requests for the hosts could not all be examined.
     pub obstacle: Obstacle,
 }
 
@@ -35,7 +35,7 @@ pub(crate) trait Search<'a, A> {
     /// Called with the listener of each table that gets the requests of a class of hosts.
     fn meet(&mut self, _port: Port, _listeners: [Option<&'a ListenerTable<A>>; 2]) {}
 
-    /// Returns whether these candidates can be skipped. They are the matches of each table for some host or path.
+    /// Returns whether the search can skip `candidates`, which are each routing table's matches for some host or path.
     fn is_settled(&self, candidates: [&[&'a Candidate<A>]; 2]) -> bool;
 
     /// Returns whether the search needs sample requests for this pair of matches.
@@ -80,7 +80,7 @@ pub(crate) fn explore<'a, A>(
     undecided
 }
 
-/// The resources of one analysis: its automata and its budget.
+/// The resources of one analysis of routing tables: its cached DFAs and its time budget.
 #[derive(Default)]
 pub(crate) struct Explorer {
     pub(crate) automata: Automata,
@@ -124,14 +124,14 @@ impl Explorer {
     }
 }
 
-/// Returns the candidates that a path can lead to, in the order of precedence.
+/// Returns the route matches that a path can lead to, in the order of precedence.
 pub(crate) fn on_path<'a, A>(buckets: &[&'a Bucket<A>], path: &str) -> Vec<&'a Candidate<A>> {
     let candidates = buckets.iter().flat_map(|bucket| bucket.on_path(path));
     candidates.filter(|candidate| is_possible(candidate)).collect()
 }
 
-/// Returns the candidates for a path that can get a request: all up to the first that has no condition other than the path. If
-/// there is no such candidate, the list ends with `None`, which stands for no match.
+/// Returns the route matches for a path that can get a request: all up to the first that has no condition other than the path. If
+/// there is no such match, the list ends with `None`, which stands for no match.
 pub(crate) fn takers<'a, A>(on_path: &[&'a Candidate<A>]) -> Vec<Option<&'a Candidate<A>>> {
     match on_path.iter().position(|candidate| candidate.other.is_none()) {
         Some(last) => on_path[..=last].iter().copied().map(Some).collect(),

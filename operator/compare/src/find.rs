@@ -35,7 +35,7 @@ pub struct Wanted<T> {
     pub within: Vec<Vec<Rc<Region>>>,
     /// A request must be in none of these regions.
     pub outside: Vec<Rc<Region>>,
-    /// The value that is passed to the caller with each request that is found.
+    /// A caller-defined value that is passed back with each request that is found.
     pub tag: T,
 }
 
@@ -70,7 +70,7 @@ impl Region {
     }
 }
 
-/// Visits wanted requests until `visit` returns `true`. If none is visited and no host is undecided, there is no such request.
+/// Visits wanted requests until `visit` returns `true`. If none is visited and no host is `Undecided`, there is no such request.
 ///
 /// `wanted` is called once for each match of each listener, and with `None` for the requests that no match takes. Requests that
 /// routing refuses as ambiguous or too long are visited too, and so is `OPTIONS *`. So are those that a match loses in a tie
@@ -142,7 +142,7 @@ fn taker(listener: &ListenerTable<()>, candidate: Option<&Candidate<()>>) -> Tak
     (ptr::from_ref(listener), candidate.map(ptr::from_ref))
 }
 
-/// Returns the [`takers`], and the matches after them up to the last one that could precede them if the routes had ages.
+/// Returns the matches that can get a request for a path, and the later ones that could precede them if the routes had ages.
 fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candidate<()>>> {
     let mut all = takers(on_path);
     if let Some(&Some(last)) = all.last() {
@@ -153,8 +153,8 @@ fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candid
     all
 }
 
-/// Returns whether a match precedes another only because its route has no age, as in files. The routes of Ingresses are ordered
-/// by name on purpose, and conflicts between Ingresses are settled before.
+/// Returns whether a match precedes another only because its route has no creation time, as in files. The routes of Ingresses are
+/// ordered by name on purpose, and conflicts between Ingresses are settled before.
 fn may_swap(winner: &Candidate<()>, loser: &Candidate<()>) -> bool {
     let rank = winner.rank();
     rank.created == 0
@@ -188,12 +188,12 @@ struct Class<'c> {
     host: &'c str,
     path: &'c str,
     taker: Option<&'c Candidate<()>>,
-    /// The matches that precede `taker`.
+    /// The route matches that have precedence over `taker`.
     earlier: &'c [&'c Candidate<()>],
 }
 
 impl<T> Finder<'_, T> {
-    /// Visits the wanted requests for a class of hosts. Returns whether `visit` has ended the search.
+    /// Visits the searched-for requests for a class of hosts. Returns whether `visit` has ended the search.
     fn on_host(
         &mut self,
         port: Port,
@@ -239,7 +239,7 @@ impl<T> Finder<'_, T> {
         Ok(false)
     }
 
-    /// Visits the wanted requests of one class. Returns whether `visit` has ended the search.
+    /// Visits the requests of `class` that fit `wanted`. Returns whether `visit` has ended the search.
     fn in_class(&mut self, class: &Class<'_>, wanted: &Wanted<T>) -> Result<bool, Obstacle> {
         let Class { port, host, path, taker, earlier } = *class;
         let Explorer { automata, effort } = &mut self.explorer;

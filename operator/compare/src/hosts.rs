@@ -30,7 +30,7 @@ impl<'a> Hostnames<'a> {
     pub(crate) fn of<A>(tables: &[&'a PortTable<A>]) -> Self {
         let mut hostnames = Self::default();
         for listener in tables.iter().flat_map(|table| table.listeners()) {
-            // All candidates of a bucket have the same hostname.
+            // All route matches in one bucket of the routing table have the same hostname.
             let of_routes = listener.buckets().filter_map(|bucket| bucket.candidates().first()?.hostname());
             listener.hostname().into_iter().chain(of_routes).for_each(|hostname| hostnames.add(hostname));
             let candidates = listener.buckets().flat_map(|bucket| bucket.candidates());

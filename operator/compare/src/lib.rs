@@ -40,32 +40,32 @@ pub use shadows::{Shadow, shadows};
 
 /// The differences between two routing tables.
 pub struct Comparison<'a, A> {
-    /// One sample request for each pair of decisions, one from each table, that handle it differently.
+    /// One sample request for each pair of an old and a new routing decision that differ.
     pub differences: Vec<Difference<'a, A>>,
     /// The pairs of an old and a new listener that get the same requests.
     pub listeners: Vec<ListenerPair<'a>>,
-    /// The hosts that may have further differences.
+    /// The hosts whose requests could not all be examined, and that may therefore have unreported differences.
     pub undecided: Vec<Undecided>,
 }
 
 /// Two listeners, one from each table, that get the same requests.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub struct ListenerPair<'a> {
-    /// The port.
+    /// The port of both listeners.
     pub port: Port,
-    /// The name of the first table's listener; `None` if it has none for the port and hosts.
+    /// The name of the listener in the old routing table; `None` if that table has none for the port and hosts.
     pub old: Option<&'a str>,
-    /// The name of the second table's listener.
+    /// The name of the listener in the new routing table.
     pub new: Option<&'a str>,
 }
 
 /// A class of requests that the two tables handle differently.
 pub struct Difference<'a, A> {
-    /// One of the requests.
+    /// A sample of the requests that are handled differently.
     pub request: SampleRequest,
-    /// The first table's decision.
+    /// How the old routing table routes the request.
     pub old: Decision<'a, A>,
-    /// The second table's decision.
+    /// How the new routing table routes the request.
     pub new: Decision<'a, A>,
 }
 
@@ -91,15 +91,15 @@ pub fn compare<'a, A: PartialEq>(old: &'a RouteTable<A>, new: &'a RouteTable<A>)
     Comparison { differences: changes.differences, listeners: listeners.collect(), undecided }
 }
 
-/// The identity of a decision: its variant and its match.
+/// The identity of a routing decision: its variant and its match.
 type Key<'a, A> = (Discriminant<Decision<'a, A>>, Option<*const Candidate<A>>);
 
 struct Changes<'a, A> {
     tables: [&'a RouteTable<A>; 2],
-    /// The pairs of decisions that already have a sample request.
+    /// The pairs of an old and a new routing decision that already have a sample request.
     seen: HashSet<[Key<'a, A>; 2]>,
     differences: Vec<Difference<'a, A>>,
-    /// The names of the listeners that take the same requests.
+    /// The port and the names of each old and new listener that get the same requests.
     met: BTreeSet<(Port, [Option<&'a str>; 2])>,
 }
 

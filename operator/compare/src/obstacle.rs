@@ -1,6 +1,6 @@
-//! Why some requests cannot be examined.
+//! Why an analysis of routing tables cannot examine some requests.
 
-/// Why some requests could not be examined.
+/// Why an analysis of routing tables could not examine some requests.
 #[derive(Clone, Copy, Debug, Eq, PartialEq, thiserror::Error)]
 pub enum Obstacle {
     /// The automaton of the regular expressions would be too large.

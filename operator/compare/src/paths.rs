@@ -97,8 +97,8 @@ impl Literals<'_> {
         Ok(found.into_values().collect())
     }
 
-    /// Searches the automaton's states for paths below a prefix, shortest path first. Each path that may still become one of the
-    /// literals is followed. Of all other paths, only one is followed for each state.
+    /// Searches the automaton's states for paths below a prefix, shortest path first. Each path that may still become an exact
+    /// path or prefix of a match is followed. Of all other paths, only one is followed for each state.
     fn walk(
         &self,
         prefix: &str,
@@ -120,7 +120,7 @@ impl Literals<'_> {
                     .for_each(|it| _ = found.entry(it).or_insert(path.clone()));
             }
             let literal = if is_literal { self.next(&path) } else { HashSet::new() };
-            // A literal may distinguish bytes that the automaton treats alike.
+            // An exact path or prefix may distinguish bytes that the automaton treats alike.
             let alphabet = if is_literal { &self.alphabet } else { &automaton.alphabet };
             for &byte in alphabet.iter().filter(|byte| is_example(byte)) {
                 // A prefix is followed by a slash, and the paths below a longer prefix belong to that prefix.
@@ -137,7 +137,7 @@ impl Literals<'_> {
         Ok(())
     }
 
-    /// Returns each byte that follows `text` in a literal which begins with `text`.
+    /// Returns each byte that follows `text` in an exact path or prefix which begins with `text`.
     fn next(&self, text: &str) -> HashSet<u8> {
         let longer = self.all.range(text..).take_while(|literal| literal.starts_with(text));
         longer.filter_map(|literal| literal.as_bytes().get(text.len()).copied()).collect()
@@ -147,7 +147,7 @@ impl Literals<'_> {
 /// An exact or prefix match for the same paths as a regular expression.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Plain {
-    /// The match.
+    /// The exact or prefix match that replaces the regular expression.
     pub path: PathMatch,
     /// The one path, if any, that `path` matches and the expression does not.
     pub also: Option<String>,

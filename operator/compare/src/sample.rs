@@ -15,7 +15,7 @@ use regex_syntax::escape;
 use crate::Obstacle;
 use crate::automaton::{Automata, Domain};
 
-/// The most requests that are made for two matches.
+/// The most sample requests that are built for one pair of route matches.
 const MAX_SAMPLES: usize = 1 << 12;
 
 /// The values that headers can have: text without spaces around it.
@@ -54,17 +54,17 @@ enum Field<'a> {
     Query(&'a str),
 }
 
-/// Makes the samples for one host and path.
+/// Makes the sample requests for one host and path.
 pub(crate) struct Sampler<'s, 'a, A> {
     /// A request without headers, with a method that no condition names.
     start: SampleRequest,
-    /// All candidates that the path can lead to.
+    /// All route matches that the path can lead to.
     candidates: Vec<&'a Candidate<A>>,
     automata: &'s mut Automata,
 }
 
 impl SampleRequest {
-    /// Returns the parts that routing considers.
+    /// Returns the parts of the sample request that routing considers.
     pub fn routed(&self) -> Request<'_> {
         let Self { port: _, host, path, query, method, headers } = self;
         Request { host, path, query: query.as_deref(), method, headers }
@@ -78,13 +78,13 @@ impl SampleRequest {
         format!("{}://{host}{port}{path}{query}", scheme.as_str())
     }
 
-    /// Returns whether all conditions of a candidate hold, apart from its hostname.
+    /// Returns whether all conditions of a route match hold, apart from its hostname.
     pub(crate) fn fulfills<A>(&self, candidate: &Candidate<A>) -> bool {
         candidate.path.holds(&self.path)
             && candidate.other_conditions_hold(&self.routed(), &mut Scan::new(Budget::unlimited()))
     }
 
-    /// Returns the request with a value for a field, or `None` if no request can have that value.
+    /// Returns the request with a value for a header or query parameter, or `None` if no request can have that value.
     fn with(&self, field: Field<'_>, value: &str) -> Option<Self> {
         let mut request = self.clone();
         match field {
@@ -178,7 +178,7 @@ impl<'s, 'a, A> Sampler<'s, 'a, A> {
         starts
     }
 
-    /// Returns one value from each class of values that fulfill the conditions on a field.
+    /// Returns one value from each class of values that fulfill the conditions on a header or query parameter.
     fn values(&mut self, field: Field<'a>, wanted: &[&'a Value]) -> Result<Vec<String>, Obstacle> {
         let mut exact = wanted.iter().filter_map(|value| match value {
             Value::Exact(text) => Some(text),
@@ -208,7 +208,7 @@ impl<'s, 'a, A> Sampler<'s, 'a, A> {
     }
 }
 
-/// Returns whether a candidate can match anything: names of headers and regular expressions may be invalid.
+/// Returns whether a route match can accept any request at all: names of headers and regular expressions may be invalid.
 pub(crate) fn is_possible<A>(candidate: &Candidate<A>) -> bool {
     let is_valid = |value: &Value| expression(value).is_some();
     candidate.other.as_ref().is_none_or(|conditions| {
@@ -229,7 +229,7 @@ fn conditions<A>(candidate: &Candidate<A>) -> impl Iterator<Item = (Field<'_>, &
     })
 }
 
-/// Returns the method that a candidate asks for, and whether the candidate also gets CORS preflights for that method.
+/// Returns the method that a route match asks for, and whether the match also gets CORS preflights for that method.
 fn method<A>(candidate: &Candidate<A>) -> Option<(&str, bool)> {
     let method = candidate.other.as_ref()?.method.as_ref()?;
     Some((method.method(), method.has_cors))

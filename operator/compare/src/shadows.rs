@@ -13,19 +13,19 @@ use crate::explore::{Explorer, on_path};
 use crate::sample::Sampler;
 use crate::{Obstacle, SampleRequest, paths};
 
-/// The most effort for one hostname, in estimated nanoseconds.
+/// The time budget for finding the shadowed matches of one hostname, in estimated nanoseconds.
 const MAX_EFFORT: u64 = 300_000_000;
-/// The most bytes for one automaton, and for all of them.
+/// The most bytes for one DFA of regular expressions, and for all DFAs together.
 const MAX_AUTOMATON: usize = 1 << 20;
 const MAX_AUTOMATA: usize = 8 << 20;
 
 /// A match that gets no request.
 pub struct Shadow<'a> {
-    /// The match.
+    /// The route match that gets no request.
     pub loser: &'a Candidate<()>,
-    /// A sample request, built from the loser's conditions alone, so that it reveals nothing about other routes.
+    /// A sample request, built from the shadowed match's conditions alone, so that it reveals nothing about other routes.
     pub request: SampleRequest,
-    /// The match of another route that takes this request.
+    /// The match of another route that gets the sample request instead.
     pub winner: &'a Candidate<()>,
 }
 
@@ -53,7 +53,7 @@ struct Search<'s, 'a> {
     host: &'s str,
     buckets: Vec<&'a Bucket<()>>,
     all: &'s [&'a Candidate<()>],
-    /// The effort to find the candidates for a path.
+    /// The cost of finding the route matches for a path, in estimated nanoseconds.
     lookup: u64,
     /// A sample path of each class, computed when first needed.
     paths: Option<Result<Vec<String>, Obstacle>>,
@@ -79,7 +79,7 @@ impl<'a> Search<'_, 'a> {
         Ok((is_copy || !self.is_reached(loser)?).then_some(Shadow { loser, request, winner }))
     }
 
-    /// Returns the candidates for a path that precede `loser`, up to the first one that gets all requests for the path.
+    /// Returns the route matches for a path that precede `loser`, up to the first one that gets all requests for the path.
     fn earlier(&mut self, loser: &Candidate<()>, path: &str) -> Result<Vec<&'a Candidate<()>>, Obstacle> {
         let mut earlier = on_path(&self.buckets, path);
         self.explorer.effort.spend(self.lookup + Effort::PAIR * earlier.len() as u64)?;

@@ -1,5 +1,5 @@
-//! Caches which converted objects were valid. The objects of most Ingresses differ only in names and hosts, and validating each
-//! would take more time than converting it.
+//! Caches which objects that were generated from Ingresses are valid. The objects of most Ingresses differ only in names and
+//! hosts, and validating each would take more time than converting it.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -7,18 +7,18 @@ use std::sync::{Arc, Mutex, PoisonError};
 use postern_config::Provenance;
 use serde_json::Value;
 
-/// The size of the cache of outlines, in bytes. A full cache is cleared.
+/// The capacity of the cache of validated values, in bytes. A full cache is cleared.
 const CAPACITY: usize = 1 << 20;
-/// The most distinct names that an outline replaces by numbers.
+/// The most distinct names that are replaced by numbers in the cache key of one value.
 const NAMES: usize = 64;
 
-/// The outlines of the values that have passed a check, and their total size. Clones share the cache.
+/// The cache keys (`Outline`s) of the values that have passed a validation, and their total size. Clones share the cache.
 #[derive(Clone, Debug, Default)]
 pub struct Accepted(Arc<Mutex<(BTreeSet<Vec<u8>>, usize)>>);
 
-/// A cached check. Its result must not depend on which plain DNS names the objects and the hostnames of routes have.
+/// A cached validation. Its result must not depend on which plain DNS names the objects and the hostnames of routes have.
 pub struct Check<'a> {
-    /// The outlines that have passed before.
+    /// The cache of the values that have passed validation before.
     pub accepted: &'a Accepted,
     /// The name that distinguishes this check from others in the cache.
     pub name: &'a str,
@@ -26,7 +26,7 @@ pub struct Check<'a> {
     pub exempts_converted: bool,
 }
 
-/// A value serialized with a number for each plain name. Equal names get equal numbers, since lists may have to be unique.
+/// A cache key: a value with a number for each plain name. Equal names get equal numbers, since lists may have to be unique.
 struct Outline<'a> {
     text: Vec<u8>,
     names: Vec<&'a str>,
@@ -34,7 +34,7 @@ struct Outline<'a> {
 }
 
 impl Check<'_> {
-    /// Returns the result of `run`, or `Ok` without calling it if a value with the same outline has passed before.
+    /// Returns the result of `run`, or `Ok` without calling it if a value that differs only in its names has passed before.
     pub fn once<E>(&self, value: &Value, run: impl FnOnce() -> Result<(), E>) -> Result<(), E> {
         self.once_for_fields([("", value)], run)
     }
@@ -95,7 +95,7 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// Returns a tag for the kind of name that a text is, if the outline can replace it by a number.
+    /// Returns a tag for the kind of name that a text is, if the cache key can replace it by a number.
     fn class(&self, text: &str, parent: &str, field: &str) -> Option<u8> {
         match (parent, field) {
             (

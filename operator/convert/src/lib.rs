@@ -1,4 +1,4 @@
-//! Converts the objects of other implementations into objects that Postern reads, with a verdict on each of their settings.
+//! Converts the objects of other implementations into objects that Postern reads, and reports whether each setting is supported.
 //!
 //! The crate is pure, like translation: it has no clock, file, client or channel.
 

@@ -20,7 +20,7 @@ pub const REPLACES: &str = "postern.dev/replaces";
 /// An object of a kind that Postern reads, or a section of it.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Target {
-    /// The kind.
+    /// The kind of the targeted object.
     pub kind: Kind,
     /// The object's namespace and name.
     pub key: ObjectKey,
@@ -69,7 +69,7 @@ impl fmt::Display for Target {
 
 /// The metadata of the objects that can be selected by their labels, by kind.
 pub struct Index<'a> {
-    /// All objects.
+    /// All objects of the kinds that Postern reads, including those that no selector can select.
     pub objects: &'a ObjectSet,
     by_kind: BTreeMap<Kind, Vec<(&'a ObjectKey, &'a ObjectMeta)>>,
 }

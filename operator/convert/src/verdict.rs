@@ -1,15 +1,15 @@
-//! What a conversion reports about each setting of its input.
+//! What a conversion from ingress-nginx or Envoy Gateway reports about each setting.
 
-/// What the conversion does with a part of the input.
+/// What a conversion does with one setting of ingress-nginx or Envoy Gateway, such as an annotation or a field.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Verdict {
-    /// The part is converted, and requests get the same responses.
+    /// The setting has an equivalent in Postern, and requests get the same responses.
     Kept,
-    /// The part is left out, and requests get the same responses. The text says why.
+    /// The setting is left out, and requests get the same responses. The text says why.
     Unneeded(String),
-    /// Some requests are handled differently. The text says how.
+    /// Some requests are handled differently than by the original proxy. The text says how.
     Changed(String),
-    /// The part cannot be converted, and the affected paths of an Ingress respond with 500. The text says what to do.
+    /// The setting has no equivalent, and the affected paths of an Ingress respond with 500. The text says what to do.
     Unsupported(String),
 }
 
@@ -19,7 +19,7 @@ impl Verdict {
         matches!(self, Self::Kept | Self::Unneeded(_))
     }
 
-    /// Returns the verdict's rank, so that an annotation that applies to several paths gets the worst of their verdicts.
+    /// Returns how severe the result is, so that an annotation that applies to several paths gets the worst of their results.
     pub fn severity(&self) -> u8 {
         match self {
             Self::Kept => 0,

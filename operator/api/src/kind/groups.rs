@@ -1,4 +1,4 @@
-//! The API groups of the kinds.
+//! The API groups of the kinds that Postern reads.
 
 /// The API group of Gateway API.
 pub const GROUP: &str = "gateway.networking.k8s.io";

@@ -25,7 +25,7 @@ macro_rules! kind {
             $($(#[doc = concat!("`", $kind, "`")] $type,)+)+
         }
 
-        /// What a kind is for.
+        /// The role of a kind in translation, such as a route, a policy or a supporting object like a Secret.
         #[derive(Clone, Copy, Debug, Eq, PartialEq)]
         pub enum Role {
             $(#[doc = concat!("`", stringify!($role), "` in the table of kinds")] $role,)+
@@ -60,7 +60,7 @@ macro_rules! kind {
                 match self { $($(Self::$type => &[$($version),+],)+)+ }
             }
 
-            /// Returns what the kind is for.
+            /// Returns the kind's role in translation, such as a route, a policy or a supporting object like a Secret.
             pub const fn role(self) -> Role {
                 match self { $($(Self::$type => Role::$role,)+)+ }
             }
@@ -77,9 +77,9 @@ kinds!(kind);
 /// Whether the objects of a kind are cluster-scoped or namespaced.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub enum Scope {
-    /// In no namespace.
+    /// The objects are in no namespace.
     Cluster,
-    /// Each in a namespace.
+    /// Each object is in a namespace.
     Namespaced,
 }
 

@@ -9,7 +9,7 @@
 macro_rules! kinds {
     ($make:ident) => {
         $make! {
-            // field: type = group kind versions scope schema
+            // Each line has the form: field: type = group kind versions scope schema
             Class {
                 gateway_classes: GatewayClass = GROUP "GatewayClass" ["v1", "v1beta1"] Cluster gateway_class,
             }

@@ -25,19 +25,19 @@ macro_rules! descendants {
         }
 
         impl ObjectSet {
-            /// The descendants of all kinds, by kind and name.
+            /// Returns all policies and XBackends, by kind and name.
             pub fn descendants(&self) -> OfKinds<'_, AnyDescendant<'_>> {
                 Box::new(std::iter::empty()$(.chain(self.$field.iter().map(|(key, descendant)| {
                     AnyDescendant::new(key, descendant, DescendantObject::$type(descendant))
                 })))+)
             }
 
-            /// The descendants that are different in `newer`, by kind and name.
+            /// Returns the policies and XBackends that are different in `newer`, by kind and name.
             pub fn changed_descendants<'a>(&'a self, newer: &'a Self) -> OfKinds<'a, ObjectRef> {
                 Box::new(std::iter::empty()$(.chain(self.$field.changed_keys(&newer.$field).map(|key| (Kind::$type, key.clone()))))+)
             }
 
-            /// The descendant of a kind and name.
+            /// Returns the policy or XBackend of a kind and name.
             pub fn descendant(&self, kind: Kind, key: &ObjectKey) -> Option<AnyDescendant<'_>> {
                 $(if kind == Kind::$type {
                     let (key, descendant) = self.$field.get_key_value(key)?;
@@ -50,20 +50,20 @@ macro_rules! descendants {
 }
 kinds!(descendants);
 
-/// A descendant of any kind: an object whose status has an entry for each ancestor, that is, each Gateway that it affects.
+/// A policy or an XBackend: an object whose status has an entry for each ancestor, that is, each Gateway that it affects.
 #[derive(Clone, Copy, Debug)]
 pub struct AnyDescendant<'a> {
-    /// The kind.
+    /// The kind of the policy or XBackend.
     pub kind: Kind,
     /// Namespace and name.
     pub key: &'a ObjectKey,
     /// The object's metadata.
     pub metadata: &'a ObjectMeta,
-    /// The `targetRefs` of a policy. Other descendants have none.
+    /// The `targetRefs` of a policy. An XBackend has none.
     pub target_refs: &'a [PolicyTargetReference],
-    /// The selectors for further targets.
+    /// The `targetSelectors` of a policy, which select targets by their labels.
     pub target_selectors: &'a [TargetSelector],
-    /// The status that the object came with.
+    /// The status that the object had when it was read from a cluster or a file.
     pub status: Option<&'a PolicyStatus>,
     /// The whole object.
     pub object: DescendantObject<'a>,

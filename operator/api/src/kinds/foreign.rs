@@ -1,4 +1,4 @@
-//! Objects of kinds that are not in the table, such as the policies of other implementations.
+//! Objects of kinds that are not in Postern's table of kinds, such as the policies of other implementations.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::Origin;
 
-/// Foreign objects by [`Foreign::name`], so that the objects of one namespace are adjacent.
+/// The objects of other implementations by [`Foreign::name`], so that the objects of one namespace are adjacent.
 pub type ForeignObjects = SharedMap<(ObjectKey, String), Arc<Foreign>>;
 
 /// An object that may configure another implementation of the Gateway API. It is not validated.
@@ -15,7 +15,7 @@ pub type ForeignObjects = SharedMap<(ObjectKey, String), Arc<Foreign>>;
 pub struct Foreign {
     /// The API group.
     pub group: String,
-    /// As in `kind:`
+    /// The object's kind, as in `kind:` of its manifest.
     pub kind: String,
     /// The object's namespace and name.
     pub key: ObjectKey,

@@ -9,7 +9,7 @@ use super::{Kind, ObjectSet};
 /// Where the error of an invalid object can be found. It is displayed as advice, which ends a message.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum Invalid {
-    /// The object is in a file. This is the place of its first error, as `FILE:LINE`.
+    /// The object is in a file. This is the position of its first error, as `FILE:LINE`.
     InFile(String),
     /// The object is in a cluster, and cannot be parsed.
     InCluster,

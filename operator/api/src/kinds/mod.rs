@@ -27,7 +27,7 @@ pub type ObjectRef = (Kind, ObjectKey);
 /// Objects of one kind by name, in order.
 pub type Objects<T> = SharedMap<ObjectKey, Arc<T>>;
 
-/// An iterator over several kinds. Without the box, each loop over it would be compiled once for each kind.
+/// An iterator over the objects of several kinds. Without the box, each loop over it would be compiled once for each kind.
 pub type OfKinds<'a, T> = Box<dyn Iterator<Item = T> + 'a>;
 
 macro_rules! objects {
@@ -258,7 +258,7 @@ pub fn served_protocols() -> BTreeSet<&'static ProtocolType> {
 /// A route of any kind, for code that treats all routes alike.
 #[derive(Clone, Copy, Debug)]
 pub struct AnyRoute<'a> {
-    /// The kind.
+    /// The kind of the route.
     pub kind: RouteKind,
     /// Namespace and name.
     pub key: &'a ObjectKey,
@@ -268,7 +268,7 @@ pub struct AnyRoute<'a> {
     pub parent_refs: &'a [ParentReference],
     /// The route's `hostnames`. An empty list means all hosts of its listeners.
     pub hostnames: &'a [String],
-    /// The status that the object came with.
+    /// The status that the route had when it was read from a cluster or a file.
     pub status: Option<&'a RouteStatus>,
     /// The whole object.
     pub object: RouteObject<'a>,
@@ -311,9 +311,9 @@ pub fn key(metadata: &ObjectMeta) -> ObjectKey {
 #[derive(Clone, Debug, Eq, PartialEq, thiserror::Error)]
 #[error("{path}: {message}")]
 pub struct WrongShape {
-    /// The field: `spec.ports[0].port`.
+    /// The path of the field that does not fit, such as `spec.ports[0].port`.
     pub path: String,
-    /// What is wrong with it.
+    /// What is wrong with the field.
     pub message: String,
 }
 

@@ -1,4 +1,4 @@
-//! The place of an object in a file.
+//! The file and line of an object.
 
 use std::fmt;
 
@@ -9,12 +9,12 @@ pub struct Origin {
     pub source: String,
     /// The line, from 1.
     pub line: usize,
-    /// How many lines further each item of `spec.rules` begins, if an object begins here.
+    /// The offset in lines of each item of `spec.rules` from `line`, if an object begins at that line.
     pub rules: Box<[usize]>,
 }
 
 impl Origin {
-    /// Returns a line that has no rules.
+    /// Returns the position of a line in a source, without positions for the rules of a route.
     pub fn new(source: impl Into<String>, line: usize) -> Self {
         Self { source: source.into(), line, rules: Box::default() }
     }

@@ -12,26 +12,26 @@ use super::{
 };
 use crate::kinds::{AnyObject, ObjectRef, ObjectSet};
 
-/// A valid object with its place.
+/// A valid object with its file and line.
 pub(super) type Found = (Origin, AnyObject);
 
-/// What the objects of a text depend on besides its content: its name, the default namespace, and its placement.
+/// What the objects of a file depend on besides its content: its name, the default namespace, and how it is deployed.
 type Key = (String, String, Placement);
 
-/// The places of objects, by kind and name.
+/// The files and lines of objects, by kind and name.
 type Origins = SharedMap<ObjectRef, Origin>;
 
-/// The objects of the documents that were loaded before.
+/// A cache of the objects in the YAML documents that were loaded before.
 #[derive(Default)]
 pub struct Cache {
-    /// The versions of each text that were loaded since the last sweep.
+    /// The versions of each file that were loaded since the last call of `sweep`.
     current: BTreeMap<Key, Vec<Arc<Parsed>>>,
-    /// The versions that were loaded before the last sweep.
+    /// The versions of each file that were loaded before the last call of `sweep`. The next call drops them.
     previous: BTreeMap<Key, Vec<Arc<Parsed>>>,
     last: Assembly,
 }
 
-/// The combined objects of several texts, which have no error and define no object twice.
+/// The combined objects of several manifest files, which have no error and define no object twice.
 #[derive(Default)]
 struct Assembly {
     texts: Vec<Arc<Parsed>>,
@@ -39,7 +39,7 @@ struct Assembly {
     origins: Origins,
 }
 
-/// One version of a text.
+/// One parsed version of a manifest file.
 struct Parsed {
     text: String,
     /// The text's documents, or the whole text as one part. The list ends before the first part with an error.
@@ -53,7 +53,7 @@ struct Part {
     contribution: Arc<Contribution>,
 }
 
-/// What an error-free document or text adds to the result, independently of all others. Line numbers count from its own start.
+/// The objects that an error-free document or file yields, independently of others. Line numbers count from its own start.
 struct Contribution {
     objects: Vec<Found>,
     foreign: Vec<Foreign>,
@@ -71,7 +71,7 @@ impl Cache {
     }
 
     fn read<'a>(&mut self, sources: &[impl Text], namespace: &'a str) -> Loading<'a> {
-        // The texts whose objects are not inserted yet.
+        // The files whose objects are not inserted yet.
         let mut pending: Vec<Arc<Parsed>> = Vec::new();
         let mut loading = Loading::read(sources, namespace, |loading, source, placement| {
             let room = if placement.is_unlimited {
@@ -111,12 +111,12 @@ impl Cache {
         loading
     }
 
-    /// Forgets what was not loaded since the last sweep.
+    /// Evicts the files that were not loaded since the previous call of this method.
     pub fn sweep(&mut self) {
         self.previous = std::mem::take(&mut self.current);
     }
 
-    /// Returns a text with its objects. Returns `None` as soon as a new text has more values than there is `room` for.
+    /// Returns a parsed file, from the cache if possible. Returns `None` as soon as a new text has more than `room` YAML values.
     fn find(&mut self, key: &Key, text: &str, room: usize) -> Option<Arc<Parsed>> {
         let current = self.current.entry(key.clone()).or_default();
         let is_same = |version: &&Arc<Parsed>| version.text == text;
@@ -234,7 +234,7 @@ fn documents(text: &str) -> Vec<&str> {
 }
 
 impl Contribution {
-    /// Loads a text by itself. Returns `None` if something in it is invalid: stand-ins depend on the order of all objects.
+    /// Loads a text by itself. Returns `None` if it has an error: placeholders for invalid objects depend on all objects' order.
     fn of((name, namespace, placement): &Key, text: &str) -> Option<Self> {
         let mut alone = Loading { namespace, held: Some(Vec::new()), ..Loading::default() };
         alone.text(&Source { name: name.clone(), text: text.into() }, placement).ok()?;

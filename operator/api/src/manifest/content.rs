@@ -5,7 +5,7 @@ use super::tree::{Content, Node};
 use crate::kinds::Kind;
 use crate::types::{GROUP, OWN_GROUP, X_GROUP};
 
-/// The groups whose objects decide what a Gateway does.
+/// The API groups whose objects decide what a Gateway does.
 pub(super) const API_GROUPS: [&str; 3] = [GROUP, X_GROUP, OWN_GROUP];
 
 /// Returns whether the kind is one of the Gateway API or of our own, or Ingress.
@@ -37,7 +37,7 @@ pub(super) fn declares_known_kind(text: &str) -> bool {
     })
 }
 
-/// Returns whether a text, valid or not, names a routing kind at any depth, outside of comments.
+/// Returns whether a text, valid or not, names Ingress or a Gateway API or Postern kind at any depth, outside of comments.
 pub(super) fn names_routing_kind(text: &str) -> bool {
     text.lines().filter(|line| !line.trim_start().starts_with('#')).any(|line| {
         line.split("kind").skip(1).any(|rest| is_routing_kind(value(rest)))
@@ -52,7 +52,7 @@ pub(super) fn has_kind_line(text: &str) -> bool {
         && kinds.any(|rest| is_known_kind(value(rest.trim_start_matches(|c: char| !c.is_alphanumeric()))))
 }
 
-/// Returns whether a text, valid or not, has an object of Envoy Gateway, or a policy of any vendor for a routing kind.
+/// Returns whether a text, valid or not, has an object of Envoy Gateway, or a policy of any vendor for Gateways or routes.
 pub(super) fn declares_foreign_kind(text: &str) -> bool {
     let versions = || text.lines().filter_map(|line| line.strip_prefix("apiVersion:"));
     let has_targets = || text.contains("targetRef") || text.contains("targetSelectors");
@@ -111,7 +111,7 @@ fn is_route(key: &str, value: &Node) -> bool {
     }
 }
 
-/// Returns whether a kustomization, of Kustomize or of Flux, has a patch for a routing kind.
+/// Returns whether a kustomization, of Kustomize or of Flux, has a patch for Ingress or a kind of the Gateway API or of Postern.
 pub(super) fn patches_routing_kind(node: &Node) -> bool {
     if node.text("kind").is_some_and(|kind| !["Component", "Kustomization"].contains(&kind)) {
         return false;

@@ -12,7 +12,7 @@ use crate::kinds::{self, Foreign, Kind};
 pub const ENVOY_GATEWAY: &str = "gateway.envoyproxy.io";
 /// The fields of a `spec` by which policies name their targets.
 pub const TARGET_FIELDS: [&str; 3] = ["targetRef", "targetRefs", "targetSelectors"];
-/// Groups with objects that configure a gateway without naming it in one of the [`TARGET_FIELDS`].
+/// The API groups with objects that configure a gateway without naming it in one of the [`TARGET_FIELDS`].
 const GROUPS: [&str; 4] = [ENVOY_GATEWAY, "cilium.io", "configuration.konghq.com", "security.istio.io"];
 
 /// Returns an object as a [`Foreign`] if it may configure another implementation. Its namespace defaults to `namespace`.

@@ -28,16 +28,16 @@ const ANNOTATIONS: [&str; 4] = [
 const WITHOUT_SERVICES: [&str; 6] =
     ["cert-manager.io", "cilium.io", "external-secrets.io", "fluxcd.io", "k8s.io", "bitnami.com"];
 
-/// Objects that are encrypted, or that Helm or a controller creates. Analysis assumes that they exist, but they are never served.
+/// Objects that are encrypted, or that Helm or a controller creates. Analysis assumes that they exist, but no proxy gets them.
 #[derive(Clone, Debug, Default)]
 pub struct Generated {
-    /// The objects whose names are known, by kind.
+    /// The encrypted or generated objects whose names are known, by kind.
     named: BTreeSet<ObjectRef>,
     /// The namespaces into which a chart or a remote manifest is installed.
     charts: BTreeSet<String>,
-    /// Custom resources. Their operators name Services after them.
+    /// The custom resources whose operators may create Services, and name the Services after them.
     operated: BTreeSet<ObjectKey>,
-    /// The pod templates of workloads, in the order of the texts.
+    /// The pod templates of workloads, in the order of the manifest files.
     pub pods: Vec<PodTemplate>,
 }
 
@@ -45,12 +45,12 @@ impl Generated {
     /// A wildcard for a namespace or a name that the files do not reveal.
     pub const ANY: &str = "*";
 
-    /// Returns whether nothing but pods is generated.
+    /// Returns whether no encrypted or generated objects are known, apart from the pods of workloads.
     pub fn is_empty(&self) -> bool {
         self.named.is_empty() && self.charts.is_empty() && self.operated.is_empty()
     }
 
-    /// Returns whether an object may be generated.
+    /// Returns whether an object may be one that is encrypted in the files, or that Helm or a controller creates.
     pub fn has(&self, kind: Kind, key: &ObjectKey) -> bool {
         let namespaces = [key.namespace.as_str(), Self::ANY];
         let mut names = namespaces.iter().flat_map(|namespace| {
@@ -66,12 +66,12 @@ impl Generated {
             || neighbors.any(|it| key.name.contains(&it.name))
     }
 
-    /// Records an object.
+    /// Records an object that is encrypted, or that Helm or a controller creates.
     pub fn add(&mut self, kind: Kind, key: ObjectKey) {
         self.named.insert((kind, key));
     }
 
-    /// Adds the generated objects that were found in another text.
+    /// Adds the generated objects that were found in another manifest file.
     pub(super) fn merge(&mut self, Self { named, charts, operated, pods }: &Self) {
         self.pods.extend(pods.iter().cloned());
         self.named.extend(named.iter().cloned());
@@ -154,7 +154,7 @@ impl Generated {
         }
     }
 
-    /// cert-manager creates the Secrets of the listeners of an object that names an issuer.
+    /// Records the Secrets that cert-manager creates for the listeners of an object that names an issuer.
     fn certificates(&mut self, node: &Node, namespace: &str) {
         let issuers = ["cert-manager.io/issuer", "cert-manager.io/cluster-issuer"];
         if !at(node, "metadata.annotations").is_some_and(|all| issuers.iter().any(|it| all.has(it))) {

@@ -117,9 +117,9 @@ fn may_mean_group(group: &str, kind: Kind) -> bool {
         || API_GROUPS.contains(&kind.group()) && (is_typo_of(group, kind.group()) || is_of_our_apis())
 }
 
-/// Returns the routing kind of which an unknown kind is the plural or a misspelling.
+/// Returns the Gateway API, Ingress or Postern kind of which an unknown kind is the plural or a misspelling.
 fn misspelled(kind: &str, kinds: impl Iterator<Item = Kind>) -> Option<Kind> {
-    // Real kinds of the Gateway API that are not read.
+    // These are real kinds of the Gateway API that Postern does not read, and not misspellings.
     if ["BackendLBPolicy", "ReferencePolicy", "XListenerSet", "XMesh"].contains(&kind) {
         return None;
     }

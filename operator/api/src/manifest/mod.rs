@@ -1,7 +1,7 @@
 //! Loads manifests: text in, valid objects with the API's defaults out, and errors with file, line and field.
 //!
-//! Objects that the API server would reject are rejected here, by schemas written over our own types. An
-//! invalid object is reported and left out, and what it could have protected is [closed](crate::unread).
+//! Objects that the API server would reject are rejected here, by schemas written over our own types. An invalid object is
+//! reported and left out, and what it could have protected [fails closed](crate::unread).
 
 mod base64;
 mod cache;
@@ -52,34 +52,34 @@ pub const DEFAULT_NAMESPACE: &str = "default";
 /// The most YAML values that all loaded objects may have together, so that they and their translation fit into memory. The values
 /// of Gateways, routes and policies count twice, because they are translated.
 const MAX_LOADED_VALUES: usize = 8_000_000;
-/// How many values one error counts as, going by the memory that it takes.
+/// How many YAML values one error counts as toward the limit on loaded values, going by the memory that it takes.
 const ERROR_SIZE: usize = 16;
 
-/// The result of loading.
+/// The result of loading manifests.
 #[derive(Clone, Debug, Default)]
 pub struct Loaded {
     /// The valid objects, with defaults.
     pub objects: ObjectSet,
     /// The origin of each object, by kind (`HTTPRoute`) and name.
     pub origins: SharedMap<ObjectRef, Origin>,
-    /// The errors in the order of the texts. An object with an error is not in `objects`, but may have a
-    /// [stand-in](crate::unread) there.
+    /// The errors in the order of the files. An object with an error is not in `objects`, but may have a
+    /// [placeholder](crate::unread) in it that refuses its requests.
     pub errors: Vec<ManifestError>,
     /// The documents that were rejected for the `errors`.
     pub rejections: Vec<Rejection>,
-    /// Objects of other kinds, by apiVersion and kind.
+    /// Objects of kinds that Postern does not read, by apiVersion and kind.
     pub ignored: Vec<Ignored>,
     /// Objects that are defined more than once. The last definition counts, as with `kubectl apply`.
     pub duplicates: Vec<Duplicate>,
-    /// The ignored objects that may configure another implementation of the Gateway API, in the order of the texts.
+    /// The ignored objects that may configure another implementation of the Gateway API, in the order of the files.
     pub foreign: Vec<Foreign>,
     /// The Deployments and DaemonSets that may run ingress-nginx. They are collected only if Ingresses are read.
     pub nginx_workloads: Vec<Foreign>,
-    /// The texts that were not read because of their [`Treatment`], once for each text and reason.
+    /// The files that were not read because of their [`Treatment`], once for each file and reason.
     pub skipped: Vec<Skipped>,
-    /// The objects that the cluster has although the texts do not define them in a readable form.
+    /// The objects that the cluster has although the files do not define them in a readable form.
     pub generated: Generated,
-    /// Whether the texts exceed the limit on all objects. No object is loaded then, because a part of them could lack a guard.
+    /// Whether the files exceed the size limit. No object is loaded then, because a subset could lack an access policy.
     pub is_too_large: bool,
 }
 
@@ -96,7 +96,7 @@ pub fn load_into(sources: &[impl Text], namespace: &str) -> Loaded {
     Loading::read(sources, namespace, |loading, source, placement| loading.text(source, placement)).finish()
 }
 
-/// Fails if the routes alone exceed `MAX_LOADED_VALUES`. This estimate is quick, while parsing up to the limit is slow.
+/// Fails if the routes alone exceed the limit on YAML values. This estimate is quick, while parsing up to the limit is slow.
 fn refuse_early(sources: &[impl Text]) -> Result<(), Box<ManifestError>> {
     let is_limited = |it: &Placement| it.treatment.is_loaded() && !it.is_unlimited;
     let mut room = MAX_LOADED_VALUES / 2;
@@ -160,7 +160,7 @@ pub fn validate(object: &serde_json::Value) -> Vec<FieldError> {
     }
 }
 
-/// The state of loading, with ignored objects by apiVersion and kind.
+/// The state of loading manifests, with ignored objects by apiVersion and kind.
 #[derive(Default)]
 struct Loading<'a> {
     /// The namespace of objects that name none.
@@ -170,14 +170,14 @@ struct Loading<'a> {
     /// The documents with errors.
     rejected: Vec<Rejected>,
     skipped: BTreeMap<(Skip, String), Skipped>,
-    /// The number of values loaded so far. Each error counts as `ERROR_SIZE` values.
+    /// The number of YAML keys and values loaded so far. Each error counts as `ERROR_SIZE` values.
     size: usize,
     /// Collects the valid objects instead of `loaded`, if the text is loaded for a [`Cache`].
     held: Option<Vec<cache::Found>>,
 }
 
 impl<'a> Loading<'a> {
-    /// Reads each text with `add`, which fails if the objects so far exceed the limit.
+    /// Reads each manifest file with `add`, which fails if the objects so far exceed the limit on loaded YAML values.
     fn read(
         sources: &[impl Text],
         namespace: &'a str,
@@ -226,7 +226,7 @@ impl<'a> Loading<'a> {
         }
     }
 
-    /// Loads a text. Fails if the objects so far exceed the limit.
+    /// Loads one manifest file. Fails if the objects so far exceed the limit on loaded YAML values.
     fn text(&mut self, source: &Source, placement: &Placement) -> Result<(), Box<ManifestError>> {
         let Source { name, text } = source;
         let reason = match placement.treatment {
@@ -351,7 +351,7 @@ impl<'a> Loading<'a> {
             self.loaded.errors.truncate(errors);
             self.skip(Skip::Base, source, line, false);
         }
-        // Input that is only analyzed gets its variables before deployment, so a missing variable must not close other objects.
+        // Input that is only analyzed gets its variables before deployment, so a missing variable must not block other objects.
         if self.loaded.errors.len() == errors || placement.accepts_encrypted && needs_variable && !is_policy {
             self.rejected.truncate(rejected);
         }
@@ -413,7 +413,7 @@ impl<'a> Loading<'a> {
     }
 }
 
-/// Returns an error that is about a text, and not about one of its objects.
+/// Returns an error that is about a file as a whole, and not about one of its objects.
 fn text_error(source: &str, at: Position, message: String) -> ManifestError {
     ManifestError::new(source, None, Finding { at, path: String::new(), message, hint: None })
 }

@@ -22,7 +22,7 @@ pub(super) enum Validated {
         /// The kind and the name by which other objects would refer to this one, if it has both.
         name: Option<ObjectRef>,
         findings: Vec<Finding>,
-        /// The part of the object that could be read.
+        /// The part of the object that could be parsed.
         node: Node,
     },
     /// An object of a kind that is not read.

@@ -1,11 +1,11 @@
-//! Source texts and their placement: what the tools that deploy them add, such as a namespace and the values of variables.
+//! Manifest files, and what the tools that deploy them add, such as a namespace and the values of variables.
 
 use std::sync::Arc;
 
 use super::tree::{Content, Node};
 use super::variables::{self, Variables};
 
-/// A text, for example the content of a file.
+/// A text with manifests, for example the content of a file.
 #[derive(Clone, Debug, Default, Eq, PartialEq)]
 pub struct Source {
     /// The name to show in errors: `routes.yaml`, or `-` for standard input.
@@ -14,29 +14,29 @@ pub struct Source {
     pub text: String,
 }
 
-/// A text with its placement. One text can have several, as a Kustomize base has with its overlays.
+/// A manifest file with the settings that it is deployed with. A Kustomize base can have different ones for each overlay.
 #[derive(Clone, Debug)]
 pub struct Placed {
-    /// The text.
+    /// The name and content of the manifest file.
     pub source: Arc<Source>,
-    /// How the text is read.
+    /// How the file is read, such as with which namespace and variables.
     pub placement: Placement,
 }
 
-/// How a text is read. The default reads it as `kubectl apply -f` does.
+/// How a manifest file is read, such as with which namespace and variables. The default is as for `kubectl apply -f`.
 #[derive(Clone, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Placement {
-    /// Which documents of the text are loaded.
+    /// Which documents of the file are loaded.
     pub treatment: Treatment,
     /// Whether Secrets that SOPS has encrypted count as [generated](super::Generated). Otherwise they are invalid.
     pub accepts_encrypted: bool,
-    /// Whether the text's objects can imply [generated](super::Generated) objects, as a Certificate implies its Secret.
+    /// Whether the file's objects can imply [generated](super::Generated) objects, as a Certificate implies its Secret.
     pub announces: bool,
-    /// Whether a kustomization lists the text, so that an overlay may still rename its Namespace.
+    /// Whether a kustomization lists the file, so that an overlay may still rename its Namespace.
     pub is_kustomized: bool,
-    /// Whether the input also has the manifests that Helm renders from the values in this text.
+    /// Whether the manifests that Helm renders from the values in this file are also loaded.
     pub is_rendered: bool,
-    /// Whether the text is loaded even if the whole input exceeds the size limit.
+    /// Whether the file is loaded even if all files together exceed the size limit.
     pub is_unlimited: bool,
     /// Whether Ingresses and IngressClasses are loaded, and not ignored.
     pub reads_ingresses: bool,
@@ -48,13 +48,13 @@ pub struct Placement {
     pub variables: Option<Arc<Variables>>,
 }
 
-/// Which documents of a text are loaded.
+/// Which documents of a manifest file are loaded.
 #[derive(Clone, Copy, Debug, Default, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Treatment {
     /// Every document has to be an object.
     #[default]
     Strict,
-    /// The text was found in a folder, and is skipped unless it is a manifest or looks like one of our kinds.
+    /// The file was found in a folder, and is skipped unless it is a manifest or looks like one of our kinds.
     Found,
     /// No kustomization lists the file. Its errors are reported, but its objects are not loaded.
     Unlisted,
@@ -66,11 +66,11 @@ pub enum Treatment {
     Elsewhere,
 }
 
-/// What can be loaded: a [`Source`] as it is written, or a [`Placed`] one.
+/// A manifest file that can be loaded: a [`Source`] as it is written, or a [`Placed`] one.
 pub trait Text {
-    /// Returns the text.
+    /// Returns the file's name and content.
     fn source(&self) -> &Source;
-    /// Returns how the text is read.
+    /// Returns how the file is read, such as with which namespace and variables.
     fn placement(&self) -> &Placement;
 }
 
@@ -108,7 +108,7 @@ impl Text for Placed {
 }
 
 impl Treatment {
-    /// Returns whether the objects of the text are loaded.
+    /// Returns whether the objects of the file are loaded.
     pub fn is_loaded(self) -> bool {
         matches!(self, Self::Strict | Self::Found)
     }

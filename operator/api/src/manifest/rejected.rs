@@ -12,10 +12,10 @@ const PARTS: [&str; 4] = ["metadata", "spec", "data", "stringData"];
 
 /// A document with an error.
 pub(super) struct Rejected {
-    /// The place of its first error.
+    /// The file and line of the document's first error.
     pub place: Origin,
     pub unread: Unread,
-    /// Whether this is the last document of its text, and may therefore be truncated.
+    /// Whether this is the last document of its file, and may therefore be truncated.
     pub is_last: bool,
 }
 
@@ -52,7 +52,7 @@ impl Rejected {
     }
 }
 
-/// Tracks the documents of one text, to find the lines of those whose kind is unknown. A parser may skip any amount of text after
+/// Tracks the documents of one file, to find the lines of those whose kind is unknown. A parser may skip any amount of text after
 /// an error, so an unknown document gets all lines between two documents whose kinds are known.
 #[derive(Default)]
 pub(super) struct Neighbors<'t> {
@@ -68,7 +68,7 @@ pub(super) struct Neighbors<'t> {
     unknown: Option<usize>,
     /// The index of the latest document, if it was rejected.
     latest: Option<usize>,
-    /// Which of the [`PARTS`] the latest document lacks.
+    /// Which of the top-level fields in [`PARTS`], such as `spec`, the latest document lacks.
     lacks: [bool; PARTS.len()],
 }
 
@@ -77,7 +77,7 @@ impl<'t> Neighbors<'t> {
         Self { text, ..Self::default() }
     }
 
-    /// Records the next document before it is loaded. Returns whether it begins with one of `PARTS` that the previous one lacks.
+    /// Notes the next document before loading. Returns whether it begins with a field like `spec` that the previous one lacks.
     pub(super) fn may_continue(&mut self, node: &Node) -> bool {
         self.latest_name = node.field("metadata").and_then(|it| it.text("name")).unwrap_or_default().into();
         let lacked = std::mem::replace(&mut self.lacks, PARTS.map(|part| !node.has(part)));

@@ -8,10 +8,10 @@ use super::tree::{Finding, Position};
 use crate::kinds::{AnyObject, Kind, ObjectRef, Origin};
 use crate::unread::Effect;
 
-/// An error in a text.
+/// An error in a manifest file.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct ManifestError {
-    /// The name of the text.
+    /// The name of the file, or `-` for standard input.
     pub source: String,
     /// The line, from 1.
     pub line: usize,
@@ -20,11 +20,11 @@ pub struct ManifestError {
     /// Kind, namespace and name, as far as they are known: `HTTPRoute shop/app`. Absent if the text is not
     /// valid YAML.
     pub object: Option<String>,
-    /// The field: `spec.rules[0].filters[1].urlRewrite`. Empty where the whole object or text is meant.
+    /// The path of the field, such as `spec.rules[0].filters[1].urlRewrite`. Empty where the whole object or file is meant.
     pub path: String,
-    /// What is wrong, in upstream's words where upstream has a rule.
+    /// What is wrong, in the words of the Gateway API's CRDs or of Kubernetes where they have a validation rule for it.
     pub message: String,
-    /// What to do.
+    /// How the user can fix the error.
     pub hint: Option<String>,
 }
 
@@ -77,39 +77,39 @@ impl fmt::Display for ManifestError {
 /// A document with errors.
 #[derive(Clone, Debug)]
 pub struct Rejection {
-    /// The place of its first error.
+    /// The file and line of the document's first error.
     pub place: Origin,
     /// The document's kind and name, unless an error may have hidden them.
     pub name: Option<ObjectRef>,
-    /// Whether this is the last document of its text, and may therefore be truncated.
+    /// Whether this is the last document of its file, and may therefore be truncated.
     pub is_last: bool,
     /// Whether the document may be a Gateway whose name cannot be read.
     pub hides_gateway: bool,
-    /// How the rejection affects what is served.
+    /// Whether the document is just left out, is replaced by a placeholder that refuses its requests, or blocks more traffic.
     pub effect: Effect,
 }
 
 /// An error in a field of an object.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct FieldError {
-    /// The field: `spec.rules[0].filters[1].urlRewrite`. Empty where the whole object is meant.
+    /// The path of the field, such as `spec.rules[0].filters[1].urlRewrite`. Empty where the whole object is meant.
     pub path: String,
-    /// What is wrong, in upstream's words where upstream has a rule.
+    /// What is wrong, in the words of the Gateway API's CRDs or of Kubernetes where they have a validation rule for it.
     pub message: String,
-    /// What to do.
+    /// How the user can fix the error.
     pub hint: Option<String>,
 }
 
 /// Objects of a kind that is not read.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Ignored {
-    /// As in `apiVersion:`
+    /// The `apiVersion` of the ignored objects.
     pub api_version: String,
-    /// As in `kind:`
+    /// The `kind` of the ignored objects.
     pub kind: String,
     /// The number of objects.
     pub count: usize,
-    /// The origin of the first one.
+    /// The file and line of the first ignored object of this kind.
     pub first: Origin,
 }
 
@@ -121,18 +121,18 @@ impl fmt::Display for Ignored {
     }
 }
 
-/// A text, or a part of one, that was not read.
+/// A file, or a part of one, that was not read.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Skipped {
-    /// Why the text was not read.
+    /// Why the file or its part was not read.
     pub reason: Skip,
     /// Where the skipped part begins.
     pub origin: Origin,
-    /// Whether the text has Gateways, routes, policies or Ingresses.
+    /// Whether the file has Gateways, routes, policies or Ingresses.
     pub has_routing: bool,
 }
 
-/// Why something was not read.
+/// Why a file or one of its documents was not read.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub enum Skip {
     /// The document is not a Kubernetes object.
@@ -156,7 +156,7 @@ pub enum Skip {
 /// An object that is defined twice.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Duplicate {
-    /// The kind.
+    /// The kind of the object that is defined twice.
     pub kind: Kind,
     /// The object's namespace and name.
     pub key: ObjectKey,
@@ -169,7 +169,7 @@ pub struct Duplicate {
 }
 
 impl Duplicate {
-    /// Returns whether two definitions of a Secret differ and may hold credentials for a guard. A TLS key admits no client.
+    /// Returns whether two definitions of a Secret differ and may hold client credentials. A TLS key admits no client.
     pub fn has_credentials(&self) -> bool {
         let Some(AnyObject::Secret(secret)) = &self.lost else { return false };
         let binary = secret.data.iter().flat_map(|entries| entries.keys());

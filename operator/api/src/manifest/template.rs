@@ -53,7 +53,7 @@ pub(super) fn explain(text: &str, errors: &mut [ManifestError]) {
     }
 }
 
-/// Returns the first marker of a text, outside of its comment.
+/// Returns the first template marker in a text, such as `{{`, outside of its comment.
 fn find(text: &str) -> Option<Marker> {
     let is_comment = |at: usize| {
         text[..at].chars().next_back().is_none_or(char::is_whitespace) && !text[at..].starts_with("#@")
@@ -62,7 +62,7 @@ fn find(text: &str) -> Option<Marker> {
     text[..end].char_indices().find_map(|(at, _)| marker_at(&text[at..]))
 }
 
-/// Returns the marker that a text begins with.
+/// Returns the template marker, such as `{{`, that a text begins with.
 fn marker_at(text: &str) -> Option<Marker> {
     MARKERS.into_iter().find(|(marker, _)| match (*marker, text.strip_prefix(marker)) {
         (_, None) => false,
@@ -97,8 +97,8 @@ fn outside_quotes(line: &str) -> String {
     if open.is_some() || is_nested { line.to_owned() } else { outside }
 }
 
-/// Returns for each line the number and marker of the latest line in its document that begins with a marker, outside of block
-/// scalars. The parser reports such a line only at a later line.
+/// Returns for each line the number and marker of the latest line in its document that begins with a template marker, outside of
+/// block scalars. The parser reports such a line only at a later line.
 fn directives(lines: &[&str]) -> Vec<Option<(usize, Marker)>> {
     let (mut last, mut block_indent) = (None, None);
     let of_line = |(index, line): (usize, &&str)| {

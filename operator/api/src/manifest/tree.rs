@@ -268,14 +268,14 @@ fn repeated(entries: &[Entry]) -> Vec<bool> {
     entries.iter().map(|entry| !seen.insert(entry.key.as_str())).collect()
 }
 
-/// Appends `[0]`.
+/// Appends a list index such as `[0]` to a field path.
 pub(super) fn push_index(path: &mut String, index: usize) {
     path.push('[');
     path.push_str(&index.to_string());
     path.push(']');
 }
 
-/// Appends `.name`, or `["name"]` if the name is not that of an API field.
+/// Appends `.name` to a field path, or `["name"]` if the name is not that of an API field.
 pub(super) fn push_key(path: &mut String, key: &str) {
     if !key.is_empty() && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_'))
     {

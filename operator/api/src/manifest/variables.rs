@@ -78,7 +78,7 @@ pub(super) fn remaining(node: &Node, found: &mut BTreeMap<(usize, usize), String
 
 struct Expansion<'a> {
     values: &'a Variables,
-    /// The bytes that may still be added.
+    /// The bytes that substituted variables may still add to the object.
     room: usize,
 }
 
@@ -142,7 +142,7 @@ impl Expansion<'_> {
         expanded + rest
     }
 
-    /// Evaluates what stands between the braces. Returns `None` if the variable has no value, or the operation is not known.
+    /// Evaluates the expression inside `${...}`. Returns `None` if the variable has no value, or the operation is not known.
     fn expression(&mut self, expression: &str) -> Option<String> {
         let name = name_at(expression);
         let operation = expression.strip_prefix(name).filter(|_| !name.is_empty())?;

@@ -21,11 +21,11 @@ const ALIAS_BUDGET: usize = 16 << 20;
 const MAX_OBJECT_VALUES: usize = 1_000_000;
 /// The number of values above which an object counts as large, and a list of objects is returned in parts.
 const MANY_VALUES: usize = 100_000;
-/// The most bytes that may follow the first `MANY_VALUES` of an object. This refuses most oversized objects without parsing them.
+/// The most bytes that an object may still have once it counts as large. This refuses most oversized objects unparsed.
 const MAX_OBJECT_BYTES: usize = 16 << 20;
 /// What the aliases of one document may expand to, in bytes, however long its text is.
 const DOCUMENT_ALIAS_BUDGET: usize = 256 << 20;
-/// The cost of a node besides its text, in bytes.
+/// What a YAML node counts toward the budget for aliases besides its text, in bytes.
 const NODE_COST: usize = 64;
 
 /// A syntax error.
@@ -134,7 +134,7 @@ impl<'a> Documents<'a> {
         from..starts.find(|start| is_marker(&text[*start..])).unwrap_or(text.len())
     }
 
-    /// Returns which limit the current object exceeds.
+    /// Returns which size limit the current object exceeds.
     fn excess(&mut self, at: &Marker) -> Option<String> {
         let values = self.builder.values - self.builder.earlier_values;
         if values > MAX_OBJECT_VALUES {
@@ -230,7 +230,7 @@ enum OpenKind {
 /// A key without its value.
 enum Key {
     Name(String, Position),
-    /// `<<`
+    /// The YAML merge key `<<`.
     Merge,
 }
 
@@ -243,7 +243,7 @@ struct Finished {
 }
 
 const MERGE: &str = "<<";
-/// What `!!` stands for.
+/// The prefix that `!!` stands for in a YAML tag.
 const YAML_TAGS: &str = "tag:yaml.org,2002:";
 /// The prefix of the parser's error messages.
 pub(super) const INVALID: &str = "invalid YAML";

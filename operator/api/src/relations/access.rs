@@ -1,4 +1,4 @@
-//! The relations of AccessPolicies, and of the settings for tokens that HTTPFilters have too.
+//! Collects the objects that AccessPolicies refer to, and those in the token settings that HTTPFilters share with them.
 
 use super::{Need, Relations};
 use crate::kinds::Kind;

@@ -1,4 +1,4 @@
-//! The relations of backends, and references to backends and to the certificates of TLS.
+//! Collects the objects that backends refer to, and the references to backends and to TLS certificates.
 
 use postern_config::{BackendKind, ObjectKey};
 

@@ -1,4 +1,4 @@
-//! The relations of GatewayClasses, Gateways, ListenerSets and their parameters.
+//! Collects the objects that GatewayClasses, Gateways, ListenerSets and their parameters refer to.
 
 use postern_config::ObjectKey;
 use serde_json::Value;

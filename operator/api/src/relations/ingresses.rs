@@ -1,4 +1,4 @@
-//! The relations of Ingresses, their classes, and the ConfigMaps of ingress-nginx.
+//! Collects the objects that Ingresses, their classes, and the ConfigMaps of ingress-nginx refer to.
 //!
 //! This module does not know which ConfigMaps the controller uses or whether annotations are on, so it considers all of them.
 
@@ -44,7 +44,7 @@ pub const GUARD_KEYS: &[&str] = &[
     "whitelist-source-range",
 ];
 
-/// Returns whether an annotation may be a guard, so that its Ingress counts as protected if it cannot be served.
+/// Returns whether an annotation may restrict access, so that its Ingress counts as protected if it cannot be served.
 pub fn may_be_guard_annotation(name: &str) -> bool {
     let name = name.to_ascii_lowercase();
     name.split(|letter: char| !letter.is_ascii_alphabetic()).any(|word| GUARD_ANNOTATIONS.contains(&word))
@@ -52,7 +52,7 @@ pub fn may_be_guard_annotation(name: &str) -> bool {
         || is_of_other_controller(&name) && resembles_foreign_guard(&name)
 }
 
-/// Returns whether an annotation adds hosts, which also lead to the guarded paths of other Ingresses.
+/// Returns whether an annotation adds hosts, which also lead to the access-restricted paths of other Ingresses.
 pub fn adds_hosts(name: &str) -> bool {
     is_among(name, &["from-to-www-redirect", "server-alias"])
 }
@@ -79,7 +79,7 @@ pub fn annotated(ingress: &Ingress) -> impl Iterator<Item = Reference> {
     })
 }
 
-/// Returns the ConfigMaps of headers that the controller's ConfigMap refers to, given its `data` and `namespace`.
+/// Returns the ConfigMaps of headers that ingress-nginx's ConfigMap refers to, given its `data` and `namespace`.
 pub fn named_globally(data: &BTreeMap<String, String>, namespace: &str) -> Vec<ObjectKey> {
     let keys = ["add-headers", "proxy-set-headers"];
     keys.iter().filter_map(|name| reference(data.get(*name)?.trim(), namespace)).collect()

@@ -25,7 +25,7 @@ pub const GUARD_KINDS: &[Kind] = &[Kind::AccessPolicy, Kind::RateLimitPolicy];
 /// The kinds of backends, which can get TLS from a policy. A BackendTLSPolicy can target the first two.
 pub const BACKEND_KINDS: &[Kind] = &[Kind::Service, Kind::ServiceImport, Kind::XBackend];
 
-/// The relations of one object. Names of kinds that Postern does not read are left out.
+/// What one object refers to, and how it protects requests. References to kinds that Postern does not read are left out.
 #[derive(Debug, Default)]
 pub struct Relations {
     /// What the object belongs to: its Gateways, its class, or the Service of an EndpointSlice. The class of an Ingress has an
@@ -54,9 +54,9 @@ pub struct Relations {
 /// An object that another one names.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Reference {
-    /// The kind.
+    /// The kind of the referenced object.
     pub kind: Kind,
-    /// The namespace is empty if the kind has none.
+    /// The namespace and name of the referenced object. The namespace is empty if the kind has none.
     pub key: ObjectKey,
     /// The part of the object that the referrer needs.
     pub need: Need,
@@ -75,7 +75,7 @@ pub enum Need {
     PortName(String),
     /// The first port of a Service.
     FirstPort,
-    /// A text that is sent as it is: a body, or the value of a header.
+    /// An entry with a text that is sent as it is: a body, or the value of a header.
     Text(String),
     /// The certificates of CAs.
     Authorities(String),
@@ -105,7 +105,7 @@ pub enum Protection {
 }
 
 impl ObjectSet {
-    /// Returns the relations of an object; none if it does not exist.
+    /// Returns what an object refers to and how it protects requests; an empty result if the object does not exist.
     pub fn relations(&self, kind: Kind, key: &ObjectKey) -> Relations {
         self.get(kind, key).as_ref().map(Relations::of).unwrap_or_default()
     }
@@ -124,7 +124,7 @@ impl Reference {
 }
 
 impl Relations {
-    /// Returns the relations of an object.
+    /// Returns what an object refers to, which hosts it asks for, and how it protects requests.
     pub fn of(object: &AnyObject) -> Self {
         let namespace = object.metadata().namespace.clone().unwrap_or_default();
         let mut all = Self { namespace, ..Self::default() };
@@ -160,7 +160,7 @@ impl Relations {
         all
     }
 
-    /// Returns the relations of a route.
+    /// Returns what a route refers to, which hosts it asks for, and how it protects requests.
     pub fn of_route(route: &AnyRoute<'_>) -> Self {
         let mut all = Self { namespace: route.key.namespace.clone(), ..Self::default() };
         all.route(route.object);

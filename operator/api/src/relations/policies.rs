@@ -1,4 +1,4 @@
-//! The relations of policies, except for those of AccessPolicies.
+//! Collects the objects that policies other than AccessPolicies target and refer to.
 
 use super::{Need, Protection, Relations};
 use crate::kinds::Kind;

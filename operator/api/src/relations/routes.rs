@@ -1,4 +1,4 @@
-//! The relations of routes and their filters.
+//! Collects the objects that routes and their filters refer to.
 
 use super::{Need, Protection, Relations};
 use crate::kinds::{Kind, RouteObject};

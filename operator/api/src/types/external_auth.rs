@@ -13,16 +13,16 @@ pub struct ExternalAuthFilter {
     pub protocol: ExternalAuthProtocol,
     /// The authorization service.
     pub backend_ref: ObjectReference,
-    /// For `GRPC`
+    /// The settings for the protocol `GRPC`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub grpc: Option<GrpcAuthConfig>,
-    /// For `HTTP`
+    /// The settings for the protocol `HTTP`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub http: Option<HttpAuthConfig>,
     /// Whether the service gets the body of requests; not by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forward_body: Option<ForwardBody>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -53,7 +53,7 @@ pub struct GrpcAuthConfig {
     /// The request headers that are sent to the service; all by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_headers: Vec<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -71,7 +71,7 @@ pub struct HttpAuthConfig {
     /// The headers of the service's response that the backend gets; none by default.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub allowed_response_headers: Vec<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -83,7 +83,7 @@ pub struct ForwardBody {
     /// The size of the largest body in bytes; 0, the default, sends none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_size: Option<u32>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

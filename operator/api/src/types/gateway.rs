@@ -32,7 +32,7 @@ pub struct GatewaySpec {
     /// Whether routes without parentRefs attach to this Gateway.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_scope: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -79,7 +79,7 @@ pub struct AllowedListeners {
     /// The namespaces whose ListenerSets may attach.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub namespaces: Option<RouteNamespaces>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -107,7 +107,7 @@ pub struct Listener {
     /// The filters that requests pass before a route is selected (experimental, GEP-5224).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filters: Option<ListenerFilters>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -119,7 +119,7 @@ pub struct ListenerFilters {
     /// The filters that run for each request, in order. Only ExternalAuth and ExtensionRef are allowed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<HttpFilter>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -150,10 +150,10 @@ pub struct ListenerTls {
     /// The Secrets with the certificates.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub certificate_refs: Vec<SecretObjectReference>,
-    /// Options with a domain prefix.
+    /// Implementation-specific TLS options, whose names have a domain prefix.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -161,9 +161,9 @@ pub struct ListenerTls {
 open_enum! {
     /// Where TLS is terminated.
     CertificateMode {
-        /// At the Gateway
+        /// The Gateway terminates TLS.
         Terminate = "Terminate",
-        /// At the backend
+        /// The backend terminates TLS.
         Passthrough = "Passthrough",
     }
 }
@@ -178,7 +178,7 @@ pub struct AllowedRoutes {
     /// The kinds that may attach; by default, all that fit the listener's protocol.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kinds: Vec<RouteGroupKind>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -193,7 +193,7 @@ pub struct RouteNamespaces {
     /// For `Selector`: labels of the namespace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub selector: Option<LabelSelector>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -216,12 +216,12 @@ open_enum! {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RouteGroupKind {
-    /// `gateway.networking.k8s.io` by default.
+    /// The API group of the route's kind; `gateway.networking.k8s.io` by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// The kind.
+    /// The kind of route, such as `HTTPRoute`.
     pub kind: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

@@ -15,7 +15,7 @@ pub struct GatewayTls {
     /// TLS towards clients.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frontend: Option<FrontendTls>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -27,7 +27,7 @@ pub struct GatewayBackendTls {
     /// The Secret with the certificate to present.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client_certificate_ref: Option<SecretObjectReference>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -41,12 +41,12 @@ pub struct FrontendTls {
     /// The settings of single ports, in place of `default`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub per_port: Vec<FrontendPortTls>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
 
-/// The settings of one port.
+/// The client-facing TLS settings of one port.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FrontendPortTls {
@@ -54,7 +54,7 @@ pub struct FrontendPortTls {
     pub port: u16,
     /// The TLS settings of the port.
     pub tls: FrontendTlsConfig,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -66,7 +66,7 @@ pub struct FrontendTlsConfig {
     /// How client certificates are validated. If this is absent, clients need no certificate.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub validation: Option<FrontendTlsValidation>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -80,7 +80,7 @@ pub struct FrontendTlsValidation {
     /// What happens to clients without a valid certificate; `AllowValidOnly` by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<ClientValidationMode>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -88,9 +88,9 @@ pub struct FrontendTlsValidation {
 open_enum! {
     /// What happens to clients without a valid certificate.
     ClientValidationMode {
-        /// Such clients are refused
+        /// Clients without a valid certificate are refused.
         AllowValidOnly = "AllowValidOnly",
-        /// Such clients are accepted
+        /// Clients without a valid certificate are accepted.
         AllowInsecureFallback = "AllowInsecureFallback",
     }
 }

@@ -31,7 +31,7 @@ pub struct GrpcRouteRule {
     /// Session persistence (experimental).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session_persistence: Option<SessionPersistence>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -46,7 +46,7 @@ pub struct GrpcRouteMatch {
     /// The headers. Of entries with equivalent names, only the first counts.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub headers: Vec<HttpHeaderMatch>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -64,7 +64,7 @@ pub struct GrpcMethodMatch {
     /// The method; any by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -72,9 +72,9 @@ pub struct GrpcMethodMatch {
 open_enum! {
     /// How to compare service and method.
     GrpcMethodMatchType {
-        /// Equal
+        /// The service and method must equal the given names.
         Exact = "Exact",
-        /// Matches a regular expression
+        /// The service and method must match regular expressions.
         RegularExpression = "RegularExpression",
     }
 }

@@ -38,7 +38,7 @@ pub struct HttpRouteRule {
     /// Session persistence (experimental).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session_persistence: Option<SessionPersistence>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -59,12 +59,12 @@ pub struct HttpRouteMatch {
     /// The method.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
 
-/// The methods that a match can name, as upstream lists them.
+/// The methods that a match can name, as the Gateway API lists them.
 pub const HTTP_METHODS: &[&str] =
     &["GET", "HEAD", "POST", "PUT", "DELETE", "CONNECT", "OPTIONS", "TRACE", "PATCH"];
 
@@ -78,7 +78,7 @@ pub struct HttpPathMatch {
     /// The path; `/` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -86,11 +86,11 @@ pub struct HttpPathMatch {
 open_enum! {
     /// How to compare a path.
     PathMatchType {
-        /// Equal
+        /// The path must equal the value.
         Exact = "Exact",
-        /// Matches a prefix of whole segments
+        /// The path must begin with the value's whole segments.
         PathPrefix = "PathPrefix",
-        /// By a regular expression
+        /// The path must match a regular expression.
         RegularExpression = "RegularExpression",
     }
 }
@@ -106,7 +106,7 @@ pub struct HttpHeaderMatch {
     pub name: String,
     /// The value or regular expression.
     pub value: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -114,9 +114,9 @@ pub struct HttpHeaderMatch {
 open_enum! {
     /// How to compare a value.
     MatchType {
-        /// Equal
+        /// The header or query parameter must equal the value.
         Exact = "Exact",
-        /// By a regular expression
+        /// The header or query parameter must match a regular expression.
         RegularExpression = "RegularExpression",
     }
 }
@@ -128,31 +128,31 @@ pub struct HttpFilter {
     /// The type; the field of the same name has its settings.
     #[serde(rename = "type")]
     pub kind: FilterType,
-    /// For `RequestHeaderModifier`
+    /// The settings of a `RequestHeaderModifier` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_header_modifier: Option<Box<HeaderModifierFilter>>,
-    /// For `ResponseHeaderModifier`
+    /// The settings of a `ResponseHeaderModifier` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub response_header_modifier: Option<Box<HeaderModifierFilter>>,
-    /// For `RequestRedirect`
+    /// The settings of a `RequestRedirect` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_redirect: Option<Box<RequestRedirectFilter>>,
-    /// For `URLRewrite`
+    /// The settings of a `URLRewrite` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url_rewrite: Option<Box<UrlRewriteFilter>>,
-    /// For `RequestMirror`
+    /// The settings of a `RequestMirror` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub request_mirror: Option<Box<RequestMirrorFilter>>,
-    /// For `CORS`
+    /// The settings of a `CORS` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cors: Option<Box<CorsFilter>>,
-    /// For `ExternalAuth` (experimental)
+    /// The settings of an `ExternalAuth` filter (experimental).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub external_auth: Option<Box<ExternalAuthFilter>>,
-    /// For `ExtensionRef`
+    /// The reference of an `ExtensionRef` filter.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extension_ref: Option<Value>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -192,7 +192,7 @@ pub struct HeaderModifierFilter {
     /// Headers to remove.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remove: Vec<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -219,13 +219,13 @@ pub struct RequestRedirectFilter {
     /// The path; that of the request by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub path: Option<HttpPathModifier>,
-    /// The port; the API defines the default.
+    /// The port in the redirect's URL. The Gateway API defines the default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
     /// The status code; 302 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_code: Option<u16>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -240,7 +240,7 @@ pub struct UrlRewriteFilter {
     /// The path that the backend sees.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub path: Option<HttpPathModifier>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -257,7 +257,7 @@ pub struct RequestMirrorFilter {
     /// The share of requests that are copied, instead of `percent`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fraction: Option<Fraction>,
-    /// Fields that are not known.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -294,7 +294,7 @@ pub struct CorsFilter {
     /// How long a preflight response may be cached, in seconds; 5 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_age: Option<u32>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -303,16 +303,16 @@ pub struct CorsFilter {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HttpPathModifier {
-    /// The type.
+    /// Whether the whole path or the matched prefix is replaced.
     #[serde(rename = "type")]
     pub kind: PathModifierType,
-    /// For `ReplaceFullPath`
+    /// The new path, for the type `ReplaceFullPath`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replace_full_path: Option<String>,
-    /// For `ReplacePrefixMatch`
+    /// The new prefix, for the type `ReplacePrefixMatch`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replace_prefix_match: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -327,7 +327,7 @@ open_enum! {
     }
 }
 
-/// A backend with its weight and filters. GRPCRoute uses the same.
+/// A backend with its weight and filters. GRPCRoute uses this type too.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct HttpBackendRef {
@@ -340,7 +340,7 @@ pub struct HttpBackendRef {
     /// Filters for requests to this backend.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub filters: Vec<HttpFilter>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -349,13 +349,13 @@ pub struct HttpBackendRef {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct HttpRouteTimeouts {
-    /// For the whole exchange with the client.
+    /// The timeout for the whole exchange with the client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<String>,
-    /// For each exchange with a backend.
+    /// The timeout for each exchange with a backend.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backend_request: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -373,7 +373,7 @@ pub struct HttpRouteRetry {
     /// The base interval of the backoff between attempts, in the GEP-2257 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub backoff: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

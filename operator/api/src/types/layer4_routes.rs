@@ -21,7 +21,7 @@ macro_rules! routes_without_hostnames {
             pub use_default_gateways: Option<String>,
             /// The only rule. `v1alpha2` admits several.
             pub rules: Vec<Layer4RouteRule>,
-            /// Fields of a newer API.
+            /// The fields that Postern does not know, such as those of a newer Gateway API version.
             #[serde(flatten)]
             pub unknown: UnknownFields,
         }
@@ -60,7 +60,7 @@ pub struct Layer4RouteRule {
     pub name: Option<SectionName>,
     /// The backends.
     pub backend_refs: Vec<Layer4BackendRef>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -75,7 +75,7 @@ pub struct Layer4BackendRef {
     /// The weight; 1 by default, at most 1,000,000.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub weight: Option<u32>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

@@ -15,7 +15,7 @@ pub struct ListenerSetSpec {
     pub parent_ref: ParentGatewayReference,
     /// The listeners, in the form that they have in a Gateway.
     pub listeners: Vec<Listener>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -35,7 +35,7 @@ pub struct ParentGatewayReference {
     pub namespace: Option<String>,
     /// Name of the parent.
     pub name: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

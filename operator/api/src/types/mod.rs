@@ -138,7 +138,7 @@ pub trait DescendantSpec: ObjectSpec<Status = PolicyStatus> {
         &[]
     }
 
-    /// The selectors for further targets, which only Postern's own policies have.
+    /// The `targetSelectors` that select targets by their labels, which only Postern's own policies have.
     fn target_selectors(&self) -> &[TargetSelector] {
         &[]
     }

@@ -12,7 +12,7 @@ pub struct ReferenceGrantSpec {
     pub from: Vec<ReferenceGrantFrom>,
     /// The objects that may be referred to.
     pub to: Vec<ReferenceGrantTo>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -27,7 +27,7 @@ pub struct ReferenceGrantFrom {
     pub kind: String,
     /// Namespace of the referrer.
     pub namespace: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -43,7 +43,7 @@ pub struct ReferenceGrantTo {
     /// Name of the target; absent or empty means all.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

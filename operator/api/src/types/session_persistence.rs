@@ -21,7 +21,7 @@ pub struct SessionPersistence {
     /// The header, for the type `Header`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub header: Option<HeaderConfig>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -49,7 +49,7 @@ pub struct CookieConfig {
     /// How long clients keep the cookie; `Session` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lifetime_type: Option<CookieLifetimeType>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -70,7 +70,7 @@ open_enum! {
 pub struct HeaderConfig {
     /// The name.
     pub name: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

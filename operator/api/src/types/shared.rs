@@ -46,7 +46,7 @@ pub struct ParentReference {
     /// A listener port of the parent; all by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -143,7 +143,7 @@ pub struct HostRouteSpec<Rule> {
     pub hostnames: Vec<String>,
     /// The rules.
     pub rules: Vec<Rule>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

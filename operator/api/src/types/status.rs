@@ -52,7 +52,7 @@ impl ConditionStatus {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayClassStatus {
-    /// Accepted, SupportedVersion
+    /// The conditions `Accepted` and `SupportedVersion`.
     pub conditions: Vec<Condition>,
     /// The supported features, in ascending order.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -70,10 +70,10 @@ pub struct SupportedFeature {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct GatewayStatus {
-    /// Addresses that are bound.
+    /// The addresses that are bound to the Gateway.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<GatewayStatusAddress>,
-    /// Accepted, AddressesAssigned, InsecureFrontendValidationMode, Programmed, ResolvedRefs
+    /// The conditions `Accepted`, `AddressesAssigned`, `InsecureFrontendValidationMode`, `Programmed` and `ResolvedRefs`.
     pub conditions: Vec<Condition>,
     /// One entry for each listener of the spec.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -87,14 +87,14 @@ pub struct GatewayStatus {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct ListenerSetStatus {
-    /// Accepted, Programmed
+    /// The conditions `Accepted` and `Programmed`.
     pub conditions: Vec<Condition>,
     /// One entry for each listener of the spec; none while the Gateway does not accept the ListenerSet.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub listeners: Vec<ListenerStatus>,
 }
 
-/// An address that is bound.
+/// An address that is bound to a Gateway.
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct GatewayStatusAddress {
@@ -125,7 +125,7 @@ pub struct ListenerStatus {
     pub supported_kinds: Vec<RouteGroupKind>,
     /// The number of accepted routes that are attached.
     pub attached_routes: i32,
-    /// Accepted, Conflicted, Programmed, ResolvedRefs
+    /// The conditions `Accepted`, `Conflicted`, `Programmed` and `ResolvedRefs`.
     pub conditions: Vec<Condition>,
 }
 
@@ -145,7 +145,7 @@ pub struct ParentStatus {
     pub parent_ref: ParentReference,
     /// The name of the controller.
     pub controller_name: String,
-    /// Accepted, ResolvedRefs, PartiallyInvalid
+    /// The conditions `Accepted`, `ResolvedRefs` and `PartiallyInvalid`.
     pub conditions: Vec<Condition>,
 }
 

@@ -11,7 +11,7 @@ use super::{BackendTlsValidation, DescendantSpec, SecretObjectReference, Session
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct XBackendSpec {
-    /// What the destination is.
+    /// Whether the destination is an external host or a set of pods.
     #[serde(rename = "type")]
     pub kind: XBackendType,
     /// The port to connect to.
@@ -31,7 +31,7 @@ pub struct XBackendSpec {
     /// TLS towards the destination; cleartext by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<XBackendTls>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -53,7 +53,7 @@ pub struct XBackendPort {
     /// The port number.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub number: Option<u16>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -64,7 +64,7 @@ pub struct XBackendPort {
 pub struct ExternalHostnameBackend {
     /// The DNS name.
     pub hostname: String,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -76,7 +76,7 @@ pub struct EndpointSelectorBackend {
     /// The labels that a pod must have, all of them.
     #[serde(default)]
     pub match_labels: BTreeMap<String, String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -115,7 +115,7 @@ pub struct XBackendTls {
     /// How the certificate of the destination is validated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub validation: Option<BackendTlsValidation>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -123,11 +123,11 @@ pub struct XBackendTls {
 open_enum! {
     /// Which sides present a certificate.
     XBackendTlsMode {
-        /// Neither side: cleartext
+        /// Neither side presents a certificate: the connection is in cleartext.
         None = "None",
-        /// The destination
+        /// Only the destination presents a certificate.
         ServerOnly = "ServerOnly",
-        /// Both sides
+        /// The Gateway and the destination both present a certificate.
         ClientAndServer = "ClientAndServer",
     }
 }

@@ -1,4 +1,4 @@
-//! The stand-in for the settings of an invalid TrafficPolicy that limit request bodies, or buffer them to learn their length.
+//! Safe replacements for an invalid TrafficPolicy's settings that limit request bodies, or buffer them to learn their length.
 
 use super::Unread;
 use super::policies::Targets;
@@ -9,8 +9,8 @@ use crate::types::{Quantity, RequestBodyLimit, TrafficPolicySpec, TrafficSetting
 /// The body limit in bytes that replaces an unreadable limit. A limit of 0 would permit every size.
 pub const SMALLEST_BODY_LIMIT: u8 = 1;
 
-/// Returns the policy's body settings, or settings that refuse bodies if its own or its targets cannot be determined. Returns
-/// `None` if the policy certainly restricts nothing.
+/// Returns an invalid TrafficPolicy's body settings, or settings that refuse bodies if its own or its targets cannot be
+/// determined. Returns `None` if the policy certainly restricts nothing.
 pub(super) fn stand_in(policy: &Unread) -> Option<TrafficPolicySpec> {
     if !policy.keys.has_any(&["requestBody", "requestBuffer"])
         && !has_stray_size(policy)

@@ -15,7 +15,7 @@ pub(super) fn may_exempt(policy: &Unread, objects: &ObjectSet) -> bool {
     may_be_set(policy) && objects.traffic_policies.values().any(|other| other.spec.cache.is_some())
 }
 
-/// Turns the cache off for the targets of a stand-in, and for everything that inherits from them.
+/// Turns the cache off for the targets of an invalid TrafficPolicy's placeholder, and for everything that inherits from them.
 pub(super) fn turn_off(policy: &mut TrafficPolicySpec) {
     policy.cache = Some(CacheSettings { max_object: Some(Quantity::Number(0)), ..CacheSettings::default() });
     policy.enforce.push(TrafficSetting::Cache);

@@ -1,4 +1,4 @@
-//! Finds entries of a ConfigMap that are outside of `data`. In ingress-nginx's ConfigMap, such a guard would be lost silently.
+//! Finds entries of a ConfigMap that are outside of `data`. In ingress-nginx's ConfigMap, an access rule there is lost silently.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! Finds protecting fields that have a key but no value.
+//! Finds the fields that restrict access, but have a YAML key without a value.
 
 use serde_json::Value;
 
@@ -10,7 +10,7 @@ pub(crate) const MESSAGE: &str = "is empty, so it would protect nothing";
 /// The hint on how to fix an empty field.
 pub(crate) const HINT: &str = "give it a value, indent the lines that belong to it, or remove it";
 
-/// Returns the paths of the empty checks of an object, such as `spec.exempt[0].path`.
+/// Returns the paths of an object's access-restricting fields that have no value, such as `spec.exempt[0].path`.
 pub(crate) fn checks(kind: Kind, object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     for field in never_empty::fields(kind) {
@@ -19,7 +19,7 @@ pub(crate) fn checks(kind: Kind, object: &Value) -> Vec<String> {
     found
 }
 
-/// Returns the paths of the empty fields of PosternParameters that would make guards see another address than the client's.
+/// Returns the paths of the empty fields of PosternParameters that would make access checks see a wrong client address.
 ///
 /// This is only for files. The CRD lets the API server drop these fields, since null is how Helm and merge patches remove one.
 pub(crate) fn address_sources(parameters: &Value) -> Vec<String> {

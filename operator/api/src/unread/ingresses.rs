@@ -1,4 +1,4 @@
-//! Decides whether an Ingress is protected, and makes the stand-in for an invalid one.
+//! Decides whether an Ingress is protected, and makes the placeholder that refuses the requests of an invalid one.
 //!
 //! Protection comes from the Ingress's annotations, from the TLS of any Ingress of its host, and from the ConfigMap of
 //! ingress-nginx. This module does not know which ConfigMap is used or whether annotations are on, so it considers all of them.
@@ -64,7 +64,7 @@ fn hosts(ingress: &Unread) -> Option<Vec<&str>> {
     rules.iter().map(|rule| rule["host"].as_str()).collect()
 }
 
-/// The requests that the stand-in of an Ingress refuses.
+/// The requests that the placeholder for an invalid Ingress refuses.
 #[derive(Clone, Copy)]
 enum Closed {
     Paths,
@@ -73,8 +73,8 @@ enum Closed {
 }
 
 impl Closed {
-    /// Returns the annotation that refuses the requests: a snippet with an unknown directive. Such a directive could be a guard,
-    /// so it fails closed in each mode of serving Ingresses, without a special case in any.
+    /// Returns the annotation that refuses an invalid Ingress's requests: a snippet with an unknown directive. Such a directive
+    /// could restrict access, so it fails closed in each mode of serving Ingresses, without a special case in any.
     fn annotation(self) -> (String, String) {
         let snippet = match self {
             Self::Paths => "configuration-snippet",
@@ -84,8 +84,8 @@ impl Closed {
     }
 }
 
-/// Returns the stand-in for an Ingress, which refuses the Ingress's paths, or its whole hosts if the paths or annotations are
-/// uncertain. Returns `None` if the class or the hosts are uncertain.
+/// Returns the placeholder for an invalid Ingress, which refuses the Ingress's paths, or its whole hosts if an error may have
+/// garbled the paths or annotations. Returns `None` if that is so for the class or the hosts.
 pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     let (spec, mut metadata) = (&ingress.value["spec"], ingress.metadata());
     let class = spec["ingressClassName"].as_str().map(str::to_owned);
@@ -130,7 +130,7 @@ pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     Some(AnyObject::Ingress(Ingress { metadata, spec: Some(spec), status: None }.into()))
 }
 
-/// Returns the field paths of the invalid hosts of an Ingress with a guard. An API server would reject such an Ingress, but
+/// Returns the field paths of the invalid hosts of an Ingress with access checks. An API server would reject such an Ingress, but
 /// translation would merely leave those hosts to other Ingresses.
 pub(crate) fn invalid_guarded_hosts(ingress: &Value) -> Vec<String> {
     let is_invalid =

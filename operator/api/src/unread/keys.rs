@@ -15,7 +15,7 @@ pub struct Keys {
     names: BTreeSet<String>,
     /// The kinds of the text's objects: each `kind` next to `apiVersion` or before `metadata`, unlike that of a reference.
     declared: BTreeSet<String>,
-    /// The [`RULE_KEYS`] and redirects of the rule that is being read.
+    /// The keys so far, such as `backendRefs` or `requestRedirect`, of the route rule that is being read.
     rule: BTreeSet<String>,
     has_blocking_rule: bool,
     previous: Key,

@@ -1,8 +1,8 @@
 //! The rule for input that is not understood: it never leaves a request less protected than the last valid input did.
 //!
-//! An object that cannot be read is left out, unless it could have been a guard, a protected route or TLS for a backend. Then a
-//! stand-in of its kind takes its place, and refuses all requests in its scope. Files in which an error hides that scope
-//! are not served: see [`Effect`].
+//! An object that cannot be read is left out, unless it could have been an access policy, a protected route or TLS for a backend.
+//! Then a placeholder (a stand-in) of its kind takes its place, and refuses all requests in its scope. Files in which an error
+//! hides that scope are not served: see [`Effect`].
 
 mod bodies;
 mod caches;
@@ -30,16 +30,16 @@ pub use self::scope::Effect;
 use crate::kinds::{AnyObject, Kind, ObjectSet, Role, WrongShape, parse};
 use crate::types::{Object, ObjectSpec, UnknownFields};
 
-/// The unknown field that marks a stand-in. It is also part of the generated name of a stand-in that cannot use the original
-/// name. No real field or object can have this name.
+/// The unknown field that marks the placeholder for an invalid object. It is also part of the generated name of a placeholder
+/// that cannot use the original name. No real field or object can have this name.
 const UNREADABLE: &str = "(unreadable)";
 
-/// Returns the message about the original error, if `unknown` belongs to the spec of a stand-in.
+/// Returns the message about the original error, if `unknown` belongs to the spec of the placeholder for an invalid object.
 pub fn cause(unknown: &UnknownFields) -> Option<&str> {
     unknown.get(UNREADABLE)?.as_str()
 }
 
-/// Returns whether a name was generated for a stand-in, so that no object of the input has it.
+/// Returns whether a name was generated for the placeholder of an invalid object, so that no real object has it.
 pub fn is_made_up(name: &str) -> bool {
     name.contains(UNREADABLE)
 }
@@ -49,7 +49,7 @@ pub fn is_made_up(name: &str) -> bool {
 pub struct NotUnderstood {
     /// The field, and what is wrong with it.
     pub error: WrongShape,
-    /// The stand-in for the object; `None` if the object can be left out safely.
+    /// The placeholder that refuses the object's requests; `None` if the object can be left out safely.
     pub stand_in: Option<AnyObject>,
 }
 
@@ -71,8 +71,8 @@ pub fn read_stored(kind: Kind, mut value: Value) -> Result<AnyObject, NotUnderst
     })
 }
 
-/// Returns the stand-in for one of the `objects` that is valid but cannot be translated; `None` if it can be left out safely.
-/// With `is_minimal`, the stand-in has no matches or targets, and so closes all hosts of a route or a policy's whole namespace.
+/// Returns the request-refusing placeholder for an object that is valid but cannot be translated; `None` if it can be left out
+/// safely. With `is_minimal`, it has no matches or targets, and so blocks all hosts of a route or a policy's whole namespace.
 pub fn untranslatable(
     objects: &ObjectSet,
     kind: Kind,
@@ -80,7 +80,7 @@ pub fn untranslatable(
     is_minimal: bool,
 ) -> Option<AnyObject> {
     let mut value = serde_json::to_value(objects.get(kind, key)?).ok()?;
-    // The less a stand-in keeps of the object, the less likely it is to trigger the same bug in translation.
+    // The less the placeholder keeps of the object, the less likely it is to trigger the same bug in translation.
     let needed = ["annotations", "creationTimestamp", "generation", "labels", "name", "namespace", "uid"];
     value["metadata"].as_object_mut()?.retain(|name, _| needed.contains(&name.as_str()));
     let keys = Keys::of_value(if kind.role() == Role::Ingress { &value["metadata"] } else { &value["spec"] });
@@ -99,7 +99,7 @@ pub fn untranslatable(
         .filter(|_| kind.role() == Role::Descendant || Protected::new(objects).depends_on(&unread))
 }
 
-/// Returns the stand-in for a policy that is defined several times. With a `number`, the stand-in gets a unique name.
+/// Returns the request-refusing placeholder for a policy that is defined several times. With a `number`, it gets a unique name.
 pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
     let value = serde_json::to_value(policy).ok()?;
     let mut stand_in =
@@ -110,7 +110,7 @@ pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option
     Some(stand_in)
 }
 
-/// What is known of a document or an object that is not understood.
+/// What is known of a document or an object that is invalid or cannot be parsed.
 #[derive(Default)]
 pub(crate) struct Unread {
     /// The kind that the document was meant to have; `None` if that is unknown, as after a syntax error.
@@ -186,7 +186,7 @@ impl Unread {
         }
     }
 
-    /// See [`Mistake::concerns`].
+    /// Returns whether an error may have changed the value of `field`. See [`Mistake::concerns`] for `names`.
     fn doubts(&self, field: &str, names: &[&str]) -> bool {
         self.mistakes.iter().any(|mistake| mistake.concerns(field, names))
     }
@@ -226,7 +226,7 @@ impl Unread {
         parse(&Value::from_iter(readable)).unwrap_or_default()
     }
 
-    /// Returns the unknown field that marks a stand-in. Translation refuses it, and finds the message with [`cause`].
+    /// Returns the unknown field that marks an invalid object's placeholder. Translation refuses it, and reads its [`cause`].
     fn marker(&self) -> UnknownFields {
         [(UNREADABLE.to_owned(), self.why.as_str().into())].into()
     }

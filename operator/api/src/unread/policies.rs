@@ -1,4 +1,4 @@
-//! Stand-ins for protecting policies. Each has the original's targets, as far as they are known, and refuses their requests.
+//! Placeholders for invalid protecting policies. Each has the original's targets, if they are known, and refuses their requests.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::types::{
     TargetSelector, TrafficPolicy, TrafficPolicySpec, TrafficSetting, UnknownFields, UnverifiedTlsSettings,
 };
 
-/// The kinds that guards can target. RateLimitPolicies and TrafficPolicies can target the first four.
+/// The kinds that AccessPolicies can target. RateLimitPolicies and TrafficPolicies can target the first four.
 const GUARDED_KINDS: &[Kind] = &AccessPolicySpec::TARGET_KINDS;
 /// The keys that show that a BackendPolicy turns on TLS.
 const TLS_KEYS: &[&str] = &["tls", "verify", "fingerprints"];
@@ -30,7 +30,7 @@ impl Targets {
         Self { references: Vec::new(), selectors: kinds.iter().copied().map(all_of).collect() }
     }
 
-    /// Reads the targets of a policy; `None` if it has none, or if any is uncertain.
+    /// Reads the targets of an invalid policy; `None` if it has none, or if an error may have changed any of them.
     pub(super) fn of(policy: &Unread) -> Option<Self> {
         let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?));
         // Groups and kinds are read leniently below.
@@ -61,19 +61,19 @@ impl Targets {
 }
 
 impl Unread {
-    /// Returns whether the document is a guard in mode `Audit`, which certainly refuses nothing.
+    /// Returns whether the document is an AccessPolicy or RateLimitPolicy in mode `Audit`, which certainly refuses nothing.
     pub(super) fn only_audits(&self) -> bool {
         let is_guard = self.kind.is_some_and(|kind| GUARD_KINDS.contains(&kind));
         is_guard && self.value["spec"]["mode"] == "Audit" && !self.doubts("spec.mode", &[])
     }
 }
 
-/// Returns whether a BackendPolicy may turn on TLS.
+/// Returns whether an invalid BackendPolicy may turn on TLS.
 pub(super) fn may_have_tls(policy: &Unread) -> bool {
     policy.keys.has_any(TLS_KEYS) || policy.has_lost_spec()
 }
 
-/// Returns the stand-in for a policy. If a target is uncertain, the stand-in selects all possible targets in the namespace.
+/// Returns the placeholder for an invalid policy. If an error hides a target, it selects all possible targets in the namespace.
 pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     let known_targets = Targets::of(policy);
     let hides_its_targets = known_targets.is_none();
@@ -121,18 +121,18 @@ pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     })
 }
 
-/// Gives precedence to the stand-in of a TrafficPolicy with unknown targets. The stand-in covers whole routes and Gateways, where
-/// it would lose to an older policy, although the original may have won at a rule or a listener.
+/// Gives precedence to the placeholder for an invalid TrafficPolicy with unknown targets. The placeholder covers whole routes and
+/// Gateways, where it would lose to an older policy, although the original may have won at a rule or a listener.
 fn put_first(TrafficPolicy { metadata, spec, .. }: &mut TrafficPolicy) {
     // An object without a creation time counts as the oldest.
     metadata.creation_timestamp = None;
-    // The stand-in's body limit may now displace an enforced limit, so it must be enforced too.
+    // The placeholder's body limit may now displace an enforced limit, so it must be enforced too.
     if spec.request_body.is_some() && !spec.enforce.contains(&TrafficSetting::RequestBody) {
         spec.enforce.push(TrafficSetting::RequestBody);
     }
 }
 
-/// Returns a stand-in for the invalid policy `cause`: a BackendPolicy that trusts no certificate of the targets.
+/// Returns a placeholder for the invalid policy `cause`: a BackendPolicy that trusts no certificate of the targets.
 fn refusing_backends(cause: &Unread, targets: Targets) -> AnyObject {
     let (fingerprints, hostname, groups) = Default::default();
     AnyObject::BackendPolicy(cause.with_spec(BackendPolicySpec {

@@ -13,10 +13,10 @@ use crate::relations::{GUARD_KEYS, GUARD_KINDS, Protection, Relations};
 
 /// The keys and types of the filters that can refuse a request or require TLS.
 const GUARD_FILTERS: &[&str] = &["ExtensionRef", "ExternalAuth", "extensionRef", "externalAuth", "scheme"];
-/// The keys of the checks in guards.
+/// The keys of the checks in AccessPolicies and RateLimitPolicies.
 const CHECKS: &[&str] =
     &["addresses", "authentication", "authorization", "concurrent", "csrf", "external", "per"];
-/// The keys of optional protecting fields in other kinds. An object that has lost such a field is still valid.
+/// The keys of optional protecting fields in kinds such as Gateway. An object that has lost such a field is still valid.
 const OPTIONAL: &[&str] = &[
     "claims",
     "clientAddress",
@@ -29,7 +29,7 @@ const OPTIONAL: &[&str] = &[
     "verify",
 ];
 
-/// Determines what is protected, from the valid objects and the stand-ins for policies.
+/// Determines which requests are protected, from the valid objects and the placeholders for invalid policies.
 pub(super) struct Protected<'a> {
     objects: &'a ObjectSet,
     /// The policies that refuse requests or bodies, or keep responses out of a cache.
@@ -50,7 +50,7 @@ impl<'a> Protected<'a> {
         }
     }
 
-    /// Returns whether a request could be admitted wrongly if a document were left out.
+    /// Returns whether a request could be admitted wrongly if an invalid document were left out.
     pub(super) fn depends_on(&self, unread: &Unread) -> bool {
         let has = |names: &[&str]| unread.keys.has_any(names);
         // Helm values and patches have the same keys as objects, but lack top-level fields such as `kind` and `metadata`.
@@ -83,7 +83,7 @@ impl<'a> Protected<'a> {
     }
 
     fn needs_route(&self, route: &Unread) -> bool {
-        // A route without `parentRefs` gets no requests. Only a guard that targets the route suggests that the field was lost.
+        // A route without `parentRefs` gets no requests. Only a policy that targets the route suggests that the field was lost.
         if route.value["spec"].is_object()
             && !route.has_stray_in("spec")
             && !route.keys.has_any(&["parentRefs"])
@@ -113,7 +113,8 @@ impl<'a> Protected<'a> {
             || is_blank && *self.has_guarding_route.get_or_init(has_guarding_route)
     }
 
-    /// Returns whether a guard could target a route or ListenerSet. If its name is unknown, it could be any missing target.
+    /// Returns whether a protecting policy could target an invalid route or ListenerSet. An unnamed one may be any missing
+    /// target.
     fn may_be_target(&self, unread: &Unread) -> bool {
         if let (Some(kind), Some(namespace), Some(name)) = (unread.kind, unread.namespace(), unread.name()) {
             return self.guards.iter().any(|guard| guard.may_target(kind, &ObjectKey::new(namespace, name)));
@@ -150,7 +151,7 @@ impl<'a> Protected<'a> {
         })
     }
 
-    /// Returns whether a ListenerSet checks clients, or a protected route attaches to it.
+    /// Returns whether an invalid ListenerSet checks clients, or a protected route attaches to it.
     fn needs_listener_set(&self, set: &Unread) -> bool {
         set.keys.names().any(|key| GUARD_FILTERS.contains(&key) || key.starts_with("postern.dev/client-"))
             || self.has_protected_route(|route| {
@@ -159,7 +160,8 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether a GatewayClass may set the source of client addresses for guards. In files, Gateways run without it too.
+    /// Returns whether an invalid GatewayClass may set the client address that access checks see. In files, Gateways run without
+    /// it.
     fn needs_class(&self, class: &Unread) -> bool {
         let ObjectSet { gateways, ingresses, parameters, invalid, .. } = self.objects;
         let controller = class.value["spec"]["controllerName"]

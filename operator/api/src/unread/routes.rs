@@ -1,5 +1,5 @@
-//! Stand-ins for routes and ListenerSets. Each keeps the requests that the object would have taken, and refuses them. Without a
-//! stand-in, they would go to a less specific route or listener, which may be open.
+//! Placeholders for invalid routes and ListenerSets. Each keeps the requests that the object would have taken, and refuses them.
+//! Without a placeholder, they would go to a less specific route or listener, which may be open.
 
 use serde_json::{Map, Value};
 
@@ -11,7 +11,7 @@ use crate::types::{Listener, ListenerSetSpec, ParentReference};
 const LISTENER_FIELDS: [&str; 4] = ["name", "port", "protocol", "hostname"];
 
 impl Unread {
-    /// Returns the parents of a route or ListenerSet, unless an error makes them uncertain.
+    /// Returns the parents of an invalid route or ListenerSet, unless an error may have changed them.
     pub(super) fn parents(&self) -> Option<Vec<ParentReference>> {
         let spec = &self.value["spec"];
         let parents = match self.kind? {
@@ -23,7 +23,7 @@ impl Unread {
         parents.ok().filter(|_| !is_doubtful)
     }
 
-    /// Returns the hostnames of a route, unless an error makes them uncertain.
+    /// Returns the hostnames of an invalid route, unless an error may have changed them.
     pub(super) fn hostnames(&self) -> Option<Vec<&str>> {
         let all = items(&self.value["spec"]["hostnames"])?;
         let is_doubtful =
@@ -31,7 +31,7 @@ impl Unread {
         all.iter().map(Value::as_str).collect::<Option<_>>().filter(|_| !is_doubtful)
     }
 
-    /// Returns the rules of a route with only their names and matches, unless an error makes those uncertain.
+    /// Returns the rules of an invalid route with only their names and matches, unless an error may have changed those.
     pub(super) fn matches(&self) -> Option<Vec<Value>> {
         let rules = self.value["spec"]["rules"].as_array().filter(|rules| !rules.is_empty())?;
         // Validation fills in the default match.
@@ -51,8 +51,8 @@ impl Unread {
     }
 }
 
-/// Returns the stand-in for a route, which has one rule for all requests if the route's matches are uncertain. Returns `None` if
-/// the parents or hostnames are uncertain.
+/// Returns the placeholder that refuses the requests of an invalid route. If an error may have changed the route's matches, it
+/// has one rule for all requests. Returns `None` if an error may have changed the parents or hostnames.
 pub(super) fn route(route: &Unread, kind: Kind) -> Option<AnyObject> {
     route.parents().and(route.hostnames())?;
     let mut spec = only(&route.value["spec"], &["parentRefs", "hostnames"])?;
@@ -63,7 +63,7 @@ pub(super) fn route(route: &Unread, kind: Kind) -> Option<AnyObject> {
     Some(AnyObject::parse_without_bad_status(kind, &mut object.into()).ok()?.with_metadata(route.metadata()))
 }
 
-/// Returns the stand-in for a ListenerSet; `None` if its parent, ports or hostnames are uncertain.
+/// Returns the placeholder for an invalid ListenerSet; `None` if an error may have changed its parent, ports or hostnames.
 pub(super) fn listener_set(set: &Unread) -> Option<AnyObject> {
     set.parents()?;
     let read = |listener: &Value| parse::<Listener>(&Value::Object(only(listener, &LISTENER_FIELDS)?)).ok();

@@ -9,23 +9,23 @@ use super::protected::Protected;
 use super::{UNREADABLE, Unread};
 use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, Role};
 
-/// The effect of a document with an error, if there is no earlier valid input to keep serving.
+/// The effect of a document with an error, if there is no earlier valid version of the files to keep serving.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
     /// The document protects nothing, and is left out.
     LeftOut,
-    /// This stand-in of the same kind replaces the document, and refuses its requests.
+    /// This placeholder object of the same kind replaces the document, and refuses its requests.
     StandIn(AnyObject),
     /// The document may protect Ingresses, which fail closed while it is [invalid](ObjectSet::invalid).
     FailsIngresses,
-    /// The document may protect any request, so the input must not be served.
+    /// The document may protect any request, so none of the loaded files may be served.
     UnknownScope,
 }
 
-/// Returns the effect of each document, and adds the stand-ins.
+/// Returns the effect of each invalid document, and adds the placeholders that refuse their requests to `objects`.
 pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effect> {
     let mut effects = vec![Effect::LeftOut; documents.len()];
-    // Policies come first, because their stand-ins make routes protected.
+    // Policies come first, because the placeholder for an invalid policy makes its routes count as protected.
     for is_policy in [true, false] {
         let before = objects.clone();
         let protected = Protected::new(&before);
@@ -38,7 +38,7 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
             let is_named = unread.namespace().and(unread.name()).is_some();
             effects[index] = match (unread.kind, stand_in) {
                 (Some(kind), Some(mut stand_in)) => {
-                    // A stand-in must not replace a valid object of the same name.
+                    // A placeholder must not replace a valid object of the same name.
                     let name = unread.name().unwrap_or_default();
                     if !is_named || objects.get(kind, &stand_in.key()).is_some() {
                         stand_in.metadata_mut().name = Some(format!("{name}{UNREADABLE}{index}"));
@@ -55,7 +55,7 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
     effects
 }
 
-/// Returns whether the stand-in would get all of the document's requests, and none of another object with the same host.
+/// Returns whether an invalid document's placeholder would get all of its requests, and none of another object's on that host.
 fn has_known_scope(objects: &ObjectSet, unread: &Unread) -> bool {
     let Some(namespace) = unread.namespace() else { return false };
     // The name decides between routes with the same match, and between settings for the same target.

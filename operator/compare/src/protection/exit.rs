@@ -1,4 +1,4 @@
-//! Lists the exits of a rule: the ways in which a request can be served, each with the checks that it passes first.
+//! Lists the exits of a rule: the outcomes of a request, such as a backend or a redirect, each with the checks before it.
 
 use postern_config::{AccessPolicy, BackendKey, Filter, Guard, Listener, RouteName, RouteRule};
 
@@ -15,30 +15,30 @@ pub struct Exit<'c> {
     pub listener: &'c Listener,
     /// The route; `None` for the requests that match no rule.
     pub route: Option<&'c RouteName>,
-    /// The rule, where there is one.
+    /// The HTTPRoute or GRPCRoute rule; `None` for a layer 4 route, and for the requests that match no rule.
     pub rule: Option<&'c RouteRule>,
-    /// See [`Place::is_solver`].
+    /// Whether the route is known to serve only ACME challenges, as in [`Place::is_solver`].
     pub is_solver: bool,
-    /// The enforced policies that a request passes before this exit.
+    /// The enforced AccessPolicies that a request passes before it reaches this backend or response.
     pub guards: Vec<Guard<'c>>,
-    /// The filters of the rule and the backendRef that run before this exit and can refuse a request.
+    /// The filters of the rule and the backendRef that run before this backend or response, and can refuse a request.
     pub filters: Vec<&'c Filter>,
     /// What happens to the request.
     pub kind: Kind<'c>,
     /// The backend that gets the request; `None` if the Gateway responds itself.
     pub backend: Option<&'c BackendKey>,
-    /// The index of the exit's backendRef among those with a weight above 0. `None` if its weight is 0.
+    /// The index of the chosen backendRef among the rule's backendRefs with a weight above 0. `None` if its weight is 0.
     pub backend_ref: Option<usize>,
 }
 
-/// What happens to a request at an exit.
+/// What finally happens to a request that a rule has matched.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub enum Kind<'c> {
     /// A backend gets the request.
     Backend,
     /// The fallback of this backend gets the request.
     Standby(&'c BackendKey),
-    /// A backend gets a copy.
+    /// A mirror backend gets a copy of the request.
     Mirror,
     /// An authorization service gets the requests below this prefix.
     Service(&'c str),
@@ -53,7 +53,7 @@ pub enum Kind<'c> {
 }
 
 impl<'c> Place<'c> {
-    /// Returns the exits of the place. There are none if a required policy is missing.
+    /// Returns the possible outcomes of a request, such as backends and redirects; none if a required policy is missing.
     pub fn exits(&self) -> Vec<Exit<'c>> {
         let mut exits = Vec::new();
         if self.guards.is_err() {
@@ -140,27 +140,27 @@ impl<'c> Place<'c> {
 }
 
 impl<'c> Exit<'c> {
-    /// Returns whether the request is forwarded or gets content at this exit.
+    /// Returns whether this outcome forwards the request to a backend, or responds with content.
     pub fn serves(&self) -> bool {
         matches!(self.kind, Kind::Backend | Kind::Standby(_) | Kind::Mirror | Kind::Response)
     }
 
-    /// Returns the checks before this exit that have no exemptions, which are all checks except the policies.
+    /// Returns the checks on the way to this outcome that exempt no request: filters and client certificates, but not policies.
     pub fn fixed_checks(&self) -> impl Iterator<Item = Check<'c>> {
         of_listener(self.listener).chain(self.filters.iter().copied().map(Check::Filter))
     }
 
-    /// Returns the protection of the strongest of the `fixed_checks`.
+    /// Returns the strongest protection by filters and client certificates, which exempt no request.
     pub fn by_filters(&self) -> Protection {
         self.fixed_checks().map(Check::protection).max().unwrap_or_default()
     }
 
-    /// Returns the strongest of all checks before this exit, for the requests that are not exempt.
+    /// Returns the strongest of all checks on the way to this outcome, for the requests that are not exempt.
     pub fn protection(&self) -> Protection {
         self.guards.iter().map(|guard| self.by_policy(guard.policy)).fold(self.by_filters(), Protection::max)
     }
 
-    /// Returns the protection that a policy gives on the exit's listener.
+    /// Returns the protection that an AccessPolicy gives, which depends on whether the listener carries HTTP.
     pub fn by_policy(&self, policy: &AccessPolicy) -> Protection {
         if self.listener.protocol.is_layer4() {
             Protection::of_connections(policy)
@@ -173,7 +173,7 @@ impl<'c> Exit<'c> {
         Self { kind, backend, ..self.clone() }
     }
 
-    /// Adds the exits that these filters create. Returns whether a request can get past all of the filters.
+    /// Adds the outcomes that `filters` create, such as redirects. Returns whether a request can get past all of the filters.
     fn pass(&mut self, filters: &'c [Filter], exits: &mut Vec<Self>) -> bool {
         for filter in filters {
             // This `match` has no wildcard arm, so that a new filter cannot be overlooked.
@@ -218,7 +218,7 @@ impl<'c> Exit<'c> {
         true
     }
 
-    /// Returns the exit's route and the index of its rule.
+    /// Returns the route and the index of the rule that lead to this outcome.
     pub fn rule_name(&self) -> Option<(&'c RouteName, usize)> {
         self.route.zip(self.rule.map(|rule| rule.index))
     }

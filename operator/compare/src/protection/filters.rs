@@ -1,10 +1,10 @@
-//! The filters that can refuse requests. Unlike policies, they can differ between the exits of one rule.
+//! The filters that can refuse requests. Unlike policies, they can differ between the backends of one rule.
 
 use postern_config::{BackendKey, Filter};
 
 use super::exit::Exit;
 
-/// The filters of a rule that can refuse requests, listed for each exit that serves requests.
+/// The filters of a rule that can refuse requests, listed for each backend or direct response that serves requests.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct FilterChecks(Vec<Checked>);
 
@@ -15,7 +15,7 @@ struct Checked {
 }
 
 impl FilterChecks {
-    /// Collects the filters from the exits of one place.
+    /// Collects the filters that can refuse requests, from the possible outcomes of one rule on one listener.
     pub fn new(exits: &[Exit<'_>]) -> Self {
         // Rules without such filters are equal, whatever their backends are.
         let has_any = exits.iter().any(|exit| !exit.filters.is_empty());

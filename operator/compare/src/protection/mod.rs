@@ -1,7 +1,7 @@
-//! What protects a request, for proofs, `diff`, `lint`, `replay`, reloads and the warnings in statuses.
+//! What protects a request, for `every` tests, `diff`, `lint`, `replay`, reloads and the warnings in statuses.
 //!
-//! A [`Place`] is a rule on a listener. Its [`Exit`]s are the ways in which it serves requests, each with the checks before it.
-//! A place is as well protected as its weakest exit.
+//! A [`Place`] is a rule on a listener. Its [`Exit`]s are the outcomes of its requests, such as a backend or a redirect, each
+//! with the checks before it. A place is as well protected as its weakest exit.
 
 mod exit;
 mod filters;

@@ -8,14 +8,14 @@ use super::exit::{Exit, Kind};
 use super::filters::is_check;
 use super::rank::Protection;
 
-/// The empty guards of a request that matches no rule.
+/// The empty set of AccessPolicies of a request that matches no rule.
 static NO_GUARDS: Guards =
     Guards { levels: Vec::new(), required: Vec::new(), widened: Vec::new(), needing_http: Vec::new() };
 
 /// A rule or a layer 4 route on one listener, or the requests of a listener that match no rule.
 #[derive(Clone)]
 pub struct Place<'c> {
-    /// The configuration that contains the place.
+    /// The configuration of the Gateway that has the listener.
     pub config: &'c Config,
     /// The name of the listener.
     pub listener_name: &'c str,
@@ -23,9 +23,9 @@ pub struct Place<'c> {
     pub listener: &'c Listener,
     /// The route; `None` for the requests that match no rule.
     pub route: Option<&'c RouteName>,
-    /// The rule, where there is one.
+    /// The HTTPRoute or GRPCRoute rule; `None` for a layer 4 route, and for the requests that match no rule.
     pub rule: Option<&'c RouteRule>,
-    /// The policies that cover the place, in the order in which they are checked.
+    /// The AccessPolicies that cover the rule or listener, in the order in which they are checked.
     pub guards: Result<Vec<Guard<'c>>, Unmet<'c>>,
     /// Whether the route is known to serve only ACME challenges.
     pub is_solver: bool,
@@ -33,7 +33,7 @@ pub struct Place<'c> {
     pub overrules_weights: bool,
 }
 
-/// Something that requests have to pass.
+/// An access check that requests have to pass: a policy, a filter or a client certificate.
 #[derive(Clone, Copy)]
 pub enum Check<'c> {
     /// An enforced AccessPolicy.
@@ -45,7 +45,7 @@ pub enum Check<'c> {
 }
 
 impl<'c> Place<'c> {
-    /// Returns the place of a rule, or of the requests that match none. `None` if there is no such listener.
+    /// Returns the `Place` of a rule on a listener, or of requests that match no rule. `None` if there is no such listener.
     pub fn of_rule(
         config: &'c Config,
         listener: &str,
@@ -62,13 +62,13 @@ impl<'c> Place<'c> {
         Some(Self { config, listener_name, listener, route, rule, guards, is_solver, overrules_weights })
     }
 
-    /// Returns the place of the rule with an index. `None` if there is no such listener or rule.
+    /// Returns the `Place` of a route's rule at `index` on a listener. `None` if there is no such listener or rule.
     pub fn of_index(config: &'c Config, listener: &str, route: &RouteName, index: usize) -> Option<Self> {
         let (name, route) = config.routes.get_key_value(route)?;
         Self::of_rule(config, listener, Some((name, route.rules.iter().find(|rule| rule.index == index)?)))
     }
 
-    /// Returns the place of a route that forwards connections or datagrams. `None` if there is no such listener or route.
+    /// Returns the `Place` of a TCP, TLS or UDP route on a listener. `None` if there is no such listener or route.
     pub fn of_layer4(config: &'c Config, listener: &str, route: &RouteName) -> Option<Self> {
         let place = Self::of_rule(config, listener, None)?;
         let (name, route) = config.layer4_routes.get_key_value(route)?;
@@ -79,7 +79,7 @@ impl<'c> Place<'c> {
         })
     }
 
-    /// Returns the places of a route of any kind: each of its rules on each of its listeners.
+    /// Returns a `Place` for each rule of a route of any kind, on each of the route's listeners.
     pub fn of_route(config: &'c Config, name: &RouteName) -> Vec<Self> {
         let mut places = Vec::new();
         if let Some((name, route)) = config.routes.get_key_value(name) {
@@ -95,14 +95,14 @@ impl<'c> Place<'c> {
         places
     }
 
-    /// Returns the places of all routes, each with the names of its route and its listener.
+    /// Returns a `Place` for each rule of all routes on each listener, each with the names of its route and its listener.
     pub fn all(config: &'c Config) -> Vec<(&'c RouteName, &'c str, Self)> {
         let names = config.routes.keys().chain(config.layer4_routes.keys());
         let places = names.flat_map(|name| Self::of_route(config, name));
         places.filter_map(|place| Some((place.route?, place.listener_name, place))).collect()
     }
 
-    /// Returns the policies that can refuse something.
+    /// Returns the AccessPolicies that can refuse requests: those that are neither replaced nor in audit mode.
     pub fn enforced(&self) -> impl Iterator<Item = &Guard<'c>> {
         self.guards.iter().flatten().filter(|it| it.replaced_by.is_none() && !it.policy.audits)
     }
@@ -112,17 +112,17 @@ impl<'c> Place<'c> {
         self.listener.filters.iter().chain(self.rule.into_iter().flat_map(RouteRule::filters))
     }
 
-    /// Returns whether the place only redirects cleartext requests to HTTPS. Such a redirect requires no credentials.
+    /// Returns whether the rule only redirects cleartext requests to HTTPS. Such a redirect requires no credentials.
     pub fn is_redirect_to_https(&self) -> bool {
         self.listener.protocol == Protocol::Http && self.rule.is_some_and(RouteRule::only_redirects_to_https)
     }
 
-    /// Returns whether policies check nothing but the client's address here.
+    /// Returns whether AccessPolicies check only the client's address, as on a layer 4 listener or a redirect to HTTPS.
     pub fn checks_only_addresses(&self) -> bool {
         self.listener.protocol.is_layer4() || self.is_redirect_to_https()
     }
 
-    /// Returns the protection at the weakest exit, for requests that skip the policies for which `is_exempt` is true.
+    /// Returns the protection of the rule's weakest outcome, for requests that skip the policies that `is_exempt` accepts.
     pub fn protection(&self, is_exempt: impl Fn(&Guard<'c>) -> bool) -> Protection {
         if self.guards.is_err() {
             return Protection::Closed;
@@ -149,7 +149,7 @@ impl<'c> Place<'c> {
         }
     }
 
-    /// Returns the checks that come before at least one exit of the place.
+    /// Returns the access checks that come before at least one of the rule's backends or responses.
     pub fn checks(&self) -> Vec<Check<'c>> {
         let mut filters = Vec::new();
         for filter in self.exits_with_filters().into_iter().flat_map(|exit| exit.filters) {
@@ -161,7 +161,7 @@ impl<'c> Place<'c> {
         policies.chain(of_listener(self.listener)).chain(filters.into_iter().map(Check::Filter)).collect()
     }
 
-    /// Returns the exits of the place's rule, or none if no filter of that rule can refuse a request.
+    /// Returns the possible outcomes of the rule's requests, or none if no filter of the rule can refuse a request.
     fn exits_with_filters(&self) -> Vec<Exit<'c>> {
         if !self.rule.is_some_and(|rule| rule.all_filters().any(is_check)) {
             return Vec::new();
@@ -182,7 +182,7 @@ impl Check<'_> {
     }
 }
 
-/// Returns the checks of a listener, apart from its policies.
+/// Returns the access checks of a listener's filters and client certificate validation, without its policies.
 pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>> {
     let lets_nothing_out = |filter: &&Filter| !matches!(filter, Filter::DirectResponse(_));
     let filters = listener.filters.iter().take_while(lets_nothing_out).filter(|filter| is_check(filter));

@@ -1,4 +1,4 @@
-//! How strong a check is.
+//! Ranks access checks by how well they protect a request.
 
 use std::fmt;
 

@@ -41,7 +41,7 @@ const SIMILAR: [(&str, &str); 4] = [
     ("UPSTREAM_CLUSTER", "${proxy_upstream_name}"),
 ];
 
-/// Converts the first setting that has a format for requests. A data plane writes one log.
+/// Converts the first entry of `accessLog.settings` that has a format for requests. A data plane writes one log.
 pub fn convert(fields: &mut Fields<'_>) -> Option<AccessLogParameters> {
     let settings = fields.list("telemetry.accessLog.settings");
     let mut converted = None;

@@ -55,7 +55,7 @@ const PROVIDER: [(&str, Fixed); 4] = [
 ];
 const NO_QUERY: &str = "Postern takes no credential from the query, so such requests get 401";
 
-/// Returns the methods for `authentication.anyOf`.
+/// Returns the authentication methods for an AccessPolicy's `authentication.anyOf`.
 pub fn convert(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     let mut groups =
         vec![Vec::from_iter(basic(fields)), Vec::from_iter(api_key(fields)), tokens(context, fields)];

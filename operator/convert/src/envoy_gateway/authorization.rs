@@ -98,7 +98,7 @@ fn rule<'a>(fields: &mut Fields<'a>, path: &str, methods: &[Value]) -> Rule<'a> 
         fields.text(&format!("{claim}.valueType"));
         claims.push(json!({ "name": fields.take(&format!("{claim}.name")), "anyOf": fields.take(&format!("{claim}.values")) }));
     }
-    // Scopes are converted only in rules that allow: a denial would miss tokens that have their scopes in `scp`.
+    // JWT scopes are converted only in rules that allow: a denial would miss tokens that have their scopes in `scp`.
     if allows {
         let scopes = fields.texts(&at("principal.jwt.scopes"));
         claims.extend(scopes.iter().map(|scope| json!({ "name": "scope", "anyOf": [scope] })));

@@ -48,7 +48,7 @@ const OTHERS: [(&str, Fixed); 13] = [
     ("tls.clientValidation", Unsupported("verify clients with `tls.frontend` in the Gateway")),
     ("tls.session", Unneeded("Postern always lets clients resume sessions")),
 ];
-/// The fields whose loss could admit requests that Envoy Gateway refuses, or requests with forged headers.
+/// The ClientTrafficPolicy fields whose loss could admit requests that Envoy Gateway refuses, or requests with forged headers.
 const GUARDS: [&str; 4] = ["tls.clientValidation", "headers.earlyRequestHeaders", "the text", "spec"];
 /// The fields that decide which client address the address lists of a SecurityPolicy are compared with.
 const ADDRESSES: [&str; 3] = ["clientIPDetection", "proxyProtocol", "enableProxyProtocol"];

@@ -1,4 +1,4 @@
-//! The state of a conversion: the input, the objects that were written so far, and the verdicts.
+//! The state of a conversion from Envoy Gateway: its objects, the objects generated so far, and the report on each field.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,9 @@ use crate::foreign::policies;
 use crate::json::{key_of, manifest, object, text};
 use crate::targets::{Index, REPLACES, Target};
 
-/// The verdict on one field of an input object.
+/// The report on one field of an input object: whether the field is kept, unneeded, changed or unsupported.
 pub struct Finding {
-    /// The object of the input, as `KIND NAMESPACE/NAME`.
+    /// The object that has the field, as `KIND NAMESPACE/NAME`.
     pub object: String,
     /// The object's namespace.
     pub namespace: String,
@@ -26,9 +26,9 @@ pub struct Finding {
     pub verdict: Verdict,
 }
 
-/// An object of the output.
+/// A Kubernetes object that the conversion generates or edits.
 pub struct Written {
-    /// The object.
+    /// The object's manifest, as JSON.
     pub value: Value,
     /// The input objects that this object was made from, named as in [`Finding::object`].
     pub sources: Vec<String>,
@@ -37,23 +37,23 @@ pub struct Written {
 /// The `targetRefs` and `targetSelectors` of Postern's policies, by namespace.
 pub type Attachments = BTreeMap<String, Value>;
 
-/// The state of a conversion.
+/// The state of a conversion of Envoy Gateway's objects into Postern's.
 pub struct Context<'a> {
-    /// The objects that Postern reads.
+    /// The input objects of the kinds that Postern reads, such as Gateways and routes.
     pub index: Index<'a>,
     /// The objects of Envoy Gateway, each with its targets.
     pub sources: Vec<(&'a Foreign, Vec<Target>)>,
-    /// The new objects.
+    /// The objects that the conversion has generated so far.
     pub written: Vec<Written>,
     /// The Gateways and routes of the input that have to change.
     pub edited: BTreeMap<Target, Written>,
-    /// The `spec` of the PosternParameters of each Gateway that is converted.
+    /// The `spec` of the PosternParameters of each Gateway that moves from Envoy Gateway to Postern.
     pub parameters: BTreeMap<ObjectKey, Value>,
-    /// The new reference for each converted Backend and HTTPRouteFilter, by the original's kind and name.
+    /// The reference to the object that replaces each Backend and HTTPRouteFilter, by the original's kind and name.
     pub references: BTreeMap<(&'static str, ObjectKey), Value>,
-    /// The verdicts.
+    /// The reports so far on whether each field is kept, unneeded, changed or unsupported.
     pub findings: Vec<Finding>,
-    /// See [`super::Options`].
+    /// The proxies that may report the addresses of clients, from [`super::Options`].
     pub trusted_proxies: Vec<String>,
     names: BTreeSet<(String, ObjectKey)>,
 }
@@ -189,7 +189,7 @@ impl<'a> Context<'a> {
         policies.collect()
     }
 
-    /// Writes policies that deny all requests to the targets, in place of a guard that cannot be converted.
+    /// Writes policies that deny all requests to the targets, in place of an access check that cannot be converted.
     pub fn close(&mut self, fields: &mut Fields<'_>, attachments: &Attachments, is_replaceable: bool) {
         let source = fields.source;
         for (namespace, targets) in attachments {
@@ -255,7 +255,7 @@ impl<'a> Context<'a> {
         }))
     }
 
-    /// Marks a guard as replaced on its targets if its conversion wrote no object. The guard would otherwise close them.
+    /// Marks each access policy for which no object was generated as replaced. Otherwise, its targets would refuse all requests.
     pub fn replace_remaining_guards(&mut self) {
         for (source, targets) in
             self.sources.clone().into_iter().filter(|(source, _)| policies::is_guard(source))
@@ -275,7 +275,7 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Records the verdicts on an object of Envoy Gateway.
+    /// Adds to the findings whether each field of an Envoy Gateway object is kept, unneeded, changed or unsupported.
     pub fn finish(&mut self, fields: &Fields<'_>) {
         for (subject, verdict) in fields.report() {
             let (object, namespace) = (label(fields.source), fields.source.key.namespace.clone());
@@ -283,22 +283,22 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// Records a verdict on a Gateway or a route.
+    /// Reports whether a setting of a Gateway or a route is kept, unneeded, changed or unsupported.
     pub fn judge(&mut self, target: &Target, subject: &str, verdict: Verdict) {
         let (object, namespace) = (target.to_string(), target.key.namespace.clone());
         self.findings.push(Finding { object, namespace, subject: subject.into(), verdict });
     }
 }
 
-/// The label of the new objects. A later conversion may replace an object that has it.
+/// The label of the generated objects. A later conversion may replace an object that has it.
 const CONVERTED: &str = "postern.dev/converted-from";
 
-/// Returns `SecurityPolicy shop/login`.
+/// Returns how reports name an object, such as `SecurityPolicy shop/login`.
 pub fn label(source: &Foreign) -> String {
     format!("{} {}", source.kind, source.key)
 }
 
-/// Annotates an object as the replacement of a policy, so that the policy closes nothing and `postern lint` does not report it.
+/// Annotates an object as replacing a foreign policy, so that the policy blocks no traffic and `postern lint` omits it.
 pub fn replaces(object: &mut Value, source: &Foreign) {
     let names = &mut object["metadata"]["annotations"][REPLACES];
     let name = format!("{}/{}", source.kind, source.key.name);

@@ -1,4 +1,4 @@
-//! Reads the `spec` of an object of Envoy Gateway, and records a verdict for each field that is read.
+//! Reads the `spec` of an object of Envoy Gateway, and records whether each field that is read is supported.
 //!
 //! A field that nothing reads, or whose value has an unexpected type, is reported as unsupported. So no field is lost silently.
 
@@ -12,7 +12,7 @@ use serde_json::{Map, Value};
 use crate::Verdict;
 use crate::json::items;
 
-/// A verdict that does not depend on the field's value.
+/// What the conversion reports about a field of Envoy Gateway, whatever the field's value is.
 #[derive(Clone, Copy)]
 pub enum Fixed {
     /// The field is left out without an effect on requests. The text gives the reason.
@@ -23,12 +23,12 @@ pub enum Fixed {
     Unsupported(&'static str),
 }
 
-/// The fields of one object. A path is written as in `jwt.providers[0].issuer`.
+/// A reader for the `spec` of one Envoy Gateway object. A path is written as in `jwt.providers[0].issuer`.
 pub struct Fields<'a> {
-    /// The object.
+    /// The Envoy Gateway object whose `spec` is read.
     pub source: &'a Foreign,
     verdicts: BTreeMap<String, Verdict>,
-    /// Verdicts that are about no single field, with their subject.
+    /// The reported differences and problems that concern no single field, each with its subject.
     remarks: Vec<(String, Verdict)>,
 }
 
@@ -39,7 +39,7 @@ impl<'a> Fields<'a> {
         Self { source, verdicts: BTreeMap::new(), remarks: flaws.collect() }
     }
 
-    /// Returns a field's value without recording a verdict. The value is null if the field is not set.
+    /// Returns a field's value without marking the field as supported. The value is null if the field is not set.
     pub fn peek(&self, path: &str) -> &'a Value {
         let pointer = format!("/spec/{}", path.replace(['.', '['], "/").replace(']', ""));
         self.source.value.pointer(&pointer).unwrap_or(&Value::Null)
@@ -50,14 +50,14 @@ impl<'a> Fields<'a> {
         !self.peek(path).is_null()
     }
 
-    /// Records the verdict on a field and everything in it, if the field is set.
+    /// Records whether a field and everything in it is supported, if the field is set.
     pub fn judge(&mut self, path: &str, verdict: Verdict) {
         if self.has(path) {
             self.verdicts.insert(path.into(), verdict);
         }
     }
 
-    /// Records one verdict on the whole object.
+    /// Records whether the object as a whole is supported, instead of reporting on single fields.
     pub fn judge_all(&mut self, verdict: Verdict) {
         self.verdicts.insert(String::new(), verdict);
     }
@@ -72,7 +72,7 @@ impl<'a> Fields<'a> {
         self.judge(path, Verdict::Unsupported(fix.into()));
     }
 
-    /// Records a difference that is about no single field.
+    /// Records a difference from Envoy Gateway's behavior that concerns no single field.
     pub fn note_change(&mut self, subject: &str, effect: impl Into<String>) {
         self.remark(subject, Verdict::Changed(effect.into()));
     }
@@ -82,7 +82,7 @@ impl<'a> Fields<'a> {
         self.remark(subject, Verdict::Unsupported(fix.into()));
     }
 
-    /// Records a verdict that is about no single field.
+    /// Records a difference or a problem that concerns no single field.
     pub fn remark(&mut self, subject: &str, verdict: Verdict) {
         let remark = (subject.into(), verdict);
         if !self.remarks.contains(&remark) {
@@ -90,7 +90,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Records the verdicts of a table for the fields below `prefix` that have no verdict yet.
+    /// Records the result that `table` lists, such as unsupported, for each field below `prefix` that has no result yet.
     pub fn fixed(&mut self, prefix: &str, table: &[(&str, Fixed)]) {
         for (name, fixed) in table {
             let path = format!("{prefix}{name}");
@@ -105,23 +105,23 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Marks a field as kept, and returns its value of any type. The field of Postern that gets the value is validated later.
+    /// Marks a field as supported, and returns its value of any type. The Postern field that gets the value is validated later.
     pub fn take(&mut self, path: &str) -> Value {
         self.judge(path, Verdict::Kept);
         self.peek(path).clone()
     }
 
-    /// Returns a string, and marks its field as kept.
+    /// Returns a string, and marks its field as supported.
     pub fn text(&mut self, path: &str) -> Option<&'a str> {
         self.peek(path).as_str().inspect(|_| self.judge(path, Verdict::Kept))
     }
 
-    /// Returns a boolean, or false if it is not set, and marks its field as kept.
+    /// Returns a boolean, or false if it is not set, and marks its field as supported.
     pub fn flag(&mut self, path: &str) -> bool {
         self.peek(path).as_bool().inspect(|_| self.judge(path, Verdict::Kept)).unwrap_or_default()
     }
 
-    /// Returns whether a field has this value, and marks it as kept if so.
+    /// Returns whether a field has this value, and marks it as supported if so.
     pub fn accept(&mut self, path: &str, value: impl Into<Value>) -> bool {
         let is_equal = *self.peek(path) == value.into();
         if is_equal {
@@ -136,19 +136,19 @@ impl<'a> Fields<'a> {
         (0..items(self.peek(path)).len()).map(|index| format!("{path}[{index}]")).collect()
     }
 
-    /// Returns a list of strings, and marks its items as kept.
+    /// Returns a list of strings, and marks its items as supported.
     pub fn texts(&mut self, path: &str) -> Vec<&'a str> {
         self.list(path).iter().filter_map(|item| self.text(item)).collect()
     }
 
-    /// Copies fields below `prefix` to other paths in `into`, and marks them as kept.
+    /// Copies fields below `prefix` to other paths in `into`, and marks them as supported.
     pub fn copy(&mut self, prefix: &str, into: &mut Value, pairs: &[(&str, &str)]) {
         for (from, to) in pairs {
             set(into, to, self.take(&format!("{prefix}{from}")));
         }
     }
 
-    /// Reports patterns in a list of header names that was kept. Envoy Gateway treats each entry as a full name.
+    /// Reports patterns in a list of header names that was copied to the output. Envoy Gateway treats each entry as a full name.
     pub fn header_patterns(&mut self, path: &str) {
         let mut entries = self.peek(path).as_array().into_iter().flatten().filter_map(Value::as_str);
         if let Err(error) = entries.clone().try_for_each(|entry| Patterns::Prefixes.check(entry)) {
@@ -163,7 +163,7 @@ impl<'a> Fields<'a> {
         }
     }
 
-    /// Returns the name in a reference to a core object of the same namespace, and marks the reference as kept.
+    /// Returns the name in a reference to a core object of the same namespace, and marks the reference as supported.
     pub fn local(&mut self, path: &str, kind: Kind) -> Value {
         self.accept(&format!("{path}.group"), "");
         self.accept(&format!("{path}.kind"), kind);
@@ -185,7 +185,7 @@ impl<'a> Fields<'a> {
         self.report().iter().any(is_hole)
     }
 
-    /// Returns all verdicts. A field whose parts are all kept has one verdict.
+    /// Returns whether each field is kept, unneeded, changed or unsupported. A field whose parts are all kept has one entry.
     pub fn report(&self) -> Vec<(String, Verdict)> {
         let mut report = self.below("", &self.source.value["spec"]);
         report.extend(self.remarks.iter().cloned());

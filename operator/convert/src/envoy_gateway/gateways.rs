@@ -95,7 +95,7 @@ pub fn start(context: &mut Context<'_>, classes: &[String], new_class: &str) -> 
     incomplete
 }
 
-/// Writes the parameters. An `incomplete` Gateway names parameters that do not exist, so that it gets no load balancer.
+/// Writes the PosternParameters. An `incomplete` Gateway names parameters that do not exist, so that it gets no load balancer.
 pub fn finish(context: &mut Context<'_>, incomplete: &BTreeSet<ObjectKey>) {
     for (key, spec) in std::mem::take(&mut context.parameters) {
         let (target, mut value) = (Target::new(Kind::Gateway, &key), object(Kind::Parameters, &key, spec));

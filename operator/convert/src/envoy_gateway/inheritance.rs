@@ -10,7 +10,7 @@ use serde_json::Value;
 use super::context::Context;
 use super::fields::{Fields, set};
 
-/// Turns off in the `spec` of a TrafficPolicy what it would inherit from the conversions of higher policies.
+/// Turns off in the `spec` of a TrafficPolicy the settings that it would inherit from the policies generated for higher levels.
 pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) {
     if fields.has("mergeType") {
         return;

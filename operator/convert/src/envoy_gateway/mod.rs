@@ -32,7 +32,7 @@ use crate::targets::Index;
 /// Converts one object.
 type Convert = fn(&mut Context<'_>, &mut Fields<'_>);
 
-/// The kinds that others refer to, which are converted first.
+/// The Envoy Gateway kinds that routes and policies refer to, which are converted first.
 const REFERRED: [(&str, Convert); 2] = [("Backend", backends::convert), ("HTTPRouteFilter", routes::filter)];
 const POLICIES: [(&str, Convert); 5] = [
     ("SecurityPolicy", security::convert),
@@ -42,19 +42,19 @@ const POLICIES: [(&str, Convert); 5] = [
     ("EnvoyPatchPolicy", security::refuse),
 ];
 
-/// The result of a conversion.
+/// The result of converting Envoy Gateway's objects.
 pub struct Conversion {
     /// The new and the changed objects. Applied in this order, a Gateway never serves a route without its policies.
     pub objects: Vec<Written>,
-    /// The verdict on each field, in the order of the objects' kinds and names.
+    /// Whether each field is supported, in the order of the objects' kinds and names.
     pub findings: Vec<Finding>,
 }
 
 /// The options of a conversion, which cannot be derived from the objects.
 pub struct Options<'a> {
-    /// The classes whose Gateways are converted. If the list is empty, these are Envoy Gateway's classes.
+    /// The classes whose Gateways move to Postern. An empty list stands for the GatewayClasses of Envoy Gateway.
     pub classes: &'a [String],
-    /// The class that these Gateways get.
+    /// The GatewayClass that the Gateways get when they move to Postern.
     pub new_class: &'a str,
     /// The proxies that may report the addresses of clients, where Envoy Gateway trusts every peer.
     pub trusted_proxies: &'a [Network],
@@ -89,7 +89,7 @@ pub fn convert(objects: &ObjectSet, sources: &[Foreign], options: &Options<'_>) 
     Conversion { objects: context.written, findings: context.findings }
 }
 
-/// Reports an object of a newer or misspelled kind, and closes its targets, because it may be a guard.
+/// Reports an object of a newer or misspelled kind, and denies all requests to its targets, since it may restrict access.
 fn unknown(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     fields.judge_all(Verdict::Unsupported("this kind is not known".into()));
     if !context.index.targets(fields.source).is_empty() {

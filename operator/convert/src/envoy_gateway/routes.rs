@@ -46,7 +46,7 @@ pub fn filter(context: &mut Context<'_>, fields: &mut Fields<'_>) {
         .insert(("HTTPRouteFilter", key), json!({ "group": OWN_GROUP, "kind": "HTTPFilter", "name": name }));
 }
 
-/// Reads the `body` and `contentType` below a path as `bodies`. Returns null if there is no body.
+/// Reads the `body` and `contentType` below a path into Postern's `bodies` field. Returns null if there is no body.
 pub fn bodies(fields: &mut Fields<'_>, path: &str) -> Value {
     let mut body = Value::Null;
     fields.text(&format!("{path}.body.type"));

@@ -1,4 +1,4 @@
-//! Converts a SecurityPolicy into an AccessPolicy and CORS filters, and closes the targets of what cannot be converted.
+//! Converts a SecurityPolicy into an AccessPolicy and CORS filters, and denies all requests to its targets if that fails.
 
 use postern_api::kinds::Kind;
 use postern_api::manifest::ENVOY_GATEWAY;
@@ -49,7 +49,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     if let Some(fix) = policies.iter().find_map(invalid).filter(|_| !fields.has_hole("")) {
         fields.note_hole("the result", fix);
     }
-    // Without CORS, browsers only refuse more, so an unsupported field in `cors` need not close the targets.
+    // Without CORS, browsers only refuse more, so an unsupported field in `cors` need not block the policy's targets.
     fields.judge("cors", Verdict::Kept);
     if fields.has_hole("") {
         context.close(fields, &attachments, is_replaceable);
@@ -143,7 +143,7 @@ fn cors(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
     for list in ["allowHeaders", "exposeHeaders"] {
         let Some(Value::Array(names)) = cors.get_mut(list) else { continue };
-        // Drop entries with a partial wildcard. They match nothing in browsers, and in a filter they would close the rule.
+        // Drop entries with a partial wildcard. They match nothing in browsers, and in a filter they would make the rule fail.
         names.retain(|name| {
             let pattern = name
                 .as_str()
@@ -183,7 +183,7 @@ fn cors(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     }
 }
 
-/// Closes the targets of a policy that runs or patches code of Envoy, which may be a guard.
+/// Denies all requests to the targets of a policy that runs or patches code of Envoy, because that code may restrict access.
 pub fn refuse(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     let attachments = context.attachments(fields);
     let code = Unsupported(

@@ -1,4 +1,4 @@
-//! Converts references to Backends with `fallback`. A standby belongs to a rule in Envoy Gateway, and to a backend in Postern.
+//! Converts references to Backends with `fallback`. A fallback belongs to a rule in Envoy Gateway, and to a backend in Postern.
 
 use std::collections::BTreeMap;
 
@@ -16,19 +16,19 @@ use crate::targets::Target;
 
 /// The kind under which [`Context::references`] keeps Backends with `fallback`, so that none becomes an ordinary backendRef.
 pub const STANDBY: &str = "standby";
-/// The verdict on a reference that is not converted.
+/// The message for a reference to a fallback Backend that cannot be converted.
 pub const MISMATCH: &str = "a fallback is converted only beside one other backend of its namespace, with the same filters and \
     no second fallback, and neither for UDP nor with a credential on the backendRef, so its share of the traffic fails: move a \
     credential to the rule, or remove the reference and, except for UDP, set `fallback` in a BackendPolicy";
 const EFFECT: &str = "a BackendPolicy makes it the standby of the rule's other backend, in every route. It gets requests only \
     while no endpoint of that backend is healthy, and needs TLS and its verification if that backend has them";
 
-/// The standby of each backend so far, by the namespace and the `targetRef` of the backend.
+/// The fallback that each backend has been given so far, by the namespace and the `targetRef` of the backend.
 #[derive(Default)]
 pub struct Standbys(BTreeMap<String, Value>);
 
 impl Standbys {
-    /// Moves the standbys in the `spec` of a route to BackendPolicies. Returns whether it has moved any.
+    /// Moves the references to fallback Backends in the `spec` of a route to BackendPolicies. Returns whether it has moved any.
     pub fn convert(&mut self, context: &mut Context<'_>, route: &Target, spec: &mut Value) -> bool {
         if route.kind == Kind::UdpRoute {
             return false;
@@ -71,7 +71,7 @@ pub fn replacement<'c>(context: &'c Context<'_>, reference: &Value, namespace: &
     found.filter(|_| is_backend && is_in(reference, namespace))
 }
 
-/// Recognizes one backend with one standby. Returns the index of the standby, the `targetRef` of the backend, and its `fallback`.
+/// Recognizes one backend with one fallback Backend. Returns the latter's index, the backend's `targetRef`, and its `fallback`.
 fn pair(context: &Context<'_>, references: &[Value], namespace: &str) -> Option<(usize, Value, Value)> {
     let [first, second] = references else { return None };
     let (index, standby) =
@@ -90,7 +90,7 @@ fn pair(context: &Context<'_>, references: &[Value], namespace: &str) -> Option<
     is_equivalent.then(|| (index, target, standby.clone()))
 }
 
-/// Returns whether an `extensionRef` is or becomes a `Credential` filter. A backendRef with that filter uses no standby.
+/// Returns whether an `extensionRef` is or becomes a `Credential` filter. A backendRef with that filter uses no fallback.
 fn is_credential(context: &Context<'_>, reference: &Value, namespace: &str) -> bool {
     let key = ObjectKey::new(namespace, text(&reference["name"]));
     let filter = match text(&reference["kind"]) {

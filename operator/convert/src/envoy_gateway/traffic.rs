@@ -13,9 +13,9 @@ use super::{balancing, inheritance, rate_limits, routes};
 use crate::Verdict;
 use crate::json::{items, text};
 
-/// The verdict on `tcpKeepalive`.
+/// Why Envoy Gateway's `tcpKeepalive` needs no conversion.
 pub const KEEPALIVE: Fixed = Unneeded("Postern always turns TCP keepalive on");
-/// The verdict on the sizes of buffers and windows.
+/// Why Envoy Gateway's sizes of buffers and flow control windows need no conversion.
 pub const BUFFERS: Fixed = Unneeded("Postern chooses the sizes of its buffers and windows itself");
 const OTHERS: [(&str, Fixed); 11] = [
     ("connection.bufferLimit", BUFFERS),
@@ -72,7 +72,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     fields.fixed("", &OTHERS);
 }
 
-/// Leaves out the targets that carry no HTTP.
+/// Leaves out the policy targets that carry no HTTP.
 fn of_http(attachments: &Attachments) -> Attachments {
     let mut attachments = attachments.clone();
     attachments.retain(|_, targets| {

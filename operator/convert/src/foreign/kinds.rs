@@ -1,11 +1,11 @@
 //! The kinds of other implementations that the operator watches. The chart's RBAC rules follow from this table.
 
-/// A kind whose objects may guard Gateways, routes or Services of their namespace.
+/// A kind whose objects may restrict access to Gateways, routes or Services of their namespace.
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct WatchedKind {
-    /// As in `kind:`
+    /// The kind's name, as in `kind:` of a manifest.
     pub kind: &'static str,
-    /// The name of its CRD, which is `PLURAL.GROUP`. Unlike `kind`, it is unique.
+    /// The name of the kind's CRD, which is `PLURAL.GROUP`. Unlike `kind`, it is unique.
     pub crd: &'static str,
 }
 

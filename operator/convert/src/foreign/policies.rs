@@ -16,7 +16,7 @@ use crate::targets::{Index, REPLACES, Target};
 const INDEPENDENT: [(&str, &str); 2] = [("kuadrant.io", "DNSPolicy"), ("kuadrant.io", "TLSPolicy")];
 /// The domains of service meshes, which enforce their policies on Services whichever gateway sends the requests.
 const MESHES: [&str; 3] = ["istio.io", "kuma.io", "linkerd.io"];
-/// Fields of policies that refuse no request, as the various vendors spell them.
+/// The fields of other implementations' policies that refuse no request, as the various vendors spell them.
 const TUNING: [&str; 33] = [
     "accessLog",
     "autoHostRewrite",
@@ -52,7 +52,7 @@ const TUNING: [&str; 33] = [
     "urlRewrite",
     "useClientProtocol",
 ];
-/// Kinds of policies that refuse no request.
+/// The kinds of other implementations' policies that refuse no request.
 const TUNING_KINDS: [&str; 11] = [
     "AccessLogPolicy",
     "GCPSessionAffinityPolicy",
@@ -66,7 +66,7 @@ const TUNING_KINDS: [&str; 11] = [
     "Telemetry",
     "UpstreamSettingsPolicy",
 ];
-/// Fields of guards that can only check HTTP requests.
+/// The fields of other implementations' access policies that can only check HTTP requests.
 const OF_HTTP: [&str; 12] = [
     "apiKeyAuth",
     "basicAuth",
@@ -81,7 +81,7 @@ const OF_HTTP: [&str; 12] = [
     "rateLimit",
     "requestBuffer",
 ];
-/// Kinds of guards that can only check HTTP requests, whatever their fields are.
+/// The kinds of other implementations' access policies that can only check HTTP requests, whatever their fields are.
 const HTTP_KINDS: [&str; 13] = [
     "AuthPolicy",
     "ClientSettingsPolicy",
@@ -97,7 +97,7 @@ const HTTP_KINDS: [&str; 13] = [
     "WAFPolicy",
     "WebApplicationFirewallPolicy",
 ];
-/// The fields whose values matter, in addition to the [`TARGET_FIELDS`]. For all other fields, only the names matter.
+/// The fields of a foreign policy whose values are read, besides the [`TARGET_FIELDS`]. Of all other fields, only names are read.
 const READ: [&str; 10] = [
     "action",
     "authorization",
@@ -144,13 +144,13 @@ pub fn is_resolved(Foreign { group, kind, key, value, .. }: &Foreign, replaced: 
 pub fn is_guard(policy: &Foreign) -> bool {
     let spec = &policy.value["spec"];
     match policy.kind.as_str() {
-        // Even an AuthorizationPolicy without rules is a guard: it refuses everything.
+        // Even an AuthorizationPolicy without rules restricts access: it refuses everything.
         "AuthorizationPolicy" => spec["action"] != "AUDIT",
         kind => !TUNING_KINDS.contains(&kind) && !is_tuning(spec),
     }
 }
 
-/// Returns whether a guard has no effect on connections and datagrams that are forwarded as they are.
+/// Returns whether a foreign access policy has no effect on connections and datagrams that are forwarded as they are.
 pub fn needs_http(policy: &Foreign) -> bool {
     let spec = &policy.value["spec"];
     let mut names = spec.as_object().into_iter().flat_map(|it| it.keys()).map(String::as_str);
@@ -182,7 +182,8 @@ pub fn named_targets(policy: &Foreign, index: &Index<'_>) -> Vec<Target> {
     targets
 }
 
-/// Returns whether a guard may close a target. It may only in its own namespace, or any tenant could stop the traffic of others.
+/// Returns whether a foreign access policy may block a target's traffic. That is allowed only in the policy's own namespace, or
+/// any tenant could stop the traffic of others.
 pub fn may_close(policy: &Foreign, target: &Target) -> bool {
     // Cluster-scoped kinds are recognized by name, because the loader gives every foreign object a namespace.
     let is_of_cluster = policy.group == "cilium.io" || policy.kind == "KongClusterPlugin";

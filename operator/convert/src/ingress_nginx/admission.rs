@@ -1,7 +1,7 @@
 //! What ingress-nginx's ConfigMap forbids in Ingresses: blocked words, risky annotations and snippets.
 //!
 //! ingress-nginx ignores such an Ingress, and relies on its webhook to keep it out of the cluster. Without that webhook, an edit
-//! could hand protected paths to another Ingress, so a forbidden Ingress with a guard keeps its paths, which respond with 404.
+//! could hand protected paths to another Ingress, so a forbidden Ingress with checks keeps its paths, which respond with 404.
 
 use k8s_openapi::api::networking::v1::IngressSpec;
 use postern_api::nearest::is_typo_of;
@@ -12,15 +12,15 @@ use super::controller::WAIVED;
 use super::snippet::{Level, Reader, has_refusal, may_guard, may_refuse};
 use super::{Options, Verdict};
 
-/// The beginning of the verdict about a forbidden Ingress.
+/// The beginning of the message about an Ingress that ingress-nginx's ConfigMap forbids.
 pub const FORBIDDEN: &str = "the Ingress is not served, as by ingress-nginx";
 
 const BLOCKLIST: &str = "annotation-value-word-blocklist";
 const RISK_LEVEL: &str = "annotations-risk-level";
-/// The keys of the ConfigMap that are enforced when Postern replaces ingress-nginx.
+/// The keys of ingress-nginx's ConfigMap that forbid annotations, and are enforced when Postern replaces ingress-nginx.
 pub(super) const KEYS: [&str; 2] = [BLOCKLIST, RISK_LEVEL];
 
-/// The risk levels above `Low`, highest first, each with its annotations.
+/// The values of `annotations-risk-level` above `Low`, highest first, each with its annotations.
 const RISKS: [(&str, &str); 3] = [
     ("Critical", "auth-snippet configuration-snippet modsecurity-snippet server-snippet stream-snippet"),
     (
@@ -53,17 +53,17 @@ const SUSPECT: [&str; 7] = [
     "_by_lua",
 ];
 
-/// Whether an Ingress as a whole is served.
+/// Whether ingress-nginx's ConfigMap lets an Ingress be served at all.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Admission {
     Served,
-    /// The Ingress is forbidden, but keeps its paths because it may have guarded them. They respond with 404.
+    /// The Ingress is forbidden, but keeps its paths because it may have restricted access to them. They respond with 404.
     Vacant,
     /// The Ingress is forbidden, and has no effect.
     Ignored,
 }
 
-/// Decides whether an Ingress is served, and removes the annotations that must have no effect. Also returns verdicts by subject.
+/// Decides whether an Ingress is served, and removes the annotations that must have no effect. Also returns what to report.
 pub(super) fn admit(
     annotations: &mut Annotations<'_>,
     spec: &IngressSpec,
@@ -170,7 +170,8 @@ fn drop_misspelled_snippets(annotations: &mut Annotations<'_>, options: &Options
     verdicts
 }
 
-/// Removes waived snippets, and unusable snippets that refuse no request, so that they cannot close other Ingresses of the host.
+/// Removes snippets that the administrator chose to ignore, and unusable snippets that refuse no request, so that they cannot
+/// make other Ingresses of the host fail.
 fn drop_snippets(annotations: &mut Annotations<'_>, options: &Options) -> Vec<(String, Verdict)> {
     let (mut verdicts, is_canary) = (Vec::new(), annotations.is_on("canary", false));
     annotations.retain(|name, value| {

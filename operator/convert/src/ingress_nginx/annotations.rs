@@ -37,7 +37,7 @@ impl<'a> Annotations<'a> {
         Self(all.filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value.as_str()))).collect())
     }
 
-    /// Removes the annotations that are ignored on an Ingress without rules, and returns their names.
+    /// Removes the annotations that ingress-nginx ignores on an Ingress without rules, and returns their names.
     pub(super) fn take_those_of_rules(&mut self) -> Vec<&'a str> {
         OF_RULES.iter().filter_map(|name| Some(self.0.remove_entry(name)?.0)).collect()
     }
@@ -47,17 +47,17 @@ impl<'a> Annotations<'a> {
         self.0.retain(|name, value| is_kept(name, value.trim()));
     }
 
-    /// Returns the value of an annotation that is there and not empty.
+    /// Returns the value of an annotation that is present and not empty.
     pub(super) fn get(&self, name: &str) -> Option<&'a str> {
         self.0.get(name).map(|value| value.trim()).filter(|value| !value.is_empty())
     }
 
-    /// Returns whether an annotation is there, even with an empty value.
+    /// Returns whether an annotation is present, even with an empty value.
     pub(super) fn has(&self, name: &str) -> bool {
         self.0.contains_key(name)
     }
 
-    /// Returns whether an annotation is there and not the empty string. Unlike for [`Self::get`], white space counts.
+    /// Returns whether an annotation is present and not the empty string. Unlike for [`Self::get`], white space counts.
     pub(super) fn has_text(&self, name: &str) -> bool {
         self.0.get(name).is_some_and(|value| !value.is_empty())
     }
@@ -67,12 +67,12 @@ impl<'a> Annotations<'a> {
         self.get(name).and_then(boolean).unwrap_or(default)
     }
 
-    /// Returns whether `backend-protocol` may ask for TLS. A value that is not known counts, too.
+    /// Returns whether `backend-protocol` may ask for TLS. An unknown value counts as asking for TLS.
     pub(super) fn wants_backend_tls(&self) -> bool {
         self.get("backend-protocol").is_some_and(|protocol| !is_cleartext(protocol))
     }
 
-    /// Returns all names with their values.
+    /// Returns the names and values of all ingress-nginx annotations.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&'a str, &'a str)> + '_ {
         self.0.iter().map(|(name, value)| (*name, value.trim()))
     }

@@ -11,7 +11,7 @@ use super::annotations::Annotations;
 pub(super) struct Canary {
     /// Header matches in the order of precedence, each with whether the canary gets the matching requests.
     pub(super) conditions: Vec<(Value, bool)>,
-    /// The canary's weight for all other requests.
+    /// The canary's weight for the requests that no header or cookie condition matches.
     pub(super) weight: u32,
     /// The weight of the main Ingress.
     pub(super) rest: u32,

@@ -1,4 +1,4 @@
-//! The annotations that ingress-nginx knows, and the verdicts that do not depend on a location.
+//! The annotations that ingress-nginx knows, and whether Postern supports each, as far as that does not depend on the path.
 
 use postern_api::nearest::{closest, is_typo_of};
 
@@ -8,9 +8,9 @@ use super::annotations::{Annotations, is_cleartext, is_off, is_unclear, means_no
 /// How the conversion treats an annotation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Treatment {
-    /// The annotation is converted, and its verdict comes from the result.
+    /// The annotation becomes filters or policies. Whether it behaves as in ingress-nginx is determined for each path.
     Converted,
-    /// Like `Converted`, but the Ingress's paths must never be served without the annotation.
+    /// The annotation becomes filters or policies that restrict access, so the Ingress's paths must never be served without it.
     Guard,
     /// The annotation tunes nginx, and changes no response.
     Tuning,
@@ -24,7 +24,7 @@ use Treatment::{Changed, Converted, Guard, Tuning, Unsupported};
 const FASTCGI: &str = "put an HTTP server in front of the FastCGI backend";
 const FIREWALL: &str = "put a web application firewall in front of the Service";
 
-/// An unknown name that has one of these words was probably meant to keep clients out.
+/// An unknown annotation name that has one of these words was probably meant to keep clients out.
 const GUARD_WORDS: [&str; 8] =
     ["allowlist", "auth", "blacklist", "blocklist", "denylist", "modsecurity", "snippet", "whitelist"];
 
@@ -174,13 +174,13 @@ const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("x-forwarded-prefix", Converted),
 ];
 
-/// Returns the treatment of an annotation; `None` if ingress-nginx does not know it.
+/// Returns how the conversion treats an annotation; `None` if ingress-nginx does not know it.
 pub(super) fn treatment(name: &str) -> Option<Treatment> {
     let index = ANNOTATIONS.binary_search_by_key(&name, |(name, _)| *name).ok()?;
     Some(ANNOTATIONS[index].1)
 }
 
-/// Returns the verdict about an annotation that is not converted; `None` for one whose verdict comes from the result.
+/// Returns whether an annotation is unneeded, changed or unsupported; `None` if only converting a path can tell.
 pub(super) fn verdict(name: &str, value: &str) -> Option<Verdict> {
     Some(match treatment(name) {
         Some(Converted | Guard) => Verdict::Unsupported(mistake(name, value)?),
@@ -245,7 +245,7 @@ pub(super) fn looks_like_guard(name: &str) -> bool {
     name.split(['-', '_', '.']).any(|word| GUARD_WORDS.contains(&word)) || closest(&name, guards()).is_some()
 }
 
-/// Returns whether an annotation, by its exact name, turns on a guard or TLS to the backend.
+/// Returns whether an annotation, by its exact name, turns on an access check or TLS to the backend.
 pub(super) fn protects(name: &str, value: &str) -> bool {
     match name {
         "backend-protocol" => !is_cleartext(value),

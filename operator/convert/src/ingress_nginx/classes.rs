@@ -11,7 +11,7 @@ use postern_config::ObjectKey;
 
 use super::{Cluster, Conversion, Converted, Finding, Options, Target, Verdict, convert};
 
-/// The number of Ingresses of each class that is not converted.
+/// The number of Ingresses in each IngressClass that was not chosen for conversion.
 pub type Skipped = BTreeMap<String, usize>;
 
 /// The Ingresses of the input, by class.
@@ -36,13 +36,13 @@ impl<'a> Classes<'a> {
         Self { chosen, others }
     }
 
-    /// Returns the Ingresses that are converted, in the namespaces that `shows` accepts.
+    /// Returns the Ingresses of the classes that were chosen for conversion, in the namespaces that `shows` accepts.
     pub fn keys(&self, shows: impl Fn(&str) -> bool) -> BTreeSet<ObjectKey> {
         let all = self.chosen.iter().flat_map(|(_, all)| all).map(|it| kinds::key(&it.metadata));
         all.filter(|key| shows(&key.namespace)).collect()
     }
 
-    /// Counts the Ingresses that would be shown if their class were chosen.
+    /// Counts the Ingresses that were left out because of their class, in the namespaces that `shows` accepts.
     pub fn skipped(&self, shows: impl Fn(&str) -> bool) -> Skipped {
         let mut skipped = Skipped::new();
         for (class, _) in self.others.iter().filter(|(_, key)| shows(&key.namespace)) {
@@ -70,8 +70,8 @@ impl<'a> Classes<'a> {
     }
 }
 
-/// Adds an object of a class. An object that is named after a Service or a Secret may already exist for another class. Nothing
-/// refers to such an object, so it can be renamed.
+/// Adds an object that was generated for an IngressClass. An object that is named after a Service or a Secret may already exist
+/// for another class. Nothing refers to such an object, so it can be renamed.
 fn add(result: &mut Conversion, taken: &mut BTreeMap<String, usize>, mut object: Converted, class: &str) {
     let metadata = &object.value["metadata"];
     let name = metadata["name"].as_str().unwrap_or_default().to_owned();

@@ -1,4 +1,4 @@
-//! The verdicts about the keys of ingress-nginx's ConfigMap.
+//! Determines whether Postern supports each key of ingress-nginx's ConfigMap.
 
 use postern_api::nearest::is_typo_of;
 use postern_config::ObjectKey;
@@ -7,7 +7,7 @@ use super::annotations::{Annotations, boolean, is_off, is_unclear, size, switch}
 use super::snippet::global;
 use super::{Finding, GatewaySettings, Options, Verdict, catalog};
 
-/// The keys that are defaults for the annotations of the same name.
+/// The keys of ingress-nginx's ConfigMap that are defaults for the annotations of the same name.
 pub(super) const DEFAULTS: [&str; 22] = [
     "custom-http-errors",
     "denylist-source-range",
@@ -33,15 +33,15 @@ pub(super) const DEFAULTS: [&str; 22] = [
     "whitelist-source-range",
 ];
 
-/// The key that confirms that the Gateway takes the addresses of clients from `X-Forwarded-For`. ingress-nginx ignores it.
+/// The ConfigMap key that confirms that the Gateway takes client addresses from `X-Forwarded-For`. ingress-nginx ignores it.
 pub(super) const PROXIES_TRUSTED: &str = "postern-trusts-proxies";
 
 const FORCE_HTTPS: &str = "force-ssl-redirect";
 
-/// The verdict about a setting that the administrator has waived.
+/// The message about a ConfigMap key or directive that the administrator has told Postern to ignore.
 pub(super) const WAIVED: &str = "the administrator has waived it, so requests are served without it";
 
-/// The other keys that are converted.
+/// The keys of ingress-nginx's ConfigMap that Postern applies, and that are not defaults for annotations of the same name.
 const CONVERTED: [&str; 41] = [
     "add-headers",
     "allow-cross-namespace-resources",
@@ -86,7 +86,7 @@ const CONVERTED: [&str; 41] = [
     "use-gzip",
 ];
 
-/// The keys that a protection depends on, so that a misspelled one must not be ignored.
+/// The keys of ingress-nginx's ConfigMap that a protection depends on, so that a misspelled one must not be ignored.
 const PROTECTIONS: [&str; 11] = [
     "block-cidrs",
     "block-referers",
@@ -101,10 +101,10 @@ const PROTECTIONS: [&str; 11] = [
     "whitelist-source-range",
 ];
 
-/// The keys that need no warning once [`PROXIES_TRUSTED`] confirms that the Gateway has equivalent settings.
+/// The ConfigMap keys that need no warning once [`PROXIES_TRUSTED`] confirms that the Gateway has equivalent settings.
 const OF_TRUSTED_PROXIES: [&str; 3] = ["enable-real-ip", "proxy-real-ip-cidr", "use-forwarded-headers"];
 
-/// The keys that can keep clients out and are not converted. Unless their value is harmless, all paths respond with 500.
+/// The unsupported ConfigMap keys that can keep clients out. Unless their value is harmless, all paths respond with 500.
 const GUARDS: [&str; 6] = [
     "enable-modsecurity",
     "enable-owasp-modsecurity-crs",
@@ -114,7 +114,7 @@ const GUARDS: [&str; 6] = [
     "plugins",
 ];
 
-/// The prefixes of keys whose counterparts are settings of a Gateway, each with what to do.
+/// The prefixes of the ingress-nginx ConfigMap keys whose counterparts are settings of a Gateway, each with advice for the user.
 const OF_GATEWAYS: [(&[&str], &str); 6] = [
     (
         &["use-forwarded-headers", "enable-real-ip", "forwarded-", "proxy-real-ip-cidr"],
@@ -137,7 +137,7 @@ const OF_GATEWAYS: [(&[&str], &str); 6] = [
     (&["generate-request-id"], "set `dataPlane.requestId` of the PosternParameters to give requests an ID"),
 ];
 
-/// The keys that limit the life of connections, each with what to do. They decide how load spreads, but change no response.
+/// The ConfigMap keys that limit the life of connections, with advice. They decide how load spreads, but change no response.
 const OF_CONNECTIONS: [(&str, &str); 3] = [
     (
         "keep-alive-requests",
@@ -153,7 +153,7 @@ const OF_CONNECTIONS: [(&str, &str); 3] = [
     ),
 ];
 
-/// The prefixes of keys that tune nginx or the controller.
+/// The prefixes of the keys in ingress-nginx's ConfigMap that only tune nginx or its controller.
 const TUNING: [&str; 24] = [
     "brotli-level",
     "client-body-buffer-size",
@@ -181,7 +181,7 @@ const TUNING: [&str; 24] = [
     "worker-",
 ];
 
-/// Returns the keys that keep all paths from being served, each with what to do.
+/// Returns the unsupported keys of ingress-nginx's ConfigMap, which keep all paths from being served, each with advice.
 pub(super) fn obstacles(options: &Options) -> impl Iterator<Item = (&str, String)> {
     options.config_map.iter().filter_map(|(key, value)| match verdict(key, value, options) {
         Verdict::Unsupported(fix) => Some((key.as_str(), fix)),
@@ -189,14 +189,14 @@ pub(super) fn obstacles(options: &Options) -> impl Iterator<Item = (&str, String
     })
 }
 
-/// Returns a finding for each key of the controller's ConfigMap. Values that cannot be converted are findings of the Ingresses
+/// Returns a finding for each key of ingress-nginx's ConfigMap. Values that cannot be converted are findings of the Ingresses
 /// that they apply to.
 pub fn config_map_findings(config_map: &ObjectKey, options: &Options) -> Vec<Finding> {
     let finding = |(key, verdict)| Finding { ingress: config_map.clone(), subject: subject(key), verdict };
     verdicts(options).map(finding).collect()
 }
 
-/// Returns the keys that Postern does not apply although they change responses in ingress-nginx, each with advice.
+/// Returns the ConfigMap keys that Postern does not apply although they change responses in ingress-nginx, each with advice.
 pub fn unapplied_keys(options: &Options) -> impl Iterator<Item = (&str, String)> {
     let is_confirmed = !options.mode.configures_gateway && options.is_on(PROXIES_TRUSTED, false);
     verdicts(options).filter_map(move |(key, verdict)| match verdict {
@@ -206,7 +206,7 @@ pub fn unapplied_keys(options: &Options) -> impl Iterator<Item = (&str, String)>
     })
 }
 
-/// Returns the verdict about each key. For a key that becomes a setting of the Gateway, it comes from `GatewaySettings`.
+/// Returns whether each ConfigMap key is supported. For keys that configure the Gateway, `GatewaySettings` decides that.
 fn verdicts(options: &Options) -> impl Iterator<Item = (&str, Verdict)> {
     let of_gateway = options.mode.configures_gateway.then(|| GatewaySettings::new(options).verdicts);
     let mut of_gateway = of_gateway.unwrap_or_default();
@@ -222,7 +222,7 @@ fn verdicts(options: &Options) -> impl Iterator<Item = (&str, Verdict)> {
     applied.chain(options.waived_keys.iter().map(|key| (key.as_str(), Verdict::Changed(WAIVED.into()))))
 }
 
-/// Returns how findings name a key.
+/// Returns how findings name a key of ingress-nginx's ConfigMap.
 pub(super) fn subject(key: &str) -> String {
     format!("ConfigMap key {key}")
 }
@@ -281,7 +281,7 @@ fn verdict(key: &str, value: &str, options: &Options) -> Verdict {
     }
 }
 
-/// Returns what clients or backends notice if a key of [`TUNING`] is dropped. Only a few of its values have a visible effect.
+/// Returns what clients or backends notice if a key that only tunes nginx is dropped. Only a few values have a visible effect.
 fn effect_of_tuning(key: &str, value: &str) -> Option<&'static str> {
     Some(match (key, value) {
         ("enable-ocsp", _) if boolean(value) == Some(true) => "handshakes have no stapled OCSP response",
@@ -293,14 +293,14 @@ fn effect_of_tuning(key: &str, value: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns the protecting key of which an unknown key is probably a misspelling.
+/// Returns the security-relevant ConfigMap key of which an unknown key is probably a misspelling.
 fn misspelled(key: &str) -> Option<&'static str> {
     // `allowlist` is an alias only in the annotation, so in the ConfigMap it is a mistake for `whitelist`.
     let key = key.replace("allowlist", "whitelist");
     PROTECTIONS.into_iter().find(|known| is_typo_of(&key, known))
 }
 
-/// Returns whether a key is a misspelled default that an Ingress overrides, so that correcting it would change nothing there.
+/// Returns whether a ConfigMap key is a misspelled default that an Ingress overrides, so that the typo does not affect it.
 pub(super) fn is_overridden(key: &str, annotations: &Annotations<'_>) -> bool {
     let has = |name: &str| annotations.get(name).is_some();
     match misspelled(key) {
@@ -331,7 +331,7 @@ fn is_unclear_redirect(key: &str, value: &str, options: &Options) -> bool {
     }
 }
 
-/// Returns the verdict about a key that is converted if its value is valid.
+/// Returns whether a ConfigMap key that Postern supports is applied, which depends on whether its value is valid.
 fn of_converted(key: &str, value: &str) -> Verdict {
     let is_valid = match key {
         "brotli-min-length" | "gzip-min-length" | "proxy-body-size" => size(value).is_some(),
@@ -367,7 +367,7 @@ mod tests {
     fn guard_for_all_ingresses_protects_one_that_is_not_served() {
         let unknown =
             super::PROTECTIONS.into_iter().filter(|key| !postern_api::relations::GUARD_KEYS.contains(key));
-        // These keys only change what another guard does.
+        // These keys only change what another access check does.
         assert_eq!(Vec::from_iter(unknown), ["global-auth-response-headers", "use-forwarded-headers"]);
     }
 }

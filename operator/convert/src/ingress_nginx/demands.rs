@@ -10,7 +10,7 @@ use super::catalog::{self, Treatment};
 use super::others::{self, Place};
 use crate::ignored::are_ignored;
 
-/// What to do about an annotation that can be converted.
+/// The advice about an annotation that Postern supports, but does not apply while `ingress.annotations.enabled` is off.
 const TURN_ON: &str = "turn on the chart value `ingress.annotations.enabled`, or convert the Ingress with `postern from-ingress`";
 
 /// The behavior that the annotations of an Ingress ask for, beyond its fields.
@@ -20,13 +20,13 @@ pub struct Demands {
     pub is_canary: bool,
     /// The annotations without which no request may be served, each with advice for the user.
     pub protective: Vec<(String, String)>,
-    /// Whether a protective annotation applies to all paths of the Ingress's hosts, including those of other Ingresses.
+    /// Whether an annotation in `protective` applies to all paths of the Ingress's hosts, including those of other Ingresses.
     pub refuses_hosts: bool,
-    /// All other annotations that change how requests are handled.
+    /// The annotations that change how requests are handled, but without which the Ingress can be served safely.
     pub others: Vec<String>,
-    /// The guard annotations of other Ingress controllers, unless the Ingress tells Postern to ignore them.
+    /// The annotations with which other Ingress controllers restrict access, unless the Ingress tells Postern to ignore them.
     pub foreign_guards: Vec<String>,
-    /// The protections that the Ingress has only under an unknown prefix, which ingress-nginx ignores by default.
+    /// The protecting annotations that the Ingress has only under an unknown prefix, which ingress-nginx ignores by default.
     pub unknown_guards: Vec<String>,
 }
 
@@ -45,7 +45,7 @@ impl Demands {
         }
         let asks = |(name, value): &(&str, &str)| !is_off(value) || catalog::mistake(name, value).is_some();
         for (name, value) in annotations.iter().filter(asks) {
-            // Among these annotations, ingress-nginx reads only `auth-tls-*` on a canary.
+            // Of the annotations that this loop collects, ingress-nginx reads only `auth-tls-*` on a canary.
             if demands.is_canary && !name.starts_with("auth-tls-") {
                 continue;
             }
@@ -83,7 +83,7 @@ fn is_protective(annotations: &Annotations<'_>, name: &str, value: &str) -> bool
     }
 }
 
-/// Returns whether an annotation may be a protection of another Ingress controller, with or without the drop-in switch.
+/// Returns whether an annotation may be a protection of another Ingress controller, whether or not `ingress.dropIn` is on.
 pub fn is_foreign_guard(name: &str, value: &str) -> bool {
     others::place(name, value) == Some(Place::OtherGuard)
         || others::protection_under_any_prefix(name, value).is_some()

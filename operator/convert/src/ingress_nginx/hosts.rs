@@ -1,4 +1,4 @@
-//! Makes the rules of each host, and reports the differences from ingress-nginx that do not depend on annotations.
+//! Makes the HTTPRoute rules of each host, and reports the differences from ingress-nginx that do not depend on annotations.
 
 use postern_config::routing::MAX_TEXT;
 use postern_config::{Hostname, ObjectKey, PathMatch};
@@ -14,7 +14,7 @@ use super::rules::{Action, Actions, Rule};
 use super::servers::{Location, MAX_ALIAS_PATHS, MAX_ALIASES, Server};
 use super::{Cluster, Options, Target, Verdict, paths};
 
-/// What is needed to convert any host.
+/// The options, cluster objects and outputs that the conversions of all Ingress hosts share.
 struct Hosts<'a, 'o> {
     options: &'a Options,
     cluster: &'a dyn Cluster,
@@ -22,7 +22,7 @@ struct Hosts<'a, 'o> {
     report: &'o mut Report,
 }
 
-/// The rules of a host.
+/// The HTTPRoute rules that are generated for one host.
 #[derive(Default)]
 struct Rules<'a> {
     /// The rules that nginx applies before the locations, with and without TLS.
@@ -48,7 +48,7 @@ pub(super) fn retain_valid(servers: &mut Vec<Server<'_>>, report: &mut Report) {
     });
 }
 
-/// Adds the objects of all hosts, and the verdicts about their locations.
+/// Generates the objects for all Ingress hosts, and reports whether the settings of their paths are supported.
 pub(super) fn add_all<'a>(
     servers: &[Server<'_>],
     options: &'a Options,
@@ -85,7 +85,7 @@ impl Hosts<'_, '_> {
         let mut rules = Rules::default();
         if let Some(location) = &server.start {
             let mut draft = Draft::new((self.options, self.cluster), server, location, false);
-            // The locations already report the verdicts about the headers, so the verdicts of this draft are dropped.
+            // The locations already report any problems with the headers, so the report of this conversion is dropped.
             let mut early = Draft::new((self.options, self.cluster), server, location, false);
             let policies = behavior::of_early_redirect(&mut early);
             let rule = |filter| Rule {
@@ -133,13 +133,13 @@ impl Hosts<'_, '_> {
         self.add_rules(server, rules);
     }
 
-    /// Returns whether connections may bypass the locations of a host. In ingress-nginx, they bypass its guards too.
+    /// Returns whether `ssl-passthrough` may bypass a host's locations. In ingress-nginx, it also bypasses their access checks.
     fn may_pass_through(&self, server: &Server<'_>) -> bool {
         let is_open = self.is_unprotected(server) && server.clients_of.is_none();
         is_open || self.options.passthrough_skips_guards
     }
 
-    /// Returns whether no location of a host has a guard. Simplified matches could route requests past a guarded location.
+    /// Returns whether no location of a host has an access check. Regexes simplified to prefixes could route requests past one.
     fn is_unprotected(&self, server: &Server<'_>) -> bool {
         let has_blocks =
             |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
@@ -156,7 +156,7 @@ impl Hosts<'_, '_> {
             && server.locations.iter().all(|location| !has_blocks(location) && is_open(location))
     }
 
-    /// Returns the actions of a location; `None` if it needs no rule.
+    /// Returns the conditions, filters and backends for the rules of an nginx location; `None` if it needs no rule.
     fn actions<'s>(
         &mut self,
         server: &'s Server<'s>,
@@ -167,7 +167,7 @@ impl Hosts<'_, '_> {
         let mut draft = Draft::new((options, self.cluster), server, location, is_simplified);
         draft.case = entry.case.clone();
         match entry.block {
-            // The controller's own location has no Ingress whose annotations would apply.
+            // The location of ingress-nginx's default backend has no Ingress whose annotations would apply.
             None if server.host.is_empty() && location.is_default => behavior::of_default_backend(&mut draft),
             Some((block, is_nested)) => behavior::of_block(&mut draft, block, is_nested),
             None if entry.adds_slash => behavior::of_slash_redirect(&mut draft),
@@ -180,7 +180,7 @@ impl Hosts<'_, '_> {
         let is_vacant =
             entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
         let is_cors = |filter: &Filter| matches!(filter, Filter::Standard(it) if it["type"] == "CORS");
-        // In nginx, the guards and the headers of the host's first Ingress come before the 404.
+        // In nginx, the access checks and the headers of the host's first Ingress come before the 404.
         let is_exact =
             options.mode.replaces_nginx && !server.host.is_empty() && draft.report.obstacles().is_empty();
         let needs_rule = entry.obstacle.is_some() || entry.is_special() || is_exact;

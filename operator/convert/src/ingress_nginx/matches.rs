@@ -18,7 +18,7 @@ use super::{Options, paths};
 /// Makes an expression longer without changing what it matches.
 const PADDING: &str = "(?:)";
 
-/// The most expressions of a host that are put in order. Each is compared with all later ones, and may be padded beyond them.
+/// The most regular expression paths of a host that are put in nginx's order. Each is compared with all later ones for padding.
 const MAX_ORDERED: usize = 2048;
 
 /// The longest value of a path match, in characters.
@@ -27,13 +27,13 @@ const MAX_MATCH: usize = 1024;
 /// A location of nginx's configuration, with the matches for its requests.
 #[derive(Clone)]
 pub(super) struct Entry<'a> {
-    /// The location of an Ingress. For a snippet's block: the enclosing one, or the host's location for all other paths.
+    /// The location of an Ingress path. For a snippet's block, this is the enclosing location, or else the host's catch-all one.
     pub(super) location: &'a Location<'a>,
     /// The `location` block of a snippet, with whether it is nested in the location of an Ingress.
     pub(super) block: Option<(&'a Block, bool)>,
     /// The path matches. A request has to fulfill one of them.
     pub(super) matches: Vec<PathMatch>,
-    /// Advice for the user if no exact matches were found. The matches are then wider, and their requests get 500.
+    /// Advice for the user if no path match equals the location. The matches are then wider, and their requests get 500.
     pub(super) obstacle: Option<String>,
     /// The lower-case prefix that all matching paths have in common.
     pub(super) start: String,
@@ -50,8 +50,8 @@ pub(super) fn entries<'a>(
     options: &Options,
     simplifies: bool,
 ) -> Vec<Entry<'a>> {
-    // The redirects of a server precede the body limit and the guards of its locations, so they need rules of their own. If such
-    // rules cannot be made, filters in the locations' rules are better than 500.
+    // The redirects of a server precede the body limit and the access checks of its locations, so they need rules of their own.
+    // If such rules cannot be made, filters in the locations' rules are better than 500.
     let has_plain_redirects =
         |snippet: &Snippet| !snippet.steps.is_empty() && !snippet.is_script(Level::Server);
     // Connections that are passed through need the backend of `/`, which a rule that only redirects lacks.
@@ -68,7 +68,7 @@ pub(super) fn entries<'a>(
     ordered_entries(server, fallback, options, simplifies, false)
 }
 
-/// Implements `entries`. With `follows_server`, the server's steps split locations into cases even if filters could replace them.
+/// Implements `entries`. With `follows_server`, a server's rewrite directives split locations even if filters could replace them.
 fn ordered_entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
@@ -146,7 +146,7 @@ impl<'a> Entry<'a> {
     }
 
     /// Marks a snippet's expressions that may match percent escapes differently than nginx, so that data planes also decode the
-    /// path. Data planes recognize the expressions of served Ingresses by their route.
+    /// path. Data planes recognize the expressions of directly served Ingresses by their route.
     fn ask_for_decoding(&mut self) {
         let is_of_snippet = self.block.is_some() || self.is_special();
         for matched in self.matches.iter_mut().filter(|_| is_of_snippet) {
@@ -184,7 +184,7 @@ impl<'a> Entry<'a> {
                 false => paths::expression(path),
             };
             vec![matched.unwrap_or_else(|fix| {
-                // An invalid expression could mean any requests. Only a guard justifies taking them from other Ingresses.
+                // An invalid expression could mean any requests. Only an access check justifies taking them from other Ingresses.
                 let is_shared = server.locations.iter().any(|other| other.source.key != location.source.key);
                 if options.mode.tolerates_like_nginx && is_shared && !location.source.is_guarded() {
                     obstacle = Some(format!(
@@ -270,7 +270,7 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Refuses a `^~` block with a longer prefix below it. `^~` precedes expressions only where no longer prefix matches.
+    /// Rejects a `^~` location that has a longer prefix below it. `^~` precedes expressions only where no longer prefix matches.
     fn unless_covering(mut self, server: &Server<'_>) -> Self {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
         let blocks = server.snippet().iter().flat_map(|it| &it.blocks);
@@ -285,7 +285,7 @@ impl<'a> Entry<'a> {
         self
     }
 
-    /// Returns the sort key of a block among those that are nested in one location.
+    /// Returns the sort key of a `location` block among those that are nested in one location.
     fn nested_place(&self) -> (usize, Reverse<usize>) {
         let (modifier, path) =
             self.block.map_or(("", ""), |(block, _)| (block.modifier.as_str(), block.path.as_str()));
@@ -303,7 +303,7 @@ fn below(flags: &str, text: &str) -> PathMatch {
     PathMatch::RegularExpression(format!("{flags}{}.*", paths::quoted(&fields::escaped(text))))
 }
 
-/// Makes each expression longer than the later ones that could match the same path.
+/// Makes each path expression longer than later ones that could match the same path, since Postern tries the longest first.
 fn put_in_order(entries: &mut [Entry<'_>]) {
     let mut later: Vec<(String, usize)> = Vec::new();
     for entry in entries.iter_mut().rev() {

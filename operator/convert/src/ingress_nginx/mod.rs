@@ -54,12 +54,12 @@ pub use self::shape::Shape;
 use self::source::Source;
 use crate::Verdict;
 
-/// The result of a conversion.
+/// The result of converting Ingresses.
 #[derive(Clone, Debug, Default)]
 pub struct Conversion {
-    /// The objects, in an order in which they can be applied while traffic flows.
+    /// The generated objects, in an order in which they can be applied while traffic flows.
     pub objects: Vec<Converted>,
-    /// The verdict about each annotation, and other differences from ingress-nginx.
+    /// Whether each annotation is supported, and the other differences from ingress-nginx.
     pub findings: Vec<Finding>,
 }
 

@@ -18,56 +18,56 @@ pub trait Cluster {
     fn service(&self, key: &ObjectKey) -> Option<ServiceSpec>;
     /// Returns the data of a ConfigMap, if it is known.
     fn config_map(&self, key: &ObjectKey) -> Option<BTreeMap<String, String>>;
-    /// Returns an error message if a Secret is known to be missing. That is known only when Ingresses are served.
+    /// Returns an error message if a Secret is known to be missing. That is known only when Postern serves Ingresses directly.
     fn missing_secret(&self, _key: &ObjectKey) -> Option<String> {
         None
     }
 }
 
-/// A function that gets the kind and `spec` of a converted object, and fails with the reason if translation would refuse it.
+/// A function that gets the kind and `spec` of a generated object, and fails with the reason if translation would refuse it.
 pub type CheckSettings = fn(Kind, &Value) -> Result<(), String>;
 
-/// The Gateways that the routes attach to.
+/// The Gateways that the routes generated from Ingresses attach to.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub enum Target {
     /// A new Gateway in each namespace that has a host.
     Gateways {
-        /// The name of each of these Gateways.
+        /// The name that the Gateway has in each namespace.
         name: String,
     },
     /// One Gateway, to which each namespace adds its hosts with a ListenerSet.
     Shared {
-        /// The Gateway.
+        /// The namespace and name of the shared Gateway.
         gateway: ObjectKey,
-        /// Whether the Gateway is part of the result.
+        /// Whether the conversion also generates the Gateway.
         is_created: bool,
     },
-    /// The ports 80 and 443 of the Gateway that serves the Ingresses as they are. The objects get names that no stored object can
-    /// have, and no ReferenceGrant is made.
+    /// The ports 80 and 443 of the Gateway that serves Ingresses directly. The generated objects get names that no stored object
+    /// can have, and no ReferenceGrant is made.
     Live {
-        /// The Gateway.
+        /// The namespace and name of the Gateway that serves the Ingresses.
         gateway: ObjectKey,
         /// Whether there is a catch-all Ingress without a host. It must not get the requests for paths that a named host lacks.
         has_catch_all: bool,
     },
 }
 
-/// The settings of ingress-nginx, and the form of the result.
+/// The settings of ingress-nginx, and the choices of which objects to generate from Ingresses.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// The Gateways that the routes attach to.
+    /// The Gateways that the generated routes attach to.
     pub target: Target,
-    /// The data of the controller's ConfigMap, without the keys that are waived.
+    /// The data of ingress-nginx's ConfigMap, without the keys that the administrator has told Postern to ignore.
     pub config_map: BTreeMap<String, String>,
-    /// Whether the controller's ConfigMap was given. Otherwise, `config_map` is empty because nothing is known about it.
+    /// Whether ingress-nginx's ConfigMap was given. Otherwise, `config_map` is empty because nothing is known about it.
     pub knows_config_map: bool,
-    /// The Secret of the controller's `--default-ssl-certificate`.
+    /// The Secret of ingress-nginx's `--default-ssl-certificate`.
     pub default_certificate: Option<ObjectKey>,
-    /// The Service of the controller's `--default-backend-service`, with its port.
+    /// The Service of ingress-nginx's `--default-backend-service`, with its port.
     pub default_backend: Option<(ObjectKey, u16)>,
-    /// The ConfigMap of the controller's `--tcp-services-configmap`.
+    /// The ConfigMap of ingress-nginx's `--tcp-services-configmap`.
     pub tcp_services: Option<ObjectKey>,
-    /// The ConfigMap of the controller's `--udp-services-configmap`.
+    /// The ConfigMap of ingress-nginx's `--udp-services-configmap`.
     pub udp_services: Option<ObjectKey>,
     /// Whether standard matches and filters are preferred, even where they handle some requests differently.
     pub is_portable: bool,
@@ -75,27 +75,27 @@ pub struct Options {
     pub has_defaults: bool,
     /// Whether a TrafficPolicy of the Gateway or of one of its listeners has `retry`.
     pub inherits_retry: bool,
-    /// The capabilities that follow from the target and from the drop-in switch.
+    /// What the conversion may do, which depends on whether it writes manifests, and on the chart value `ingress.dropIn`.
     pub mode: Capabilities,
-    /// The ConfigMap keys and snippet directives that the administrator has waived. They are left out and reported as changed.
+    /// The ConfigMap keys and snippet directives that the administrator tells Postern to ignore. They are reported as changed.
     pub waived: BTreeSet<String>,
-    /// The waived keys that the ConfigMap had. [`Options::waiving`] sets both.
+    /// The keys in `waived` that were removed from `config_map`. [`Options::waiving`] sets this field and `waived`.
     pub waived_keys: BTreeSet<String>,
-    /// Whether `ssl-passthrough` is applied, as with the controller's `--enable-ssl-passthrough`.
+    /// Whether `ssl-passthrough` is applied, as with ingress-nginx's `--enable-ssl-passthrough`.
     pub has_passthrough: bool,
-    /// Whether `ssl-passthrough` may bypass a host's guards. It does only if the controller is known to have that argument.
+    /// Whether `ssl-passthrough` may bypass a host's access checks. It may only if ingress-nginx is known to have passthrough on.
     pub passthrough_skips_guards: bool,
-    /// Whether ExternalName Services can be backends, as without the controller's `--disable-svc-external-name`.
+    /// Whether ExternalName Services can be backends, as without ingress-nginx's `--disable-svc-external-name`.
     pub allows_external_names: bool,
-    /// The default of `annotations-risk-level` in the controller's release, if that is known to forbid anything.
+    /// The default of `annotations-risk-level` in the installed release of ingress-nginx, if that is known to forbid anything.
     pub risk_level: Option<String>,
     /// Whether `use-forwarded-headers` sets the client's address even with `use-proxy-protocol`, unlike in older releases.
     pub reads_header_after_proxy_protocol: bool,
-    /// Whether the controller's pods have files of their own for ModSecurity, which may make it block requests.
+    /// Whether ingress-nginx's pods have files of their own for ModSecurity, which may make it block requests.
     pub has_modsecurity_files: bool,
-    /// The Secrets of other namespaces that served Ingresses may not use, each with the namespace of the referring Ingress.
+    /// The Secrets of other namespaces that directly served Ingresses may not use, each with the referring Ingress's namespace.
     pub forbidden_secrets: BTreeSet<(String, ObjectKey)>,
-    /// The checks of translation. They are passed in, because the translation crate depends on this one.
+    /// Translation's validation of generated objects. It is passed in, because the translation crate depends on this one.
     pub check_settings: CheckSettings,
     /// The cache of objects that have passed `check_settings` and validation, including those of earlier conversions.
     pub accepted: Accepted,
@@ -134,7 +134,7 @@ impl Options {
         }
     }
 
-    /// Returns the options with these waivers. The waived keys are taken out of the ConfigMap, so that nothing can apply them.
+    /// Sets the ConfigMap keys and directives to ignore. The keys are removed from the ConfigMap, so that nothing can apply them.
     #[must_use]
     pub fn waiving(mut self, waived: BTreeSet<String>) -> Self {
         self.waived_keys.extend(waived.iter().filter(|key| self.config_map.remove(*key).is_some()).cloned());
@@ -192,7 +192,7 @@ impl Options {
     }
 }
 
-/// Returns whether the data of the controller's ConfigMap lets annotations name Secrets and ConfigMaps of other namespaces.
+/// Returns whether the data of ingress-nginx's ConfigMap lets annotations name Secrets and ConfigMaps of other namespaces.
 pub fn allows_other_namespaces(data: &BTreeMap<String, String>) -> bool {
     data.get("allow-cross-namespace-resources").is_some_and(|value| boolean(value.trim()) == Some(true))
 }

@@ -1,26 +1,26 @@
-//! The annotations of other programs on an Ingress: which object gets each, and which ones are guards of other controllers.
+//! The annotations of other programs on an Ingress: which generated object gets each, and which ones restrict access.
 
 use postern_api::annotations::{is_of_domain, is_of_other_controller, resembles_foreign_guard};
 
 use super::annotations::{Annotations, PREFIX, is_off};
 use super::catalog;
 
-/// Where an annotation belongs after the conversion.
+/// Where another program's annotation belongs once its Ingress is converted to Gateway API objects.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
 pub(super) enum Place {
-    /// On the Gateway or ListenerSet that has the host's certificate, where cert-manager looks for it.
+    /// The annotation goes on the Gateway or ListenerSet that has the host's certificate, where cert-manager looks for it.
     Listeners,
-    /// On the Gateway, where external-dns looks for the target of its records.
+    /// The annotation goes on the Gateway, where external-dns looks for the target of its records.
     Gateway,
-    /// On the routes, where external-dns looks for its other annotations.
+    /// The annotation goes on the routes, where external-dns reads all of its annotations except `target`.
     DnsOfRoutes,
-    /// On the routes. No known controller acts on the annotation.
+    /// The annotation goes on the routes, although no known controller acts on it.
     Routes,
-    /// Nowhere: the annotation is a tool's note about the Ingress itself.
+    /// The annotation is dropped, because it is a tool's note about the Ingress itself.
     Bookkeeping,
-    /// Nowhere: the annotation is for another Ingress controller.
+    /// The annotation is dropped, because it is for another Ingress controller.
     OtherController,
-    /// Nowhere, but the annotation is a guard of another Ingress controller.
+    /// The annotation is dropped, but another Ingress controller uses it to restrict access.
     OtherGuard,
 }
 
@@ -41,7 +41,7 @@ const BOOKKEEPING: [&str; 13] = [
     "objectset.rio.cattle.io/",
 ];
 
-/// Returns where an annotation belongs; `None` for one of ingress-nginx.
+/// Returns which generated object, if any, gets another program's annotation; `None` for an annotation of ingress-nginx.
 pub(super) fn place(name: &str, value: &str) -> Option<Place> {
     if name.starts_with(PREFIX) {
         return None;
@@ -74,14 +74,14 @@ pub(super) fn place(name: &str, value: &str) -> Option<Place> {
 }
 
 /// Like `place`, but also considers the Ingress's `own` ingress-nginx annotations. A protection that the Ingress has only under
-/// an unknown prefix counts as a guard of another controller.
+/// an unknown prefix counts as an access check of another controller.
 pub(super) fn place_among(name: &str, value: &str, own: &Annotations<'_>) -> Option<Place> {
     let is_lost = || protection_under_any_prefix(name, value).is_some_and(|usual| own.get(usual).is_none());
     place(name, value)
         .map(|place| if place == Place::Routes && is_lost() { Place::OtherGuard } else { place })
 }
 
-/// Returns whether the Ingress has an ingress-nginx equivalent of another controller's guard: the same name, or any login.
+/// Returns whether the Ingress has an ingress-nginx equivalent of another controller's access check: the same name, or any login.
 pub(super) fn has_counterpart(name: &str, own: &Annotations<'_>) -> bool {
     let rest = name.split_once('/').map_or(name, |(_, rest)| rest);
     let has_login = ["auth-type", "auth-url"].iter().any(|login| own.get(login).is_some());
@@ -91,7 +91,7 @@ pub(super) fn has_counterpart(name: &str, own: &Annotations<'_>) -> bool {
     is_of_other_controller(name) && (has_same || has_login && may_be_login)
 }
 
-/// Returns the part after the slash, if it would be a protection for an ingress-nginx with another `--annotations-prefix`.
+/// Returns an annotation's name after the slash, if it would protect requests under another `--annotations-prefix`.
 pub(super) fn protection_under_any_prefix<'a>(name: &'a str, value: &str) -> Option<&'a str> {
     let (_, rest) = name.split_once('/')?;
     (catalog::protects(rest, value) && !is_off(value.trim())).then_some(rest)

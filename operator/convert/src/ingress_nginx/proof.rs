@@ -1,5 +1,5 @@
-//! Finds the requests that simplified matches send to another location than ingress-nginx does. ingress-nginx tries the longest
-//! expression first, while in an HTTPRoute, prefixes precede expressions.
+//! Finds the requests that regular expressions simplified to prefix matches send to another location than ingress-nginx does.
+//! ingress-nginx tries the longest expression first, while in an HTTPRoute, prefixes precede expressions.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub(super) struct Served<'a> {
     pub(super) answer: usize,
 }
 
-/// Describes each difference, with a sample request. The locations are in the order in which ingress-nginx tries them.
+/// Describes each routing difference from ingress-nginx, with a sample request. `locations` are in ingress-nginx's order.
 pub(super) fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     let answers: Vec<usize> = locations.iter().map(|location| location.answer).collect();
     let nginx = ObjectKey::new("ingress", "nginx");
@@ -114,7 +114,7 @@ mod tests {
         found_in(&paths.iter().map(|path| ("web", *path)).collect::<Vec<_>>())
     }
 
-    /// Returns the differences for pairs of a route's name and a path.
+    /// Returns the routing differences from ingress-nginx for pairs of a route's name and a path.
     fn found_in(paths: &[(&str, &str)]) -> Vec<String> {
         let matches: Vec<_> =
             paths.iter().map(|(_, path)| paths::matched(path).expect("it is supported")).collect();

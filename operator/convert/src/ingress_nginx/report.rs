@@ -1,4 +1,4 @@
-//! Collects the verdicts about each part of an Ingress.
+//! Collects whether each annotation, host and path of an Ingress is kept, unneeded, changed or unsupported.
 
 use std::collections::BTreeMap;
 
@@ -6,23 +6,23 @@ use postern_config::ObjectKey;
 
 use crate::Verdict;
 
-/// The verdict about one part of an Ingress.
+/// The report on whether one annotation, host or path of an Ingress is kept, unneeded, changed or unsupported.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub struct Finding {
-    /// The Ingress, or the ConfigMap of the controller.
+    /// The Ingress that the finding is about, or ingress-nginx's ConfigMap.
     pub ingress: ObjectKey,
-    /// An annotation, a key of the ConfigMap, a host or a path.
+    /// What the finding is about: an annotation, a key of the ConfigMap, a host or a path.
     pub subject: String,
     /// What the conversion does with the subject.
     pub verdict: Verdict,
 }
 
-/// The most severe verdicts about each subject of each Ingress.
+/// The most severe conversion results, such as unsupported, for each annotation, host or path of each Ingress.
 #[derive(Debug, Default)]
 pub(super) struct Report(BTreeMap<(ObjectKey, String), Vec<Verdict>>);
 
 impl Report {
-    /// Adds a verdict. It replaces less severe ones about the same subject.
+    /// Adds the conversion result for an annotation, host or path. It replaces less severe results for the same subject.
     pub(super) fn add(&mut self, ingress: &ObjectKey, subject: &str, verdict: Verdict) {
         let known = self.0.entry((ingress.clone(), subject.into())).or_default();
         known.retain(|other| other.severity() >= verdict.severity());
@@ -31,19 +31,19 @@ impl Report {
         }
     }
 
-    /// Returns whether there is a verdict about a subject.
+    /// Returns whether the report has a result for an annotation, host or path of an Ingress.
     pub(super) fn has(&self, ingress: &ObjectKey, subject: &str) -> bool {
         self.0.contains_key(&(ingress.clone(), subject.into()))
     }
 
-    /// Adds all verdicts of another report.
+    /// Adds all conversion results of another report.
     pub(super) fn merge(&mut self, other: Self) {
         for Finding { ingress, subject, verdict } in other.into_findings() {
             self.add(&ingress, &subject, verdict);
         }
     }
 
-    /// Returns each subject that is not supported, with what to do about it.
+    /// Returns each annotation, host or path that is not supported, with what to do about it.
     pub(super) fn obstacles(&self) -> Vec<String> {
         let all = self.0.iter().flat_map(|((_, subject), all)| all.iter().map(move |it| (subject, it)));
         all.filter_map(|(subject, verdict)| match verdict {

@@ -1,4 +1,4 @@
-//! Makes the rules of a location from its draft, for requests with and without TLS.
+//! Makes the HTTPRoute rules of an nginx location from its filters and backends, for requests with and without TLS.
 
 use postern_config::PathMatch;
 use serde_json::{Value, json};
@@ -31,17 +31,17 @@ pub(super) struct Action {
 }
 
 impl Action {
-    /// Returns the action that has just one filter.
+    /// Returns the body of a rule that has one filter, and no conditions or backends.
     pub(super) fn of(filter: Filter) -> Self {
         Self { filters: vec![filter], ..Self::default() }
     }
 
-    /// Limits the action to the requests that a trusted proxy in front has received by HTTPS.
+    /// Limits the rule to the requests that a trusted proxy in front has received by HTTPS.
     pub(super) fn if_forwarded_by_https(self) -> Self {
         self.if_forwarded_by("https")
     }
 
-    /// Returns the scheme that the action requires in `X-Forwarded-Proto`.
+    /// Returns the scheme that the rule requires in `X-Forwarded-Proto`.
     pub(super) fn forwarded_scheme(&self) -> Option<&str> {
         self.headers.last().filter(|header| header["name"] == "X-Forwarded-Proto")?["value"].as_str()
     }
@@ -52,14 +52,14 @@ impl Action {
     }
 }
 
-/// The actions of a location.
+/// The rules of an nginx location, without their paths, for requests with and without TLS.
 pub(super) struct Actions {
     pub(super) https: Vec<Action>,
     pub(super) http: Vec<Action>,
 }
 
 impl Actions {
-    /// Returns the actions of a complete draft. With `trusts_proxies`, a request that reached a proxy by HTTPS is not redirected.
+    /// Returns the rules of an nginx location. With `trusts_proxies`, a request that reached a proxy by HTTPS is not redirected.
     pub(super) fn new(draft: &Draft<'_>, trusts_proxies: bool) -> Self {
         let all = Self::of_all_requests(draft, trusts_proxies);
         let Some(Case { requests, .. }) = &draft.case else { return all };
@@ -114,12 +114,12 @@ impl Actions {
         let redirect = if obstacles.is_empty() { unguarded(to_https) } else { Action::of(to_https) };
         if draft.options.is_on("use-forwarded-headers", false) {
             // A load balancer may re-encrypt a request that it received in cleartext. Each redirect has one more header match
-            // than the action that it must precede, since the two may be in different routes.
+            // than the rule that it must precede, since the two may be in different routes.
             let others = https.iter().filter(|action| action.method.is_none());
             let redirects = Vec::from_iter(
                 others.map(|action| Action { headers: action.headers.clone(), ..redirect.clone() }),
             );
-            // Insert the redirects first, because `Requests::limit` drops an action that comes after a wider one.
+            // Insert the redirects first, because `Requests::limit` drops a rule that comes after a wider one.
             let first = usize::from(preflight.is_some());
             https.splice(first..first, redirects.into_iter().map(|action| action.if_forwarded_by("http")));
         }

@@ -42,9 +42,9 @@ pub(super) struct Server<'a> {
     pub(super) snippet_of: &'a Source<'a>,
     /// Whether the Ingress `snippet_of` has its own `server-snippet` for this host.
     pub(super) has_own_snippet: bool,
-    /// An Ingress that asks for another `server-snippet` or `auth-tls-secret`, and may be the older one.
+    /// An Ingress that asks for another `server-snippet` or `auth-tls-secret`, and may be older than the Ingress that won.
     pub(super) rival: Option<&'a Source<'a>>,
-    /// The Ingress whose aliases are not served, because they are too many.
+    /// The Ingress whose aliases are not served, because it has too many.
     pub(super) has_too_many_aliases: Option<&'a Source<'a>>,
     /// The first Ingress that asks its clients for certificates.
     pub(super) clients_of: Option<&'a Source<'a>>,
@@ -68,19 +68,19 @@ pub(super) struct Location<'a> {
     pub(super) backend: Option<&'a IngressServiceBackend>,
     /// The canary that gets some of the location's requests.
     pub(super) canary: Option<Canary<'a>>,
-    /// Another Ingress with the same path, which may be the older one.
+    /// Another Ingress with the same path, which may be older than `source` and would then win in ingress-nginx.
     pub(super) rival: Option<&'a Source<'a>>,
     /// Whether the location was added only because no Ingress has the path `/`.
     pub(super) is_default: bool,
 }
 
-/// A Service with its port, and its namespace.
+/// A namespace, and a Service of that namespace with its port.
 type Service<'a> = (&'a str, &'a IngressServiceBackend);
 
-/// A canary with its backend.
+/// A canary Ingress with its backend.
 type Canary<'a> = (&'a Source<'a>, &'a IngressServiceBackend);
 
-/// Returns the servers of Ingresses, which are given oldest first.
+/// Returns the nginx servers, one for each host, of Ingresses, which are given oldest first.
 pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Server<'a>> {
     let (canaries, sources): (Vec<_>, Vec<_>) = all.iter().partition(|source| source.canary.is_some());
     let mut servers: BTreeMap<String, Server<'a>> = BTreeMap::new();
@@ -138,13 +138,13 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
     let mut servers: Vec<Server<'a>> = servers.into_values().collect();
     for server in &mut servers {
         server.add_unrewritten_paths();
-        // The location of the controller's default backend has no Ingress whose annotations would apply.
+        // The location of ingress-nginx's default backend has no Ingress whose annotations would apply.
         let own = server.locations.iter().filter(|it| !(server.host.is_empty() && it.is_default));
         let own = own.chain(server.repeated.iter().filter(|_| options.mode.copies_details));
         server.has_expressions = own.clone().any(|it| it.uses_regex() || it.target().is_some());
         let starts = own.filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
-        // Each host has a location for all other paths. On a host with expressions, it precedes an exact location for `/`.
+        // Each host has a catch-all location. On a host with regular expressions, it precedes an exact location for `/`.
         let has_expressions = server.has_expressions;
         server.locations.retain(|it| !(has_expressions && it.is_exact && it.path == "/"));
         // ingress-nginx compares server names exactly, and terminates TLS for a host without a Service for `/`.
@@ -210,7 +210,7 @@ impl<'a> Server<'a> {
         if self.has_own_snippet { &self.snippet_of.server_snippet } else { &self.snippet_of.global_snippet }
     }
 
-    /// Adds the certificate that an Ingress has for the host, unless an older one has another.
+    /// Adds the certificate that an Ingress has for the host, unless an older Ingress has already set one.
     fn add_certificate(&mut self, source: &'a Source<'a>) {
         self.has_tls |= source.spec.tls.as_ref().is_some_and(|entries| !entries.is_empty());
         if self.secret.is_none() && self.candidates.is_empty() {
@@ -263,7 +263,7 @@ impl<'a> Server<'a> {
         self.locations.extend(added);
     }
 
-    /// Adds the location for all other paths if it is missing and the server's snippet has steps, which apply to those too.
+    /// Adds a missing catch-all location if the `server-snippet` has rewrite directives, which also apply to unmatched paths.
     fn add_location_for_steps(&mut self) {
         let others = Location { backend: None, ..Location::for_all_others(self.snippet_of) };
         let has_steps = self.snippet().iter().any(|snippet| !snippet.steps.is_empty());
@@ -319,7 +319,7 @@ impl<'a> Server<'a> {
         !options.mode.writes_manifests || self.passthrough_of.is_some() || self.certificate(options).is_some()
     }
 
-    /// Returns how findings name the host.
+    /// Returns how the conversion's report names the host.
     pub(super) fn subject(&self) -> String {
         format!("host {}", if self.host.is_empty() { "all other hosts" } else { self.host.as_str() })
     }
@@ -332,8 +332,8 @@ impl<'a> Location<'a> {
         Self { path: path.into(), is_exact, backend: Some(backend), is_default: false, ..plain }
     }
 
-    /// Returns the location that a host has for all other paths, given the first Ingress that names the host. The annotations of
-    /// that Ingress apply there too, with or without a default backend.
+    /// Returns the location that a host has for the paths that no Ingress has, given the first Ingress that names the host. The
+    /// annotations of that Ingress apply to it, with or without a default backend.
     pub(super) fn for_all_others(source: &'a Source<'a>) -> Self {
         let backend = source.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
         Self {
@@ -438,8 +438,8 @@ fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
     servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));
 }
 
-/// Gives a host without a certificate that of its wildcard host, as ingress-nginx does. If that is the default certificate, they
-/// are still redirected to HTTPS.
+/// Gives a host without a certificate that of its wildcard host, as ingress-nginx does. If that is the default certificate, its
+/// requests are still redirected to HTTPS.
 fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
     let secure = servers.values().filter(|server| server.is_secure());
     let wildcards: BTreeMap<String, _> =

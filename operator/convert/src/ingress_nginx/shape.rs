@@ -1,4 +1,4 @@
-//! The shape of a served Ingress: the Ingress without its names. Thousands of Ingresses may share one shape and one conversion.
+//! The shape of a directly served Ingress: the Ingress without its names. Thousands may share one shape and one conversion.
 //!
 //! An Ingress has a shape only if the converter cannot branch on the spelling of its names. A conversion that compares a name
 //! with a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
@@ -11,12 +11,12 @@ use super::annotations::PREFIX;
 use super::others::{self, Place};
 use crate::accepted::is_label;
 
-/// The prefix of each placeholder. Two digits follow.
+/// The prefix of each placeholder for a name in an Ingress. Two digits follow.
 const PLACEHOLDER: &str = "placeholder--";
-/// The most names of a shape.
+/// The most names in an Ingress that can be replaced by placeholders.
 const MAX_NAMES: usize = 100;
 
-/// What a name stands for. The converter compares only names of the same role with each other.
+/// What a name in an Ingress stands for. The converter compares only names of the same role with each other.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 enum Role {
     Namespace,
@@ -28,13 +28,13 @@ enum Role {
 
 /// An Ingress with placeholders, and the names that they stand for.
 pub struct Shape {
-    /// The Ingress. Its placeholders sort as the names do.
+    /// The Ingress with placeholders in place of its names. The placeholders sort as the names do.
     pub ingress: Ingress,
     names: Vec<(Role, String)>,
 }
 
 impl Shape {
-    /// Returns the shape of an Ingress that is converted on its own; `None` if the result may depend on its names.
+    /// Returns an Ingress that is converted on its own, with placeholders for its names; `None` if the result may depend on them.
     pub fn of(given: &Ingress, options: &Options) -> Option<Self> {
         let annotations = given.metadata.annotations.iter().flatten();
         let own = annotations.clone().filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value)));

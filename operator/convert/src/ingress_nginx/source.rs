@@ -29,14 +29,14 @@ const UNKNOWN_PREFIX: &str = "it is ignored and protects nothing: if ingress-ngi
 const FORBIDDEN_GUARD: &str =
     "it may protect the whole host, and the ConfigMap forbids its Ingress: correct that Ingress";
 
-/// An Ingress that is converted.
+/// An Ingress that is being converted to Gateway API objects, with its parsed annotations and snippets.
 pub(super) struct Source<'a> {
     pub(super) key: ObjectKey,
     pub(super) spec: &'a IngressSpec,
     pub(super) annotations: Annotations<'a>,
     /// Whether the ConfigMap lets the Ingress be served.
     pub(super) admission: Admission,
-    /// The annotations of other programs, with their values and where they belong.
+    /// The annotations of other programs, with their values and the generated object, if any, that gets each.
     pub(super) others: Vec<(&'a str, &'a str, Place)>,
     /// If the Ingress is a canary, which requests it gets from the main Ingress.
     pub(super) canary: Option<Canary>,
@@ -50,7 +50,7 @@ pub(super) struct Source<'a> {
     pub(super) has_age: bool,
     /// Whether another Ingress uses one of the same Service ports with another protocol. It is set once all hosts are known.
     pub(super) shares_port: Cell<bool>,
-    /// The verdicts that do not depend on a location, by the whole names of their annotations.
+    /// Whether each annotation is supported, by its whole name, as far as that does not depend on a path.
     pub(super) verdicts: Vec<(String, Verdict)>,
 }
 
@@ -81,7 +81,7 @@ impl<'a> Source<'a> {
         let others = others.filter_map(|(name, value)| {
             let (usual, strict) =
                 others::place(name, value).zip(others::place_among(name, value, &annotations))?;
-            // The guards of a canary have no effect.
+            // The access checks of a canary Ingress have no effect.
             let is_needless = options.mode.tolerates_like_nginx
                 && !is_canary
                 && others::has_counterpart(name, &annotations);
@@ -105,7 +105,7 @@ impl<'a> Source<'a> {
             }
         }
         verdicts.extend(of_admission);
-        // A canary must not be served without the guard of another controller, either.
+        // A canary must not be served without an access check that is meant for another controller.
         let is_guarded = others.iter().any(|(_, _, place)| *place == Place::OtherGuard);
         let canary = canary.map(|canary| if is_guarded { Canary::default() } else { canary });
         let read = |annotation: &str, key: &str, level| {
@@ -146,7 +146,7 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// Adds a verdict about each annotation that has not got one from a location.
+    /// Reports whether each annotation is supported, unless converting a path has already reported on it.
     pub(super) fn complete(&self, report: &mut Report) {
         for (subject, verdict) in &self.verdicts {
             report.add(&self.key, subject, verdict.clone());
@@ -175,7 +175,7 @@ impl<'a> Source<'a> {
             || self.verdicts.iter().any(|(_, verdict)| matches!(verdict, Verdict::Unsupported(_)))
     }
 
-    /// Returns whether this Ingress may have a guard that another Ingress lacks.
+    /// Returns whether this Ingress may have an access check that another Ingress lacks.
     pub(super) fn guards_more_than(&self, other: &Self) -> bool {
         let is_alike = self.key.namespace == other.key.namespace
             && self.annotations == other.annotations
@@ -183,8 +183,8 @@ impl<'a> Source<'a> {
         self.is_guarded() && !is_alike
     }
 
-    /// Returns whether a guarded Ingress has an unclear `use-regex`. If its paths were meant as expressions, their requests would
-    /// otherwise go to paths without its guards.
+    /// Returns whether an Ingress with access checks has a `use-regex` that is no boolean. If its paths were meant as
+    /// expressions, their requests would otherwise go to paths without its checks.
     pub(super) fn has_unclear_expressions(&self) -> bool {
         self.annotations.get("use-regex").is_some_and(is_unclear) && self.is_guarded()
     }
@@ -204,7 +204,7 @@ impl<'a> Source<'a> {
     }
 
     /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with advice if the object is in another
-    /// namespace, unless `may_leave` or the ConfigMap allows that. For served Ingresses, ReferenceGrants decide later.
+    /// namespace, unless `may_leave` or the ConfigMap allows that. For directly served Ingresses, ReferenceGrants decide later.
     pub(super) fn reference(
         &self,
         text: &str,
@@ -255,7 +255,7 @@ impl<'a> Source<'a> {
     }
 }
 
-/// Returns the verdict about an annotation of ingress-nginx, unless that depends on a location.
+/// Returns whether an annotation of ingress-nginx is supported; `None` if that depends on the path.
 fn of_own(name: &str, value: &str, annotations: &Annotations<'_>, options: &Options) -> Option<Verdict> {
     match annotations.is_on("canary", false) {
         true if name.starts_with("canary") && catalog::treatment(name).is_some() => Some(Verdict::Kept),
@@ -275,7 +275,7 @@ fn of_own(name: &str, value: &str, annotations: &Annotations<'_>, options: &Opti
     }
 }
 
-/// Returns the verdict about an annotation of another program; `None` if it needs no report.
+/// Returns whether an annotation of another program keeps its effect; `None` if it needs no report.
 fn of_other(place: Place) -> Option<Verdict> {
     match place {
         Place::Listeners | Place::Gateway | Place::DnsOfRoutes => Some(Verdict::Kept),

@@ -16,7 +16,7 @@ use crate::types;
 
 pub(super) fn spec() -> Schema {
     let allowed_listeners = object([namespaces(&["All", "Selector", "Same", "None"], "None")]);
-    // Upstream has this rule for Gateways alone.
+    // The Gateway API has this rule for Gateways alone.
     let listener = listener().rule("filters may only be set when protocol is HTTP or HTTPS", |listener| {
         violated(listener.has("filters") && !has_protocol(listener, &["HTTP", "HTTPS"])).within("filters")
     });
@@ -49,7 +49,7 @@ pub(super) fn listener() -> Schema {
     ])
 }
 
-/// The listeners of one object.
+/// Returns the schema of `listeners` of a Gateway or a ListenerSet.
 pub(super) fn listeners(listener: Schema) -> Schema {
     list(listener)
         .min(1)
@@ -121,7 +121,7 @@ fn addresses() -> Schema {
         optional("value", string().max(253)),
         optional("routability", routability),
     ])
-    // Upstream states this as a `oneOf`, which has no message of its own.
+    // The Gateway API's CRD states this as a `oneOf`, which has no message of its own.
     .rule("value must be an IPv4 or IPv6 address when type is IPAddress", |address| {
         let value = address.text("value").filter(|_| has_type(address, "IPAddress"));
         violated(value.is_some_and(|value| value.parse::<IpAddr>().is_err())).within("value")

@@ -87,8 +87,8 @@ fn is_one_prefix(rule: &Node) -> bool {
     matches.len() == 1 && path.is_some_and(|path| path.text("type") == Some("PathPrefix"))
 }
 
-/// Returns the backendRef that uses `ReplacePrefixMatch` although its rule does not have exactly one prefix match. Upstream's CEL
-/// rule ignores the case of several such backendRefs.
+/// Returns the backendRef that uses `ReplacePrefixMatch` although its rule does not have exactly one prefix match. The Gateway
+/// API's CEL rule ignores the case of several such backendRefs.
 fn backend_prefix(rule: &Node, field: &str) -> Vec<RelativePath> {
     let backends = rule.field("backendRefs");
     let found =
@@ -115,7 +115,7 @@ fn route_match() -> Schema {
     ])
 }
 
-/// Adds rules for paths that are not regular expressions.
+/// Adds validation rules for path matches that are not regular expressions.
 macro_rules! literal_path {
     ($schema:expr, $($message:literal, $violations:expr;)+) => {
         $schema$(.rule($message, |path| {

@@ -1,9 +1,7 @@
-//! Schemas of objects, in a small language for what upstream's CRDs state as OpenAPI and CEL. One file per
-//! kind.
+//! Schemas of objects, in a small language for what the Gateway API's CRDs state as OpenAPI and CEL, a file per kind.
 //!
-//! A schema has types, limits, patterns, list keys and defaults, as in OpenAPI; a [`Rule`] spans several
-//! fields and has upstream's message. Kinds of Gateway API and our own have full schemas, except for
-//! `status`.
+//! A schema has types, limits, patterns, list keys and defaults, as in OpenAPI; a [`Rule`] spans several fields and has the CRD's
+//! message. Kinds of Gateway API and our own have full schemas, except for `status`.
 //!
 //! An object is valid if the API server accepts it with the CRDs of either channel. The experimental one has more fields, and a
 //! few constraints on fields of the standard one; those constraints are left out here.
@@ -89,7 +87,7 @@ pub(super) fn top_of(kind: Kind) -> &'static Schema {
 /// The schema of a value.
 pub(super) struct Schema {
     pub shape: Shape,
-    /// Rules, checked only if the value has the right shape.
+    /// The validation rules, which are checked only if the value has the right type and limits.
     pub rules: Vec<Rule>,
 }
 
@@ -151,11 +149,11 @@ pub(super) struct Field {
     pub schema: Schema,
 }
 
-/// A rule that upstream states in CEL.
+/// A validation rule that a CRD states in CEL.
 pub(super) struct Rule {
-    /// Upstream's message, verbatim: users search for it.
+    /// The message of the CRD's rule, verbatim: users search for it.
     pub message: &'static str,
-    /// What to do, if the message does not say it.
+    /// How to fix a violation, if the message does not say it.
     pub hint: &'static str,
     /// Returns where the value violates the rule, or nothing. Defaults are already set.
     pub violations: fn(&Node) -> Vec<RelativePath>,
@@ -164,7 +162,7 @@ pub(super) struct Rule {
 /// The path from a value to one below it.
 pub(super) type RelativePath = Vec<Step>;
 
-/// A step of a path.
+/// A step of a path into a YAML value, such as a field or a key.
 #[derive(Clone)]
 pub(super) enum Step {
     Field(&'static str),

@@ -1,4 +1,4 @@
-//! Converts our schemas to OpenAPI, for comparison with upstream's CRDs.
+//! Converts our schemas to OpenAPI, for comparison with the Gateway API's CRDs.
 
 use serde_json::{Map, Value, json};
 
@@ -28,7 +28,7 @@ fn of(schema: &Schema) -> Value {
     openapi
 }
 
-/// Returns the keywords of a shape. Those that it does not use are null or an empty list.
+/// Returns the OpenAPI keywords for a type and its limits. Unused keywords are null or an empty list.
 fn of_shape(shape: &Shape) -> Value {
     match shape {
         Shape::Object(fields) => {

@@ -1,4 +1,4 @@
-//! References and names that several kinds share.
+//! The schemas of the references and names that several kinds share.
 
 use serde_json::json;
 
@@ -17,7 +17,7 @@ pub(super) fn kind() -> Schema {
     string().min(1).max(63).pattern(&KIND)
 }
 
-/// An object name. The exact form depends on the kind.
+/// Returns the schema of an object name. The exact form depends on the kind.
 pub(super) fn object_name() -> Schema {
     string().min(1).max(253)
 }
@@ -38,22 +38,22 @@ pub(super) fn hostname() -> Schema {
     string().min(1).max(253).pattern(&HOSTNAME)
 }
 
-/// A host name without a wildcard.
+/// Returns the schema of a host name without a wildcard.
 pub(super) fn precise_hostname() -> Schema {
     string().min(1).max(253).pattern(&DNS_SUBDOMAIN)
 }
 
-/// The name of a header, a query parameter or a cookie.
+/// Returns the schema of the name of a header, a query parameter or a cookie.
 pub(super) fn header_name() -> Schema {
     string().min(1).max(256).pattern(&HEADER_NAME)
 }
 
-/// An object of the same namespace.
+/// Returns the schema of a reference to an object of the same namespace.
 pub(super) fn local_object() -> Schema {
     object([required("group", group()), required("kind", kind()), required("name", object_name())])
 }
 
-/// An object of any namespace and kind.
+/// Returns the schema of a reference to an object of any namespace and kind.
 pub(super) fn any_object() -> Schema {
     object([
         required("group", group()),
@@ -83,7 +83,7 @@ pub(super) fn backend_fields() -> [Field; 5] {
     ]
 }
 
-/// Adds the rule for the port of a reference to a backend.
+/// Adds the validation rule that a reference to a Service must have a port.
 pub(super) fn with_port_rule(schema: Schema) -> Schema {
     schema
         .rule("Must have port for Service reference", |backend| {
@@ -93,12 +93,12 @@ pub(super) fn with_port_rule(schema: Schema) -> Schema {
         .hint("add the port of the Service")
 }
 
-/// A reference to a backend, without weight and filters.
+/// Returns the schema of a reference to a backend, without weight and filters.
 pub(super) fn backend() -> Schema {
     with_port_rule(object(backend_fields()))
 }
 
-/// A fraction, with `numerator` and `denominator`.
+/// Returns the schema of a fraction, with `numerator` and `denominator`.
 pub(super) fn fraction() -> Schema {
     object([required("numerator", int32().min(0)), optional("denominator", int32().min(1)).default(100)])
         .rule("numerator must be less than or equal to denominator", |fraction| {
@@ -106,7 +106,7 @@ pub(super) fn fraction() -> Schema {
         })
 }
 
-/// `parentRefs` of all routes.
+/// Returns the schema of `parentRefs` of all routes.
 pub(super) fn parents() -> Schema {
     let parent = object([
         optional("group", group()).default(types::GROUP),
@@ -129,7 +129,7 @@ pub(super) fn parents() -> Schema {
         .hint("remove the second one, or give it another sectionName or port")
 }
 
-/// `targetRefs` of policies for objects with sections.
+/// Returns the schema of `targetRefs` of policies for objects with sections.
 pub(super) fn policy_targets() -> Schema {
     let target = object([
         required("group", group()),
@@ -151,7 +151,7 @@ pub(super) fn policy_targets() -> Schema {
         .hint("remove the second one, or give it another sectionName")
 }
 
-/// `namespaces` of a listener's routes or of a Gateway's ListenerSets.
+/// Returns the field `namespaces` for the schema of a listener's routes or of a Gateway's ListenerSets.
 pub(super) fn namespaces(from: &'static [&'static str], default: &str) -> Field {
     let requirement = object([
         required("key", string()),

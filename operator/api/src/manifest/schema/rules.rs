@@ -1,4 +1,4 @@
-//! Rules that several kinds share, and helpers to say where a rule is violated.
+//! Validation rules that several kinds share, and helpers to say where a rule is violated.
 
 use super::super::tree::Node;
 use super::{RelativePath, Step};
@@ -80,7 +80,7 @@ pub(super) fn unique_names(list: &Node) -> Vec<RelativePath> {
     duplicates(list, |one, other| one.has("name") && one.text("name") == other.text("name")).within("name")
 }
 
-/// Limits the matches of a route. Upstream's message says "less than 128"; its rule allows 128.
+/// Limits the matches of a route. The Gateway API's message says "less than 128"; its rule allows 128.
 pub(super) fn max_128_matches(rules: &Node) -> Vec<RelativePath> {
     let total: usize = rules.as_items().iter().map(|rule| rule.items("matches").len()).sum();
     violated(total > 128)

@@ -35,7 +35,7 @@ pub(super) fn persistence() -> Schema {
     })
 }
 
-/// A duration in the GEP-2257 format.
+/// Returns the schema of a duration in the GEP-2257 format.
 pub(super) fn duration() -> Schema {
     string().pattern(&DURATION)
 }

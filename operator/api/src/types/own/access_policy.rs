@@ -92,7 +92,7 @@ impl AccessPolicySpec {
         self.authorization.iter().flat_map(|rules| rules.allow.iter().flatten().chain(&rules.deny))
     }
 
-    /// Returns whether the policy can refuse a request. The stand-in for a policy that cannot be read refuses all.
+    /// Returns whether the policy can refuse a request. The placeholder for a policy that cannot be read refuses all requests.
     pub fn has_check(&self) -> bool {
         self.addresses.is_some()
             || self.csrf.is_some()

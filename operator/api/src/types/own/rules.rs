@@ -94,7 +94,7 @@ rules! {
     PERIOD_OF_REQUESTS = "has(self.requests) == has(self.per)", "per must be set if requests is set, and only then";
     BURST_OF_REQUESTS = "!has(self.burst) || has(self.requests)", "burst can only be set together with requests";
 
-    /// The rule of an HTTPRoute's `timeouts`.
+    /// The CEL rule that `backendRequest` is at most `request`, as in an HTTPRoute's `timeouts`.
     BACKEND_REQUEST_FITS = "!(has(self.request) && has(self.backendRequest) && duration(self.request) != duration('0s') && \
         duration(self.backendRequest) > duration(self.request))",
         "backendRequest timeout cannot be longer than request timeout";

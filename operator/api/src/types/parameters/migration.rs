@@ -32,8 +32,8 @@ fn move_level(spec: &mut Map<String, Value>) -> Option<()> {
     Some(())
 }
 
-/// Renames a lock on `dataPlane.logLevel`. A lock on all of `dataPlane` also locks the moved level, but only if the class
-/// `had_level` there. Other classes with that lock leave all of `telemetry` to their Gateways.
+/// Renames `dataPlane.logLevel` in a class's `locked` list. A lock on all of `dataPlane` also locks the moved level, but only if
+/// the class `had_level` there. Other classes with that lock leave all of `telemetry` to their Gateways.
 fn move_locks(locked: &mut Vec<Value>, had_level: bool) {
     const LEVEL: &str = "telemetry.logLevel";
     for field in locked.iter_mut() {

@@ -25,7 +25,7 @@ pub fn has_parameter(path: &str) -> bool {
     path.split('.').try_fold(&*SPEC, |schema, name| schema.get("properties")?.get(name)).is_some()
 }
 
-/// Rewrites what the generator expresses differently than Kubernetes' own CRDs.
+/// Rewrites what the schema generator expresses differently than Kubernetes' own CRDs.
 pub(in crate::types) fn tidy(value: &mut Value) {
     match value {
         Value::Object(fields) => {

@@ -15,10 +15,10 @@ pub struct BackendTlsPolicySpec {
     pub target_refs: Vec<PolicyTargetReference>,
     /// How the certificates of the backends are validated.
     pub validation: BackendTlsValidation,
-    /// Options with a domain prefix.
+    /// Implementation-specific TLS options, whose names have a domain prefix.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub options: BTreeMap<String, String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -38,7 +38,7 @@ pub struct BackendTlsValidation {
     /// The certificate must have at least one of these names.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub subject_alt_names: Vec<SubjectAltName>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -47,7 +47,7 @@ pub struct BackendTlsValidation {
 #[derive(Clone, Debug, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SubjectAltName {
-    /// Which of the other fields has the name.
+    /// Whether `hostname` or `uri` has the name.
     #[serde(rename = "type")]
     pub kind: SubjectAltNameType,
     /// A DNS name.
@@ -56,7 +56,7 @@ pub struct SubjectAltName {
     /// A URI, for example a SPIFFE ID.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uri: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

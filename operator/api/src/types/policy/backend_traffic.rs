@@ -16,7 +16,7 @@ pub struct BackendTrafficPolicySpec {
     /// Session persistence.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub session_persistence: Option<SessionPersistence>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -25,18 +25,18 @@ pub struct BackendTrafficPolicySpec {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RetryConstraint {
-    /// The share of retries.
+    /// The largest share of retries among the requests to a backend.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub budget: Option<RetryBudgetDetails>,
     /// The retries that are permitted however few requests there are; 10 in `1s` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_retry_rate: Option<RequestRate>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
 
-/// The share of retries.
+/// The largest share of retries among the requests to a backend.
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RetryBudgetDetails {
@@ -46,7 +46,7 @@ pub struct RetryBudgetDetails {
     /// The time over which requests and retries are counted, in the GEP-2257 format; `10s` by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -55,13 +55,13 @@ pub struct RetryBudgetDetails {
 #[derive(Clone, Debug, Default, Eq, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct RequestRate {
-    /// The number.
+    /// The number of requests in each `interval`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
-    /// The time, in the GEP-2257 format.
+    /// The time in which `count` requests are allowed, in the GEP-2257 format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub interval: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }

@@ -22,7 +22,7 @@ pub struct PolicyTargetReference {
     /// A listener, rule or port of the target; all of it by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub section_name: Option<SectionName>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -66,6 +66,6 @@ pub struct AncestorStatus {
     pub ancestor_ref: ParentReference,
     /// The name of the controller.
     pub controller_name: String,
-    /// Accepted, ResolvedRefs
+    /// The conditions `Accepted` and `ResolvedRefs`.
     pub conditions: Vec<Condition>,
 }

@@ -13,10 +13,10 @@ use crate::types::{
 pub struct TelemetryPolicySpec {
     /// The Gateways that the policy applies to.
     pub target_refs: Vec<PolicyTargetReference>,
-    /// Traces.
+    /// The tracing settings.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tracing: Option<PolicyTracing>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -46,7 +46,7 @@ pub struct PolicyTracing {
     /// Further attributes of all spans.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attributes: Option<Vec<SpanAttribute>>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -60,7 +60,7 @@ pub struct PolicyProvider {
     /// The headers of each export.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub headers: Option<Vec<HttpHeader>>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -75,7 +75,7 @@ pub struct PolicyParentSampling {
     /// The share of requests with a sampled parent span that are sampled; all by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sampling_rate: Option<Fraction>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -86,18 +86,18 @@ pub struct PolicyParentSampling {
 pub struct SpanAttribute {
     /// The attribute's key.
     pub name: String,
-    /// Which of the following fields says what its value is.
+    /// Whether the value comes from `header_name`, `literal_value` or `attribute_key`.
     pub source_type: AttributeSourceType,
-    /// A header of the request.
+    /// The request header that supplies the value, for the source type `Header`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub header_name: Option<String>,
-    /// A text.
+    /// The fixed value, for the source type `Literal`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub literal_value: Option<String>,
-    /// Another attribute.
+    /// The key of another attribute that supplies the value, for the source type `Attribute`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attribute_key: Option<String>,
-    /// Fields of a newer API.
+    /// The fields that Postern does not know, such as those of a newer Gateway API version.
     #[serde(flatten)]
     pub unknown: UnknownFields,
 }
@@ -117,11 +117,11 @@ open_enum! {
 open_enum! {
     /// Where the value of an attribute comes from.
     AttributeSourceType {
-        /// A header of the request.
+        /// The value is that of a request header.
         Header = "Header",
-        /// A text.
+        /// The value is a fixed text.
         Literal = "Literal",
-        /// Another attribute.
+        /// The value is that of another attribute.
         Attribute = "Attribute",
     }
 }

@@ -15,7 +15,7 @@ const MAX_ADDRESS_RULES: usize = 4096;
 /// Networks in the order in which nginx checks them, each with whether it is allowed.
 type Rules = Vec<(IpNet, bool)>;
 
-/// Adds the checks of a location of an Ingress. The snippets are those of the location and of the server.
+/// Adds the access checks of an Ingress path. The snippets are those of the location and of the server.
 pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&Snippet>; 2]) {
     let mut rules = of_annotations(draft);
     rules.extend(location.iter().flat_map(|snippet| &snippet.addresses));
@@ -86,7 +86,7 @@ fn allowed(rules: &[(IpNet, bool)]) -> Result<Vec<IpNet>, String> {
     Ok(found)
 }
 
-/// Reports the other 401 responses that lead to the sign-in page only in nginx, where it is the `error_page` for any 401.
+/// Reports 401s from outside the authorization service. Only nginx redirects them to the sign-in page, which is its `error_page`.
 fn report_sign_in(draft: &mut Draft<'_>, has_password: bool) {
     let name = if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" };
     if has_password {
@@ -108,7 +108,7 @@ pub(super) fn asks_for_password(draft: &Draft<'_>) -> bool {
     draft.peek("auth-type").is_some() && !draft.options.exempts("no-auth-locations", &draft.location.path)
 }
 
-/// Adds the checks of a `location` block in a snippet, given the snippets of the block, the enclosing location and the server.
+/// Adds the access checks of a `location` block, given the snippets of the block, the enclosing location and the server.
 pub(super) fn of_block(draft: &mut Draft<'_>, [own, nest, server]: &[Option<&Snippet>; 3], is_nested: bool) {
     let mut rules: Rules = own.iter().flat_map(|snippet| &snippet.addresses).copied().collect();
     if rules.is_empty() && is_nested {
@@ -126,7 +126,7 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     for name in ["denylist-source-range", "allowlist-source-range"] {
         check_entries(draft, name);
     }
-    // ingress-nginx reads the old name unless its value is the empty string.
+    // ingress-nginx reads `whitelist-source-range`, the old name, unless its value is the empty string.
     if !has_new_name && draft.location.source.annotations.has_text(allowing) {
         check_entries(draft, allowing);
     }
@@ -142,7 +142,7 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     rules
 }
 
-/// Reports a list with an empty entry, which ingress-nginx cannot parse. An empty list is refused, not left open.
+/// Reports an address list with an empty entry, which ingress-nginx cannot parse. An empty list is refused, not left open.
 fn check_entries(draft: &mut Draft<'_>, name: &'static str) {
     let annotations = &draft.location.source.annotations;
     if !annotations.has(name) {

@@ -12,7 +12,7 @@ const ENTRIES_OF_CONDITION: usize = 256;
 /// The maximum length that the CRD allows for an entry of `anyOf`.
 const LONGEST_ENTRY: usize = 4096;
 
-/// Adds a policy that refuses the listed clients. The policy is separate, because `satisfy` does not apply to these lists.
+/// Adds a policy that refuses blocked user agents and referers. It is separate, because `satisfy` does not apply to them.
 pub(super) fn apply(draft: &mut Draft<'_>) {
     let mut rules = Vec::new();
     for (key, header) in [("block-user-agents", "User-Agent"), ("block-referers", "Referer")] {

@@ -49,7 +49,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         refusal_status: Some(403),
         ..any
     });
-    // nginx checks certificates first. If the handshake already does, append the policy, so that the others keep index and name.
+    // nginx checks certificates first. If the handshake already does, append the policy, so that no policy is renamed.
     let place = if is_exact || matching.is_some() { 0 } else { draft.policies.access.len() };
     let methods = (mode == "on").then_some(required).into_iter().chain(matching);
     draft.policies.access.splice(place..place, methods.map(policy));
@@ -67,7 +67,7 @@ fn policy(certificate: ClientCertificateSettings) -> Value {
     Value::from_iter([("authentication", settings.expect("the types of the API serialize"))])
 }
 
-/// Records a verdict about an annotation of `source`, whose client certificate settings apply to the host, if it has one.
+/// Reports whether an annotation is supported, if `source` has it. `source` sets the host's client certificate checks.
 fn judge(draft: &mut Draft<'_>, source: &Source<'_>, name: &'static str, verdict: Verdict) {
     if source.annotations.get(name).is_some() {
         draft.judge_at(Origin { source, name }, verdict);
@@ -136,7 +136,7 @@ fn error_page(draft: &mut Draft<'_>, source: &Source<'_>, is_reached: bool) -> O
     is_kept.then(|| text.into())
 }
 
-/// Returns the entries that overwrite the `ssl-client-*` request headers, as nginx does on a host with client certificates.
+/// Returns the `SetHeaders` entries for the `ssl-client-*` request headers, which nginx sets on hosts with client certificates.
 pub(super) fn headers(draft: &Draft<'_>) -> Vec<Value> {
     let Some(source) = draft.server.clients_of else { return Vec::new() };
     let value = |part: &str| format!("%{{tls.client.{part}}}");

@@ -8,12 +8,12 @@ use super::headers::entry;
 use super::{Draft, Filter};
 use crate::ingress_nginx::annotations::{Annotations, items};
 
-/// The defaults of ingress-nginx.
+/// ingress-nginx's defaults for `cors-allow-methods`, `cors-allow-headers` and `cors-max-age`.
 const DEFAULT_METHODS: &str = "GET, PUT, POST, DELETE, PATCH, OPTIONS";
 const DEFAULT_HEADERS: &str = "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
 const DEFAULT_MAX_AGE: u32 = 1_728_000;
 
-/// Adds the response to preflight requests, and returns the entries for the headers of all responses.
+/// Adds the response to preflight requests, and returns the `SetHeaders` entries for the CORS headers of all responses.
 pub(super) fn apply(draft: &mut Draft<'_>) -> Vec<Value> {
     if !draft.is_on("enable-cors", false) {
         return Vec::new();

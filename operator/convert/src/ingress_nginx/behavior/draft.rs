@@ -1,4 +1,4 @@
-//! The filters and settings of one location while they are collected, with the verdicts about the annotations that were read.
+//! Collects the filters and settings of one nginx location, and whether each annotation that was read is supported.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -18,7 +18,7 @@ use crate::ingress_nginx::snippet::Snippet;
 use crate::ingress_nginx::source::Source;
 use crate::ingress_nginx::{Cluster, Options, Verdict, controller};
 
-/// The beginning of the verdict about a location that responds with 503.
+/// The beginning of the message about a location that responds with 503.
 pub const DENIED: &str = "its paths return 503, as in ingress-nginx";
 
 /// A filter of a rule.
@@ -50,7 +50,7 @@ impl Policies {
     }
 }
 
-/// An object that the rules of a location need, besides their filters and policies.
+/// An object that the rules of an nginx location need, besides their filters and policies.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Need {
     /// An XBackend for a host outside the cluster.
@@ -77,7 +77,7 @@ pub(super) struct Origin<'a> {
     pub(super) name: &'static str,
 }
 
-/// The conversion of one location in progress: the filters, policies, backends and verdicts so far.
+/// The conversion of one nginx location in progress: the filters, policies, backends and reported differences so far.
 pub(in crate::ingress_nginx) struct Draft<'a> {
     pub(in crate::ingress_nginx) options: &'a Options,
     pub(super) cluster: &'a dyn Cluster,
@@ -85,18 +85,18 @@ pub(in crate::ingress_nginx) struct Draft<'a> {
     pub(super) location: &'a Location<'a>,
     /// Whether the location's expression was simplified to a prefix match, so that a standard filter can rewrite the path.
     pub(super) is_simplified: bool,
-    /// The subset of requests that this draft is for, if snippets treat the location's requests differently.
+    /// The subset of requests that is being converted, if snippets treat the location's requests differently.
     pub(in crate::ingress_nginx) case: Option<Case<'a>>,
-    /// The variables that snippets have set.
+    /// The nginx variables that snippets have set.
     pub(super) variables: Variables,
     pub(super) of_service: OfService<'a>,
     /// Filters that redirect some requests before anything else happens, also before the redirect to HTTPS.
     pub(in crate::ingress_nginx) redirects: Vec<Filter>,
-    /// The filter that responds to all other requests, so that none reaches a backend.
+    /// The filter that responds to all requests that are not redirected, so that none reaches a backend.
     pub(in crate::ingress_nginx) response: Option<Filter>,
     /// The filter that responds to the requests without TLS that would go to a backend.
     pub(in crate::ingress_nginx) to_https: Option<Filter>,
-    /// The header matches of OPTIONS requests that get 204 at once.
+    /// The header matches of CORS preflight requests that get 204 at once.
     pub(in crate::ingress_nginx) preflight: Option<Vec<Value>>,
     /// Whether a header for the backend is built from `Authorization`, so that Basic authentication must not remove that header.
     pub(super) reads_password: bool,
@@ -108,7 +108,7 @@ pub(in crate::ingress_nginx) struct Draft<'a> {
     pub(in crate::ingress_nginx) choices: Vec<(Option<Value>, Vec<Value>)>,
     /// The reference to the Service of the path, without a weight or filters.
     pub(in crate::ingress_nginx) main_backend: Option<Value>,
-    /// `sessionPersistence`
+    /// The `sessionPersistence` of the location's rules.
     pub(in crate::ingress_nginx) session: Option<Value>,
     pub(in crate::ingress_nginx) policies: Policies,
     pub(in crate::ingress_nginx) needs: Vec<Need>,
@@ -152,18 +152,18 @@ impl<'a> Draft<'a> {
         &self.location.source.key.namespace
     }
 
-    /// Returns the value of an annotation, or the ConfigMap's default for it, without recording a verdict.
+    /// Returns the value of an annotation, or the ConfigMap's default for it, without marking the annotation as supported.
     pub(super) fn peek(&self, name: &str) -> Option<&'a str> {
         let default = || self.options.setting(name).filter(|_| controller::DEFAULTS.contains(&name));
         self.location.source.annotations.get(name).or_else(default)
     }
 
-    /// Like `peek`, but also marks the annotation as kept.
+    /// Returns the value of an annotation, or the ConfigMap's default for it, and marks the annotation as supported.
     pub(super) fn get(&mut self, name: &'static str) -> Option<&'a str> {
         self.parsed(name, Some)
     }
 
-    /// Like `get`, but parses the value. As in ingress-nginx, an invalid value falls back to the ConfigMap's default.
+    /// Parses an annotation and marks it as supported. As in ingress-nginx, an invalid value yields the ConfigMap's default.
     pub(super) fn parsed<T>(
         &mut self,
         name: &'static str,
@@ -182,12 +182,12 @@ impl<'a> Draft<'a> {
         own.flatten().or_else(|| default().and_then(&parse))
     }
 
-    /// Like `parsed`, for a number.
+    /// Parses an annotation, or the ConfigMap's default for it, as a number, and marks the annotation as supported.
     pub(super) fn number<T: FromStr>(&mut self, name: &'static str) -> Option<T> {
         self.parsed(name, |text| text.parse().ok())
     }
 
-    /// Like `parsed`, for a boolean.
+    /// Parses an annotation, or the ConfigMap's default for it, as a boolean, and marks the annotation as supported.
     pub(super) fn is_on(&mut self, name: &'static str, default: bool) -> bool {
         self.parsed(name, boolean).unwrap_or(default)
     }
@@ -197,7 +197,7 @@ impl<'a> Draft<'a> {
         Origin { source: self.location.source, name }
     }
 
-    /// Records a verdict about an annotation of the location's Ingress.
+    /// Reports whether an annotation of the location's Ingress is kept, unneeded, changed or unsupported.
     pub(super) fn judge(&mut self, name: &'static str, verdict: Verdict) {
         self.judge_at(self.origin(name), verdict);
     }
@@ -212,13 +212,13 @@ impl<'a> Draft<'a> {
         self.judge(name, Verdict::Unsupported(fix.into()));
     }
 
-    /// Like `refuse`, for a mistake that also closes the location in ingress-nginx. With the drop-in switch, both send 503.
+    /// Reports a mistake that also makes the location fail in ingress-nginx. It responds with 500, or 503 with `ingress.dropIn`.
     pub(super) fn deny(&mut self, name: &'static str, fix: &str) {
         self.is_denied = self.options.mode.tolerates_like_nginx;
         self.refuse(name, if self.is_denied { format!("{DENIED}: {fix}") } else { fix.into() });
     }
 
-    /// Records a verdict about an annotation, which may be that of another Ingress of the host.
+    /// Reports whether an annotation is supported. The annotation may be on another Ingress of the same host.
     pub(super) fn judge_at(&mut self, Origin { source, name }: Origin<'_>, verdict: Verdict) {
         let own = &self.location.source.key;
         if !source.annotations.has(name) {
@@ -237,18 +237,18 @@ impl<'a> Draft<'a> {
         self.report.add(&source.key, &format!("{PREFIX}{name}"), verdict);
     }
 
-    /// Returns the value of a result, or refuses the annotation with its error.
+    /// Returns the value of a result, or reports the annotation as unsupported with the result's error.
     pub(super) fn or_refuse<T>(&mut self, origin: Origin<'_>, result: Result<T, String>) -> Option<T> {
         result.map_err(|fix| self.judge_at(origin, Verdict::Unsupported(fix))).ok()
     }
 
-    /// Records a verdict about a part of the location, such as its backend.
+    /// Reports whether a part of the location that is not an annotation, such as its backend, is supported.
     pub(in crate::ingress_nginx) fn judge_part(&mut self, part: &str, verdict: Verdict) {
         let subject = format!("{part} of {}{}", self.server.host, self.location.path);
         self.report.add(&self.location.source.key, &subject, verdict);
     }
 
-    /// Returns an Ingress's `server-snippet` or `configuration-snippet`, or refuses the annotation if it is not convertible.
+    /// Returns an Ingress's `server-snippet` or `configuration-snippet`, or reports it as unsupported if it cannot be converted.
     pub(super) fn snippet(&mut self, source: &'a Source<'a>, name: &'static str) -> Option<&'a Snippet> {
         let snippet = if name == "server-snippet" { self.server.snippet() } else { &source.snippet };
         self.judge_at(Origin { source, name }, Verdict::Kept);
@@ -263,7 +263,7 @@ impl<'a> Draft<'a> {
         Some(snippet)
     }
 
-    /// Returns the Secret that `[NAMESPACE/]NAME` in an annotation refers to, or refuses the annotation.
+    /// Returns the Secret that `[NAMESPACE/]NAME` in an annotation refers to, or reports the annotation as unsupported.
     pub(super) fn secret(&mut self, origin: Origin<'_>, text: &str) -> Option<ObjectKey> {
         let options = self.options;
         let secret =
@@ -286,7 +286,7 @@ impl<'a> Draft<'a> {
         self.data(&self.location.source.reference(text, self.options, false)?)
     }
 
-    /// Returns the data of the ConfigMap that a key of the controller's ConfigMap refers to. The error tells the user what to do.
+    /// Returns the data of the ConfigMap that a key of ingress-nginx's ConfigMap refers to. The error tells the user what to do.
     pub(super) fn global_config_map(&self, key: &str) -> Result<BTreeMap<String, String>, String> {
         let Some(text) = self.options.setting(key) else { return Ok(BTreeMap::new()) };
         self.data(&self.location.source.reference(text, self.options, true)?)

@@ -36,7 +36,7 @@ const CREDENTIALS: [&str; 9] =
 const OF_SERVICES: [&str; 5] =
     ["x-auth-request-", "x-authentik-", "x-forwarded-", "x-pomerium-", "x-vouch-idp-"];
 
-/// Reads the settings from the annotations, or all of them from the ConfigMap.
+/// Reads the settings of external authorization, either all from the annotations or all from ingress-nginx's ConfigMap.
 #[derive(Clone, Copy)]
 struct Reader {
     is_global: bool,
@@ -53,14 +53,14 @@ impl Reader {
     }
 }
 
-/// Returns whether the draft's location calls an authorization service.
+/// Returns whether the location being converted calls an authorization service.
 pub(super) fn applies(draft: &Draft<'_>) -> bool {
     let (options, annotations) = (draft.options, &draft.location.source.annotations);
     let is_global = options.setting(URL[1]).is_some() && annotations.is_on("enable-global-auth", true);
     (is_global || draft.peek(URL[0]).is_some()) && !options.exempts("no-auth-locations", &draft.location.path)
 }
 
-/// Returns a setting of the location's authorization service, without recording a verdict.
+/// Returns a setting of the location's authorization service, without marking the annotation as supported.
 pub(super) fn peek<'a>(draft: &Draft<'a>, [own, global]: Names) -> Option<&'a str> {
     let value = if draft.peek(URL[0]).is_some() { draft.peek(own) } else { draft.options.setting(global) };
     value.filter(|_| applies(draft))
@@ -162,7 +162,7 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
     Ok((urls::backend(draft, Kind::AccessPolicy, &Url { host: &server.host, ..*url })?, Vec::new()))
 }
 
-/// Returns the location that a URL of the draft's own host leads to, if that is certain and the location only forwards requests.
+/// Returns the location that a URL of the Ingress's own host leads to, if that is certain and the location only forwards.
 fn direct_location<'a>(draft: &Draft<'a>, url: &Url<'_>) -> Option<&'a Location<'a>> {
     plain_location(draft, url.target).filter(|found| url.port.is_none() && found.path != draft.location.path)
 }
@@ -216,7 +216,7 @@ pub(super) fn plain_location<'a>(draft: &Draft<'a>, target: &str) -> Option<&'a 
     (is_plain && is_own).then_some(found)
 }
 
-/// Returns the headers that the settings add to the requests for the authorization service.
+/// Returns the headers that the annotations or the ConfigMap add to the requests for the authorization service.
 fn request_headers(draft: &mut Draft<'_>, reader: Reader) -> Vec<Value> {
     let mut wanted: Vec<(&'static str, String, String)> = Vec::new();
     // ingress-nginx always sets these headers to describe the request, whatever a snippet has set.
@@ -312,7 +312,7 @@ fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
     page(draft, draft.origin(name), &url)
 }
 
-/// Returns the template for a sign-in page. The same requests are refused without the page, so a failure never closes a path.
+/// Returns the template for a sign-in page. The same requests are refused without the page, so a failure never blocks a path.
 fn page(draft: &mut Draft<'_>, origin: Origin<'_>, url: &str) -> Option<String> {
     let start = if url.starts_with('/') { "$scheme://$host" } else { "" };
     // This target is only sent back to the client, so it need not be normalized.

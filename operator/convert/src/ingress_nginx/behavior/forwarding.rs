@@ -18,7 +18,7 @@ pub(super) fn reads_scheme(options: &Options) -> bool {
         || (options.mode.replaces_nginx && options.skips_redirects())
 }
 
-/// Returns the `SetHeaders` entries for the forwarding headers of requests to the backend.
+/// Returns the `SetHeaders` entries for the headers that tell the backend about the client, such as `X-Forwarded-Proto`.
 pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     let options = draft.options;
     if !options.has_defaults {
@@ -41,7 +41,7 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
         copy("X-Forwarded-Host", "host")
     });
     // A host that demands HTTPS and has no certificate is reached only through a proxy that terminates TLS. Without a ConfigMap
-    // or the drop-in switch, only the Gateway's `trustedProxies` say whether there is such a proxy.
+    // or `ingress.dropIn`, only the Gateway's `trustedProxies` say whether there is such a proxy.
     if !reads_scheme(options)
         && (options.mode.replaces_nginx || !options.config_map.is_empty())
         && (draft.to_https.is_none() || draft.server.serves_https(options))
@@ -58,7 +58,7 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     entries
 }
 
-/// Returns the entries for [`OF_CLIENTS`]. Data planes already write these headers for the ConfigMap's default settings.
+/// Returns the entries for `Forwarded` and `X-Original-Forwarded-*`. Data planes already write these with default settings.
 fn as_sent(options: &Options) -> Vec<Value> {
     // Data planes update `Forwarded` along with the other forwarding headers, unless a filter sets it.
     let mut entries = vec![copy("Forwarded", "forwarded")];
@@ -90,7 +90,7 @@ pub(super) fn set_headers(message: &str, entries: Vec<Value>) -> Value {
     ])
 }
 
-/// Adds the filter for the controller's default backend.
+/// Adds the filter that sets the forwarding headers of requests to ingress-nginx's default backend.
 pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     let entries = entries(draft);
     if !entries.is_empty() {

@@ -110,7 +110,7 @@ pub(super) fn of_responses(
     }
 }
 
-/// Returns the entries that remove the backend's headers. They come first, because nginx does not hide the headers that it adds.
+/// Returns the entries that remove response headers. They come first, because nginx does not hide the headers that it adds.
 fn hidden(draft: &mut Draft<'_>, snippets: &[(Origin<'_>, Option<&Snippet>)]) -> Vec<Value> {
     let (options, global) = (draft.options, draft.origin("hide-headers"));
     let of_snippets = snippets.iter().flat_map(|(origin, snippet)| {
@@ -136,17 +136,17 @@ fn hidden(draft: &mut Draft<'_>, snippets: &[(Origin<'_>, Option<&Snippet>)]) ->
     all.chain(of_snippets).filter(|(_, name)| !is_of_connection(name)).filter_map(hide).collect()
 }
 
-/// Returns the entry that sets a header to a template.
+/// Returns the `SetHeaders` entry that sets a header to a template.
 pub(super) fn entry(name: &str, value: &str) -> Value {
     json!({ "name": name, "value": value })
 }
 
-/// Returns whether an entry sets the header of this name.
+/// Returns whether a `SetHeaders` entry sets the header of this name.
 pub(super) fn is_for(entry: &Value, name: &str) -> bool {
     entry["name"].as_str().is_some_and(|own| own.eq_ignore_ascii_case(name))
 }
 
-/// Returns the entry for a directive that changes responses, unless the response gets that header in another way.
+/// Returns the `SetHeaders` entry for a response header directive, unless the response gets that header in another way.
 fn of_directive(draft: &mut Draft<'_>, origin: Origin<'_>, header: &Header) -> Option<Value> {
     let is_body_type = draft.response.is_some() && header.name.eq_ignore_ascii_case("content-type");
     if is_body_type || is_of_connection(&header.name) {
@@ -160,10 +160,10 @@ fn of_directive(draft: &mut Draft<'_>, origin: Origin<'_>, header: &Header) -> O
     Some(entry)
 }
 
-/// Returns the template for the value of any header; `None` if it is left out, or its annotation is refused.
+/// Returns the template for the value of any header; `None` if it is left out, or its annotation is unsupported.
 ///
 /// If a variable is not supported, a response is sent unchanged, and a request loses the header, so that no client can choose its
-/// value. The annotation is refused instead if the receiver may use the header to restrict access.
+/// value. The annotation is reported as unsupported instead if the receiver may use the header to restrict access.
 pub(super) fn value(
     draft: &mut Draft<'_>,
     origin: Origin<'_>,
@@ -275,7 +275,7 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
     let reads_password = |it: &Value| it["value"].as_str().is_some_and(|it| it.contains(AUTHORIZATION));
     draft.reads_password = entries.iter().any(reads_password) && super::access::asks_for_password(draft);
     if draft.reads_password {
-        // Basic authentication keeps `Authorization` for these entries, so remove it here. A later entry can still set it.
+        // Basic authentication keeps `Authorization` for header templates, so remove it here. A later entry can still set it.
         entries.insert(0, entry("Authorization", ""));
     }
     if !entries.is_empty() {

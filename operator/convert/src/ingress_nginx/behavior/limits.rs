@@ -6,7 +6,7 @@ use super::Draft;
 use crate::ingress_nginx::annotations::networks;
 use crate::ingress_nginx::controller::WAIVED;
 
-/// Adds the limits. As in ingress-nginx, each replica counts by itself, and all hosts and paths of the Ingress count together.
+/// Adds the rate limits. As in ingress-nginx, each replica counts by itself, and an Ingress's hosts and paths count together.
 pub(super) fn apply(draft: &mut Draft<'_>) {
     check_bandwidth(draft);
     let unknown_address = draft.options.know_client_address().err();
@@ -63,7 +63,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     }));
 }
 
-/// Refuses `limit-rate` where it has an effect: nginx limits only the responses that it buffers.
+/// Reports `limit-rate` as unsupported where it has an effect: nginx limits only the responses that it buffers.
 fn check_bandwidth(draft: &mut Draft<'_>) {
     let rate = draft.location.source.annotations.get("limit-rate").or(draft.options.setting("limit-rate"));
     if draft.peek("proxy-buffering").or(draft.options.setting("proxy-buffering")) == Some("on")

@@ -1,7 +1,7 @@
 //! Works out what nginx does with the requests of one location, as filters and settings of policies.
 //!
-//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as kept, and the module replaces
-//! that verdict where the result differs.
+//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as supported, and the module
+//! replaces that mark where Postern behaves differently.
 
 mod access;
 mod backends;
@@ -33,7 +33,7 @@ use super::admission::Admission;
 use super::snippet::{Block, Snippet, Step, global};
 use super::{Verdict, controller};
 
-/// Completes the draft of a location of an Ingress.
+/// Converts the nginx location of an Ingress path into filters, policies and backends, which are added to `draft`.
 pub(super) fn of_location(draft: &mut Draft<'_>) {
     if draft.location.source.admission == Admission::Vacant {
         draft.response = Some(not_found());
@@ -66,7 +66,7 @@ pub(super) fn of_location(draft: &mut Draft<'_>) {
     blocked::apply(draft);
 }
 
-/// Completes the draft of the location that sends the requests for all other hosts to the controller's default backend.
+/// Converts the nginx location that sends the requests for hosts without an Ingress to ingress-nginx's default backend.
 pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     let (server, own) = of_host(draft);
     let scope = Scope::new(draft, &[(own, server)], false);
@@ -94,8 +94,8 @@ pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     draft.policies.clone()
 }
 
-/// Completes the draft of the redirect that adds a slash to a path. The redirect comes after the server's rewrite directives, and
-/// has the location's headers, but not its rewrites and guards.
+/// Converts nginx's redirect that adds a slash to a path. The redirect comes after the server's rewrite directives, and has the
+/// location's headers, but not its rewrites and access checks.
 pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
     let mut whole = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
     whole.case = draft.case.clone();
@@ -112,7 +112,7 @@ pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
     }
 }
 
-/// Completes the draft of a `location` block in a snippet. In a `configuration-snippet`, it is nested in the draft's location.
+/// Converts a `location` block in a snippet. In a `configuration-snippet`, the block is nested in the Ingress's location.
 pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: bool) {
     let (server, own) = common(draft);
     let outer = draft.origin("configuration-snippet");
@@ -148,7 +148,7 @@ pub(super) fn of_block<'a>(draft: &mut Draft<'a>, block: &'a Block, is_nested: b
     blocked::apply(draft);
 }
 
-/// Reports the problems that affect all locations of the draft's Ingress and host. Returns the host's snippet, with its origin.
+/// Reports the problems that affect all locations of an Ingress and its host. Returns the `server-snippet`, with its origin.
 fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
     let source = draft.location.source;
     for (subject, verdict) in source.verdicts.iter().filter(|(_, it)| matches!(it, Verdict::Unsupported(_))) {
@@ -170,7 +170,7 @@ fn common<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>)
     of_host(draft)
 }
 
-/// Like `common`, but only for the problems of the host.
+/// Reports the problems that affect all locations of a host. Returns the host's `server-snippet`, with its origin.
 fn of_host<'a>(draft: &mut Draft<'a>) -> (Option<&'a Snippet>, draft::Origin<'a>) {
     let source = draft.location.source;
     if let Some(rival) = draft.server.rival {

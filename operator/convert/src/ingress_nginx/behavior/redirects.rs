@@ -12,12 +12,12 @@ use crate::ingress_nginx::annotations::{Annotations, is_unclear};
 use crate::ingress_nginx::snippet::{Flag, Step};
 use crate::ingress_nginx::{Options, Verdict, controller, paths};
 
-/// The verdict about a standard redirect to a path, which differs from nginx's by keeping the query.
+/// The message about a standard redirect to a path, which differs from nginx's by keeping the query.
 const QUERY: &str = "the redirect now keeps the query string of the request";
 
 /// What `permanent-redirect` or `temporal-redirect` asks for.
 pub(in crate::ingress_nginx) struct FixedRedirect<'a> {
-    /// The annotation.
+    /// The name of the annotation: `permanent-redirect` or `temporal-redirect`.
     pub(in crate::ingress_nginx) name: &'static str,
     /// The annotation that can set the status code.
     pub(super) code_name: &'static str,
@@ -168,7 +168,7 @@ pub(in crate::ingress_nginx) fn to_other_host(host: &str, options: &Options) -> 
     same_target("www", &format!("%{{url.scheme}}://{host}{port}"), status(options))
 }
 
-/// Returns the filter that redirects `/` to the `app-root` of the draft's Ingress.
+/// Returns the filter that redirects `/` to the `app-root` annotation of the Ingress being converted.
 pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter> {
     let root = draft.parsed("app-root", |root| root.starts_with('/').then_some(root))?;
     let server = draft.server;
@@ -192,7 +192,7 @@ pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter
     Some(own("app-root", "^", &location, 302, json!({ "keepQuery": false })))
 }
 
-/// Returns whether a step of a server may apply to `/`, or rewrite other paths to `/`.
+/// Returns whether a rewrite directive of a `server-snippet` may apply to `/`, or rewrite other paths to `/`.
 fn may_concern_root(step: &Step) -> bool {
     match step {
         Step::Set { .. } => false,
@@ -204,7 +204,7 @@ fn may_concern_root(step: &Step) -> bool {
     }
 }
 
-/// Returns the filter that redirects to the path of the draft's location, which ends with a slash.
+/// Returns the filter that redirects to the path of the location being converted, which ends with a slash.
 pub(super) fn to_slash(draft: &mut Draft<'_>) -> Filter {
     let mut steps = draft.case.iter().flat_map(|case| &case.steps);
     let with_query =

@@ -26,7 +26,7 @@ pub(super) fn bare_status(name: &'static str, status: u16) -> Filter {
     Filter::Own(name, json!({ "type": "DirectResponse", "directResponse": { "statusCode": status } }))
 }
 
-/// Adds the steps of a location of an Ingress, in the order of nginx's configuration.
+/// Adds the filters for the rewrites, redirects and `return`s of an Ingress path, in the order of nginx's configuration.
 pub(super) fn of_location<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -59,13 +59,13 @@ pub(super) fn of_location<'a>(
     add(draft, scope, &steps, pattern.as_deref(), content_type);
 }
 
-/// Adds only the server's steps, for a location that has no steps of its own.
+/// Adds the filters for the rewrite directives of the `server-snippet`, for a location that has none of its own.
 pub(super) fn of_host<'a>(draft: &mut Draft<'a>, scope: &Scope<'a>, server: Option<&'a Snippet>) {
     let steps = of_snippets(draft, server, draft.origin("server-snippet"), None);
     add(draft, scope, &steps, None, content_type(&[server]));
 }
 
-/// Adds the steps of a `location` in a snippet.
+/// Adds the filters for the rewrite directives of a `location` in a snippet.
 pub(super) fn of_block<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -82,7 +82,7 @@ pub(super) fn of_block<'a>(
     add(draft, scope, &steps, pattern.as_deref(), content_type(&[Some(&block.snippet), server]));
 }
 
-/// Reports that a redirect now comes after the checks of the location.
+/// Reports that a redirect now comes after the location's access checks and rate limits, unlike in nginx.
 pub(super) fn report_order(draft: &mut Draft<'_>) {
     let is_guarded = !draft.policies.access.is_empty() || draft.policies.limits.is_some();
     if is_guarded && !draft.redirects.is_empty() {
@@ -91,7 +91,7 @@ pub(super) fn report_order(draft: &mut Draft<'_>) {
     }
 }
 
-/// Returns the steps of the server and of a location, or only the steps that apply to the draft's case, if it has one.
+/// Returns the rewrite directives of the server and a location, or only those of the snippet branch that is being converted.
 fn of_snippets<'a>(
     draft: &mut Draft<'a>,
     server: Option<&Snippet>,
@@ -120,7 +120,7 @@ pub(super) fn content_type<'s>(snippets: &[Option<&'s Snippet>]) -> &'s str {
     snippets.iter().copied().flatten().find_map(of).unwrap_or("text/html")
 }
 
-/// Adds the filters for steps. `pattern` is the location's regular expression, whose captures `return` can use.
+/// Adds the filters for rewrite directives. `pattern` is the location's regular expression, whose captures `return` can use.
 fn add<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -153,7 +153,8 @@ fn add<'a>(
                 return;
             }
             Step::Redirect { pattern, target, status } => {
-                // `rewrite-target` uses the location's pattern, so it matches all requests of the rule, as those of a case do.
+                // `rewrite-target` uses the location's pattern, so it matches all requests of the rule, as a snippet's branch
+                // does.
                 let matches_all = origin.name == "rewrite-target" || is_case;
                 let searched = if matches_all { pattern.clone() } else { DecodedMark::append(pattern) };
                 let filter =
@@ -173,7 +174,7 @@ fn add<'a>(
                 draft.filters.extend(filter.flatten());
             }
             Step::Set { .. } => {}
-            // This is reached only by a trial draft, which checks whether a whole location is open.
+            // Only a trial conversion gets here, which checks whether a whole location has no access checks.
             _ => draft.judge_at(*origin, Verdict::Unsupported("its outcome depends on the request".into())),
         }
     }

@@ -39,7 +39,7 @@ pub(super) fn apply(draft: &mut Draft<'_>, is_early: bool) {
         .extend(settings.into_iter().filter_map(|(name, value)| Some((name.into(), value?))));
 }
 
-/// Adds the body settings of the controller's default backend, to which only the ConfigMap applies.
+/// Adds the body settings of ingress-nginx's default backend, to which only the ConfigMap applies.
 pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     let options = draft.options;
     let limit = options.setting("proxy-body-size").and_then(size).or_else(|| default_limit(draft));
@@ -104,7 +104,7 @@ pub(super) fn duration(seconds: u32) -> String {
     parts.map(|(number, unit)| number.to_string() + unit).collect()
 }
 
-/// Returns `timeouts`. Postern has one idle timeout for both directions, where nginx has two.
+/// Returns `timeouts` of a TrafficPolicy. Postern has one idle timeout for both directions, where nginx has two.
 fn timeouts(draft: &mut Draft<'_>) -> Option<Value> {
     let (read, send) = (draft.number::<u32>("proxy-read-timeout"), draft.number::<u32>("proxy-send-timeout"));
     let idle = read.unwrap_or(DEFAULT_TIMEOUT).max(send.unwrap_or(0));

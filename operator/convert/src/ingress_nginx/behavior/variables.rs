@@ -6,7 +6,7 @@ use std::rc::Rc;
 use super::Draft;
 use crate::ingress_nginx::paths;
 
-/// The most variables that the snippets of a location set.
+/// The most nginx variables that the snippets of a location may set.
 const MAX_VARIABLES: usize = 128;
 /// The most bytes that the values of variables add to a text.
 const MAX_FILLED_BYTES: usize = 16 << 10;
@@ -30,7 +30,7 @@ impl Variables {
         }
     }
 
-    /// Makes a variable empty unless it has a value.
+    /// Makes an nginx variable empty unless it has a value.
     pub(super) fn declare(&mut self, name: &str) {
         if !self.0.contains_key(name) {
             self.set(name, String::new());
@@ -45,20 +45,20 @@ impl Variables {
             .for_each(|value| *value = with_path(value, LOST_PATH).into());
     }
 
-    /// Returns a text with the values in place of the variables.
+    /// Returns a text in which the variables that snippets have set are replaced by their values.
     pub(super) fn fill(&self, text: &str) -> String {
         replaced(text, |name| self.get(name).map(str::to_owned))
     }
 }
 
-/// A part of a text.
+/// A part of a text from nginx's configuration: literal text, a variable, or a capture such as `$1`.
 enum Part<'t> {
     Text(&'t str),
     Variable(&'t str),
     Capture(usize),
 }
 
-/// Returns the attribute of a request that a variable holds.
+/// Returns the request attribute, as Postern's templates name it, that an nginx variable holds.
 pub(super) fn attribute(variable: &str) -> Option<String> {
     let named = |start: &str, attribute: &str| Some(format!("{attribute}.{}", variable.strip_prefix(start)?));
     let fixed = match variable {
@@ -88,7 +88,7 @@ pub(super) fn attribute(variable: &str) -> Option<String> {
     Some(fixed.into())
 }
 
-/// Returns the names of the variables in a text.
+/// Returns the names of the nginx variables in a text.
 pub(super) fn names(text: &str) -> Vec<&str> {
     let parts = parts(text).into_iter();
     parts.filter_map(|part| if let Part::Variable(name) = part { Some(name) } else { None }).collect()
@@ -193,7 +193,7 @@ fn parts(mut text: &str) -> Vec<Part<'_>> {
 }
 
 impl Draft<'_> {
-    /// Returns the template for a text without captures. The error tells the user what to do.
+    /// Converts a text with nginx variables, but without captures, to a Postern template. The error tells the user what to do.
     pub(super) fn template(&self, text: &str) -> Result<String, String> {
         self.expand(text, None)
     }

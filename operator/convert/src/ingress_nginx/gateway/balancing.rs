@@ -1,4 +1,4 @@
-//! The key that decides how requests are spread over pods.
+//! Converts the key of ingress-nginx's ConfigMap that decides how requests are spread over pods.
 
 use postern_api::types::PosternParametersSpec;
 

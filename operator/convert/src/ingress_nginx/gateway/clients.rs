@@ -1,4 +1,4 @@
-//! The keys that say where the address of a client comes from: forwarding headers and the PROXY protocol.
+//! Converts the ConfigMap keys that say where the address of a client comes from: forwarding headers and the PROXY protocol.
 
 use ipnet::IpNet;
 use postern_api::types::{
@@ -12,7 +12,7 @@ use crate::ingress_nginx::annotations::{everywhere, is_unclear, networks};
 const SWITCHES: [&str; 3] = ["use-forwarded-headers", "enable-real-ip", "use-proxy-protocol"];
 const NETWORKS: &str = "proxy-real-ip-cidr";
 const HEADER: &str = "forwarded-for-header";
-/// The most trusted networks. The lists of the large CDNs have a few hundred.
+/// The most networks that `proxy-real-ip-cidr` may list. The lists of the large CDNs have a few hundred.
 const MAX_NETWORKS: usize = 1000;
 /// The longest header name that PosternParameters accept.
 const MAX_HEADER_NAME: usize = 256;
@@ -20,7 +20,7 @@ const MAX_HEADER_NAME: usize = 256;
 /// The networks in which a load balancer in front of a cluster usually has its addresses.
 const PRIVATE: &str = "10.0.0.0/8, 100.64.0.0/10, 127.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, fc00::/7";
 
-/// The verdict if only public networks are trusted, such as those of a CDN. The key is still applied.
+/// The warning if `proxy-real-ip-cidr` has only public networks, such as those of a CDN. The key is still applied.
 pub(in crate::ingress_nginx) const ONLY_PUBLIC: &str = "only these networks can name the scheme and the host, which \
     ingress-nginx takes from any peer: add the network of a load balancer that terminates TLS, or redirects to HTTPS loop";
 
@@ -33,13 +33,13 @@ struct Trust {
     reads_any_header: bool,
 }
 
-/// Sets the parameters for trusted proxies. If one of the keys has a mistake, no proxy is trusted.
+/// Sets the parameters for trusted proxies. If one of the ConfigMap keys for them has a mistake, no proxy is trusted.
 pub(super) fn add(keys: &mut Keys<'_>, options: &Options, to: &mut PosternParametersSpec) {
     match read(keys, options) {
         Ok(Some(Trust { proxies, address, has_proxy_protocol, reads_any_header })) => {
             let data_plane = to.data_plane.get_or_insert_default();
             data_plane.trusted_proxies = Some(proxies.iter().map(ToString::to_string).collect());
-            // If all peers are trusted, any client can forge these headers. Authors of routes do not expect that.
+            // If all peers are trusted, any client can forge forwarding headers. Authors of routes do not expect that.
             let trusts_everybody =
                 reads_any_header && proxies.iter().any(|network| network.prefix_len() == 0);
             data_plane.ingress_headers.get_or_insert_default().trust_only_for_ingresses =
@@ -59,12 +59,12 @@ pub(super) fn add(keys: &mut Keys<'_>, options: &Options, to: &mut PosternParame
     }
 }
 
-/// Fails with advice if the keys have a mistake. The Gateway would then see the address of the load balancer for all clients.
+/// Fails with advice if the ConfigMap keys for trusted proxies have a mistake. All clients would get the load balancer's address.
 pub(in crate::ingress_nginx) fn check(options: &Options) -> Result<(), String> {
     read(&mut Keys::new(&options.config_map), options).map(drop)
 }
 
-/// Reads the keys, and returns `None` if no proxy is to be trusted. The error has the mistake and its fix.
+/// Reads the ConfigMap keys for proxies, and returns `None` if no proxy is to be trusted. The error has the mistake and its fix.
 fn read(keys: &mut Keys<'_>, options: &Options) -> Result<Option<Trust>, String> {
     for key in SWITCHES {
         if keys.text(key).is_some_and(is_unclear) {

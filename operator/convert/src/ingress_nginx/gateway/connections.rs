@@ -1,4 +1,4 @@
-//! The keys with the timeouts and limits of client connections.
+//! Converts the keys of ingress-nginx's ConfigMap that set the timeouts and limits of client connections.
 
 use postern_api::types::PosternParametersSpec;
 use postern_config::parameters::HEAD_BYTES;
@@ -8,15 +8,15 @@ use super::Keys;
 use crate::ingress_nginx::Options;
 use crate::ingress_nginx::annotations::size;
 
-/// The most seconds that a duration of the API can have.
+/// The most seconds that a duration of the Gateway API can have.
 const MAX_SECONDS: i32 = 99_999;
-/// The default of `keep-alive`. Load balancers with an idle timeout of a minute rely on it.
+/// ingress-nginx's default for `keep-alive`, in seconds. Load balancers with an idle timeout of a minute rely on it.
 const KEEP_ALIVE: i32 = 75;
-/// The default of `client-body-timeout`.
+/// ingress-nginx's default for `client-body-timeout`, in seconds.
 const BODY_SECONDS: i32 = 60;
-/// The default of `http2-max-concurrent-streams`.
+/// ingress-nginx's default for `http2-max-concurrent-streams`.
 const STREAMS: i32 = 128;
-/// The defaults of `client-header-buffer-size` and `large-client-header-buffers`, in bytes.
+/// ingress-nginx's defaults for `client-header-buffer-size` and `large-client-header-buffers`, in bytes.
 const HEAD_BUFFERS: (u64, u64) = (1 << 10, 32 << 10);
 
 const FIRST: &str = "client-header-buffer-size";

@@ -1,4 +1,4 @@
-//! The keys that decide which headers backends and clients get.
+//! Converts the keys of ingress-nginx's ConfigMap that decide which headers backends and clients get.
 
 use postern_api::types::{IngressHeadersParameters, PosternParametersSpec};
 
@@ -15,7 +15,7 @@ pub(super) fn add(keys: &mut Keys<'_>, to: &mut PosternParametersSpec) {
         trust_only_for_ingresses: None,
         http_port: None,
     });
-    // The filters and policies of each Ingress apply the following keys, so they are only marked as kept here.
+    // The filters and policies of each Ingress apply the following keys, so they are only marked as supported here.
     keys.text("forwarded-host-header");
     keys.is_on("allow-backend-server-header", false);
     if keys.is_on("server-tokens", false) {

@@ -1,4 +1,4 @@
-//! Reads keys of the ConfigMap, and records a verdict about each.
+//! Reads the keys of ingress-nginx's ConfigMap, and records whether each is supported.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -8,7 +8,7 @@ use postern_api::nearest::is_typo_of;
 use crate::Verdict;
 use crate::ingress_nginx::annotations::boolean;
 
-/// The data of the ConfigMap. Reading a key marks it as kept.
+/// The data of ingress-nginx's ConfigMap. Reading a key marks it as supported.
 pub(super) struct Keys<'a> {
     pub(super) data: &'a BTreeMap<String, String>,
     pub(super) verdicts: BTreeMap<&'static str, Verdict>,
@@ -19,14 +19,14 @@ impl<'a> Keys<'a> {
         Self { data, verdicts: BTreeMap::new() }
     }
 
-    /// Returns the value of a key, unless it is empty.
+    /// Returns the value of a ConfigMap key, unless it is empty.
     pub(super) fn text(&mut self, key: &'static str) -> Option<&'a str> {
         let value = self.data.get(key)?.trim();
         self.verdicts.entry(key).or_insert(Verdict::Kept);
         Some(value).filter(|value| !value.is_empty())
     }
 
-    /// Parses the value of a key. `expected` describes the valid values, for the verdict about an invalid one.
+    /// Parses the value of a ConfigMap key. `expected` describes the valid values, for the message about an invalid one.
     pub(super) fn parsed<T>(
         &mut self,
         key: &'static str,
@@ -40,18 +40,18 @@ impl<'a> Keys<'a> {
         parsed
     }
 
-    /// Returns whether a key is true.
+    /// Returns whether a ConfigMap key is true.
     pub(super) fn is_on(&mut self, key: &'static str, default: bool) -> bool {
         self.parsed(key, "`true` or `false`", boolean).unwrap_or(default)
     }
 
-    /// Returns the value of a key, if it is a number in a range.
+    /// Returns the value of a ConfigMap key, if it is a number in a range.
     pub(super) fn number(&mut self, key: &'static str, range: RangeInclusive<i32>) -> Option<i32> {
         let expected = format!("a number from {} to {}", range.start(), range.end());
         self.parsed(key, &expected, |text| text.parse().ok().filter(|number| range.contains(number)))
     }
 
-    /// Records that a key has another effect than in ingress-nginx.
+    /// Records that a ConfigMap key has another effect than in ingress-nginx.
     pub(super) fn changed(&mut self, key: &'static str, what: impl Into<String>) {
         self.verdicts.insert(key, Verdict::Changed(what.into()));
     }

@@ -20,16 +20,16 @@ use crate::Verdict;
 /// What the ConfigMap and the defaults of ingress-nginx ask of the Gateway that replaces it.
 #[derive(Clone, Debug)]
 pub struct GatewaySettings {
-    /// The parameters. Those of the Gateway and of its class take precedence.
+    /// The PosternParameters that follow from the ConfigMap. The Gateway's own parameters and those of its class take precedence.
     pub parameters: PosternParametersSpec,
     /// The settings of the Gateway's HTTPS listeners.
     pub tls: TlsSettings,
-    /// The verdicts about the keys that were read for these settings.
+    /// Whether each ConfigMap key that was read for the Gateway's settings behaves as in ingress-nginx.
     pub verdicts: BTreeMap<&'static str, Verdict>,
 }
 
 impl GatewaySettings {
-    /// The default of `worker-shutdown-timeout`, in seconds.
+    /// ingress-nginx's default for `worker-shutdown-timeout`, in seconds.
     pub const DRAIN_SECONDS: i32 = 240;
 
     /// Returns the `worker-shutdown-timeout` in the data of a ConfigMap, in seconds, if it has a valid one.

@@ -1,4 +1,4 @@
-//! Turns on the metrics of ingress-nginx, and reads the keys of its access log.
+//! Turns on the metrics of ingress-nginx, and reads the ConfigMap keys for its access log.
 
 use postern_api::names::quoted;
 use postern_api::types::{

@@ -1,4 +1,4 @@
-//! The keys with the TLS versions, algorithms and protocols that clients may use.
+//! Converts the keys of ingress-nginx's ConfigMap that set the TLS versions, algorithms and protocols that clients may use.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,10 +15,10 @@ const DEFAULT_CIPHERS: &str = "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GC
     ECDHE-RSA-AES256-GCM-SHA384:ECDHE-ECDSA-CHACHA20-POLY1305:ECDHE-RSA-CHACHA20-POLY1305";
 const CURVES: &str = "ssl-ecdh-curve";
 const MIN_VERSION: &str = "postern.dev/tls-min-version";
-/// The versions that nginx knows and that Postern never accepts.
+/// The TLS versions that nginx knows and that Postern never accepts.
 const OLD_VERSIONS: [&str; 4] = ["sslv2", "sslv3", "tlsv1", "tlsv1.1"];
 
-/// What the ConfigMap asks of HTTPS listeners.
+/// What ingress-nginx's ConfigMap asks of HTTPS listeners.
 #[derive(Clone, Debug)]
 pub struct TlsSettings {
     /// The TLS version, if only one is allowed.
@@ -30,11 +30,11 @@ pub struct TlsSettings {
 }
 
 impl TlsSettings {
-    /// Reads the ConfigMap. Its `server-snippet` is part of every server, and so overrides the keys.
+    /// Reads the TLS settings of the ConfigMap. Its `server-snippet` is part of every server, and so overrides its `ssl-*` keys.
     pub(super) fn of_config_map(keys: &mut Keys<'_>) -> Self {
         let has_http2 = Self::read(keys).has_http2;
         let all = Self::read(&mut Keys::new(&of_all_hosts(keys.data)));
-        // Drop a list that equals the default, or `diff` and `replay` would report a change that no client can see.
+        // Drop a cipher list that equals the default, or `diff` and `replay` would report a change that no client can see.
         Self { has_http2, ciphers: all.ciphers.filter(|list| !is_default(list)), ..all }
     }
 

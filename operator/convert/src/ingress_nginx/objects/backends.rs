@@ -23,13 +23,13 @@ struct Wanted {
     /// The first Ingress that asks for a setting.
     ingress: ObjectKey,
     settings: Map<String, Value>,
-    /// The `spec` of a BackendTLSPolicy, which replaces `tls` of the settings.
+    /// The `spec` of a BackendTLSPolicy, which replaces the field `tls` in `settings`.
     verification: Option<Value>,
 }
 
 impl Wanted {
-    /// Fails with the difference if a later location cannot get its protocol and TLS. Only with the drop-in switch can a filter
-    /// undo the TLS of a policy.
+    /// Fails with the difference if a later location cannot get its protocol and TLS on a shared backend. Only with
+    /// `ingress.dropIn` can a filter undo the TLS of a policy.
     fn check(
         &self,
         settings: &Map<String, Value>,
@@ -71,7 +71,7 @@ impl Wanted {
         lost
     }
 
-    /// Raises the port's policy to the strongest TLS that any location asks for, for other routes. The locations use filters.
+    /// Gives a Service port's policy the strongest TLS that any location asks for. It is for other routes: locations use filters.
     fn strengthen(&mut self, settings: &Map<String, Value>, verification: Option<&Value>) {
         if settings.contains_key("tls") && !self.settings.contains_key("tls") {
             self.settings.remove("protocol");

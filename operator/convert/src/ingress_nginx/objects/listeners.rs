@@ -18,7 +18,7 @@ const MAX_LISTENERS: usize = 64;
 
 type Annotations = BTreeMap<String, String>;
 
-/// The Gateways and ListenerSets of the result.
+/// The Gateways and ListenerSets that the conversion generates.
 #[derive(Default)]
 pub(super) struct Sets {
     all: Vec<Set>,
@@ -47,7 +47,8 @@ impl Objects<'_> {
         }
         let mut hosts: Vec<(Annotations, &Server<'_>)> =
             servers.iter().map(|it| (issuance(it), it)).collect();
-        // cert-manager applies the annotations of a Gateway to its ListenerSets, too, so the Gateway gets the hosts without any.
+        // cert-manager also applies a Gateway's annotations to its ListenerSets, so the Gateway gets the hosts without
+        // annotations.
         hosts.sort_by_key(|(annotations, _)| !annotations.is_empty());
         for (annotations, server) in hosts {
             if !annotations.is_empty() && server.candidates.len() > 1 {
@@ -82,7 +83,7 @@ impl Objects<'_> {
         }
     }
 
-    /// Adds the Gateways and ListenerSets to the objects.
+    /// Adds the Gateways and ListenerSets to the generated objects.
     pub(super) fn add_sets(&mut self) {
         let Sets { mut all, of_gateways, .. } = std::mem::take(&mut self.sets);
         if let Target::Shared { gateway, is_created: true } = &self.options.target {

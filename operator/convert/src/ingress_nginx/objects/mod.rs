@@ -22,8 +22,8 @@ use super::report::Report;
 use super::{Cluster, Options};
 use crate::json::{items, object};
 
-/// The kinds in the order in which they are applied. A route comes after all that it needs, and a ListenerSet takes its hosts
-/// over from other listeners of a shared Gateway only once their routes exist.
+/// The kinds in the order in which generated objects are applied. A route comes after all that it needs, and a ListenerSet takes
+/// its hosts over from other listeners of a shared Gateway only once their routes exist.
 const ORDER: [Kind; 14] = [
     Kind::Gateway,
     Kind::ReferenceGrant,
@@ -41,22 +41,22 @@ const ORDER: [Kind; 14] = [
     Kind::ListenerSet,
 ];
 
-/// An object of the result.
+/// A Kubernetes object that is generated from Ingresses.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Converted {
     /// The Ingress that the object was made for; `None` for an object that serves several, such as a Gateway.
     pub ingress: Option<ObjectKey>,
     /// Comments for the user, such as why a rule responds with 500. They can contain any characters, including line breaks.
     pub comments: Vec<String>,
-    /// The object.
+    /// The object's manifest, as JSON.
     pub value: Value,
-    /// What an HTTPRoute was made from, where Postern serves it in place of ingress-nginx.
+    /// The Ingress host and paths that an HTTPRoute was made from, if Postern serves it in place of ingress-nginx.
     pub origin: Option<RouteOrigin>,
     /// The `tls.options` that the listener for the host of an HTTPRoute needs.
     pub tls_options: BTreeMap<String, String>,
 }
 
-/// Returns the backends, mirrors and authorization services that a converted object sends requests to.
+/// Returns the backends, mirrors and authorization services that an object generated from an Ingress sends requests to.
 pub fn backends_of(object: &Value) -> impl Iterator<Item = ObjectKey> {
     let of_rules = items(&object["spec"]["rules"]).iter().flat_map(|rule| {
         let mirrors = items(&rule["filters"]).iter().map(|filter| &filter["requestMirror"]["backendRef"]);
@@ -68,11 +68,11 @@ pub fn backends_of(object: &Value) -> impl Iterator<Item = ObjectKey> {
     })
 }
 
-/// The objects of the result so far.
+/// The objects that have been generated from Ingresses so far.
 pub(super) struct Objects<'a> {
     options: &'a Options,
     all: Vec<Converted>,
-    /// The kinds and names that are taken.
+    /// The kinds and names that generated objects already have.
     names: BTreeSet<ObjectRef>,
     /// The Ingresses whose annotations have already been copied to a route.
     annotated: BTreeSet<ObjectKey>,
@@ -108,7 +108,7 @@ impl<'a> Objects<'a> {
             self.add_grants();
         }
         self.add_backends();
-        // Served objects are validated when they are read.
+        // The objects for directly served Ingresses are validated later, when translation reads them.
         for object in self.all.iter().filter(|_| self.options.mode.writes_manifests) {
             let error = postern_api::manifest::validate(&object.value).into_iter().next();
             if let Some((ingress, error)) = object.ingress.as_ref().zip(error) {

@@ -1,4 +1,4 @@
-//! Names the objects and listeners.
+//! Names the objects and listeners that are generated from Ingresses.
 
 use postern_api::kinds::Kind;
 use postern_api::names::short;

@@ -30,7 +30,7 @@ impl Objects<'_> {
         self.located = located.collect();
     }
 
-    /// Returns the origin of a route, if Postern replaces ingress-nginx.
+    /// Returns the Ingress host and paths that a route is logged under, if Postern replaces ingress-nginx.
     pub(super) fn origin(&self, server: &Server<'_>, rules: &[&Rule<'_>]) -> Option<RouteOrigin> {
         let vacant = server.locations.iter().find(|location| location.backend.is_none());
         self.options.mode.names_origins.then(|| RouteOrigin {

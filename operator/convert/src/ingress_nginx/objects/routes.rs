@@ -23,14 +23,14 @@ const MAX_RULES: usize = 16;
 /// The most targets of a policy.
 const MAX_TARGETS: usize = 16;
 
-/// The name suffix of the default backend's policy. No Ingress shares that policy, so the names of theirs stay as released.
+/// The name suffix of the default backend's policy. No Ingress shares it, so the Ingresses' policies keep their released names.
 const DEFAULT_BACKEND: &str = "default-backend";
 
 /// The fields of a `spec`. They are copied only for a new object.
 type Fields<'a> = Vec<(&'a String, &'a Value)>;
 
 impl Objects<'_> {
-    /// Checks that the API server and translation would accept the objects of a location, and adds those that it needs.
+    /// Checks that the API server and translation would accept the objects of a location, and adds the objects that it refers to.
     ///
     /// Returns the differences that arise from sharing backends with other locations. The error tells the user what to do.
     pub(in crate::ingress_nginx) fn admit<'r>(
@@ -125,7 +125,7 @@ impl Objects<'_> {
         report.add(&asking.key, &format!("{PREFIX}ssl-passthrough"), verdict);
     }
 
-    /// Adds routes for rules. The rules of one route have the same Ingress and the same policies.
+    /// Groups a host's rules into HTTPRoutes. The rules of one route have the same Ingress and the same policies.
     fn split(&mut self, server: &Server<'_>, listeners: &[&str], suffix: &str, rules: &[Rule<'_>]) {
         let mut routes: Vec<Vec<&Rule<'_>>> = Vec::new();
         for rule in rules {
@@ -288,7 +288,7 @@ fn path_parts(path: &PathMatch) -> (&'static str, &str) {
     }
 }
 
-/// Returns a rule. `host` is a header match that all of its matches get.
+/// Returns an HTTPRoute rule as JSON. `host` is a header match that all of its matches get.
 fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<&Value>) -> Value {
     let mut condition = json!({});
     // A snippet's condition on the host already includes the wildcard's condition.

@@ -1,4 +1,4 @@
-//! Reads the controller's ConfigMaps of TCP and UDP services, and converts them into listeners and routes.
+//! Reads ingress-nginx's ConfigMaps of TCP and UDP services, and converts them into listeners and routes.
 
 use k8s_openapi::api::core::v1::{ServicePort, ServiceSpec};
 use k8s_openapi::apimachinery::pkg::util::intstr::IntOrString;
@@ -17,14 +17,14 @@ use crate::ingress_nginx::{Cluster, Verdict};
 /// The most entries of a TCP or UDP ConfigMap that are served.
 const MAX_STREAMS: usize = 1000;
 
-/// An entry `PORT: NAMESPACE/SERVICE:PORT[:PROXY[:PROXY]]`.
+/// An entry of ingress-nginx's `tcp-services` or `udp-services` ConfigMap: `PORT: NAMESPACE/SERVICE:PORT[:PROXY[:PROXY]]`.
 #[derive(Clone, Debug)]
 pub struct Stream {
-    /// The protocol of the ConfigMap.
+    /// TCP or UDP, depending on which of the two ConfigMaps has the entry.
     pub protocol: PortProtocol,
     /// The port that clients connect to.
     pub port: u16,
-    /// The backend.
+    /// The Service that gets the connections or datagrams.
     pub service: ObjectKey,
     /// The port of the backend's Service.
     pub target: u16,
@@ -61,7 +61,7 @@ impl Stream {
     }
 }
 
-/// Returns the entries of a ConfigMap, each as the subject for its verdict and the stream, or advice if the entry is invalid.
+/// Returns the entries of a TCP or UDP ConfigMap, each with its name in reports. An invalid entry yields advice for the user.
 pub fn streams(
     map: &ObjectKey,
     protocol: PortProtocol,
@@ -79,7 +79,7 @@ pub fn streams(
 }
 
 impl Objects<'_> {
-    /// Adds a listener and a route for each entry, in the namespace of its Service.
+    /// Adds a listener and a route for each entry of the TCP and UDP ConfigMaps, in the namespace of its Service.
     pub(super) fn add_streams(&mut self, cluster: &dyn Cluster, report: &mut Report) {
         let options = self.options;
         for (key, protocol, kind) in [
@@ -114,7 +114,7 @@ impl Objects<'_> {
     }
 }
 
-/// Reads an entry. The error tells the user what to do.
+/// Reads an entry of a TCP or UDP ConfigMap. The error tells the user what to do.
 fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -> Result<Stream, String> {
     // With leading zeros, two keys could name one port.
     let port =

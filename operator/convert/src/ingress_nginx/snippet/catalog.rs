@@ -1,4 +1,4 @@
-//! The nginx directives that are not converted and refuse no request. Any other unconverted directive may be a guard.
+//! The nginx directives that Postern drops and that refuse no request. Any other unsupported directive may restrict access.
 
 use postern_api::nearest::is_typo_of;
 
@@ -52,7 +52,7 @@ const DECLARATIONS: &str = "charset_map fastcgi_cache_path geo geoip2 geoip_city
 const OF_PROCESSES: &str = "env error_log load_module lock_file pcre_jit thread_pool timer_resolution worker_cpu_affinity \
     worker_priority worker_processes worker_rlimit_core worker_rlimit_nofile worker_shutdown_timeout working_directory";
 
-/// Directives that choose the expected name in a backend's certificate. They are guards if that certificate is verified.
+/// Directives that choose the expected name in a backend's certificate. They protect requests if that certificate is verified.
 const OF_BACKEND_NAMES: &str = "grpc_ssl_name grpc_ssl_server_name proxy_ssl_name proxy_ssl_server_name";
 
 /// Directives that are left out although that changes requests, each group with a text that says what applies instead.
@@ -106,7 +106,7 @@ const GUARDS: &str = "allow auth_basic auth_request deny internal limit_conn lim
 /// The effect of leaving a directive out.
 pub(super) enum Effect {
     Nothing,
-    /// The text says what applies instead.
+    /// Leaving the directive out changes how requests are handled. The text says what applies instead.
     Changed(&'static str),
 }
 
@@ -115,7 +115,7 @@ pub(super) fn lists(list: &str, name: &str) -> bool {
     list.split_ascii_whitespace().any(|known| known == name)
 }
 
-/// Returns the effect of leaving a directive out; `None` if it may be a guard.
+/// Returns the effect of leaving a directive out; `None` if it may restrict access.
 pub(super) fn effect(
     name: &str,
     arguments: &[&str],
@@ -149,7 +149,7 @@ pub(super) fn is_declaration(name: &str) -> bool {
     lists(DECLARATIONS, name)
 }
 
-/// Returns whether arguments look like a guard after a forgotten semicolon.
+/// Returns whether arguments contain a directive that refuses requests, such as `deny`, as after a forgotten semicolon.
 pub(super) fn swallows_guard(arguments: &[&str]) -> bool {
     arguments.iter().any(|argument| lists(GUARDS, argument))
 }

@@ -1,11 +1,11 @@
-//! Snippets that the ConfigMap does not allow. ingress-nginx drops them, though their authors may rely on their guards.
+//! Snippets that the ConfigMap does not allow. ingress-nginx drops them, though their authors may rely on their access checks.
 
 use super::{Block, Snippet, Step};
 
-/// The verdict about a forbidden snippet.
+/// The message about a snippet annotation that ingress-nginx's ConfigMap does not allow.
 const IGNORED: &str = "it is ignored except where it refuses requests, because the ConfigMap does not set `allow-snippet-annotations`";
 
-/// Adds only the refusals of a forbidden snippet to the ConfigMap's snippet; `None` if a guard of it could also admit requests.
+/// Adds only the refusals of a forbidden snippet to the ConfigMap's snippet; `None` if its checks could also admit requests.
 pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &Snippet) -> Option<Snippet> {
     if !forbidden.addresses.is_empty() {
         return None;
@@ -26,7 +26,7 @@ pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &
     Some(allowed)
 }
 
-/// Returns the steps that refuse requests; `None` if they may depend on other steps.
+/// Returns a snippet's rewrite directives that refuse requests; `None` if they may depend on its other directives.
 fn refusals(snippet: &Snippet) -> Option<Vec<Step>> {
     if !snippet.all_steps().any(|step| matches!(step, Step::Internal | Step::Return { status: 400.., .. })) {
         return Some(Vec::new());

@@ -8,7 +8,7 @@ use crate::ingress_nginx::{Options, Verdict};
 
 type Data = BTreeMap<String, String>;
 
-/// The key that loads the OWASP rules. Its annotation has another name.
+/// The ConfigMap key that loads ModSecurity's OWASP rules. The equivalent annotation has another name.
 const CORE_RULES: &str = "enable-owasp-modsecurity-crs";
 const OF_FIREWALL: [&str; 5] = [
     "enable-modsecurity",
@@ -18,7 +18,7 @@ const OF_FIREWALL: [&str; 5] = [
     "modsecurity-transaction-id",
 ];
 
-/// The files of ingress-nginx's image, none of which turns blocking on.
+/// The ModSecurity rule files of ingress-nginx's image, none of which turns blocking on.
 const KNOWN_RULES: [&str; 2] =
     ["/etc/nginx/modsecurity/modsecurity.conf", "/etc/nginx/owasp-modsecurity-crs/"];
 
@@ -30,7 +30,7 @@ fn setting<'d>(data: &'d Data, key: &str) -> &'d str {
     data.get(key).map_or("", |value| value.trim())
 }
 
-/// Returns the verdict about a key of the ConfigMap; `None` if the verdict does not depend on its value.
+/// Returns whether a key of ingress-nginx's ConfigMap is supported; `None` if that does not depend on its value.
 pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<Verdict> {
     let data = &options.config_map;
     let level = match key {
@@ -39,7 +39,7 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
         "limit-rate" | "limit-rate-after" if means_no(setting(data, "proxy-buffering")) => {
             return Some(Verdict::Unneeded("nginx ignores it without `proxy-buffering`".into()));
         }
-        // An Ingress that turns ModSecurity on itself gets its own verdict.
+        // An Ingress that turns ModSecurity on itself is checked separately.
         CORE_RULES if means_no(setting(data, "enable-modsecurity")) => {
             return Some(Verdict::Unneeded("ModSecurity is not turned on".into()));
         }
@@ -55,7 +55,7 @@ pub(in crate::ingress_nginx) fn of_key(key: &str, options: &Options) -> Option<V
     })
 }
 
-/// Returns the verdict about a ModSecurity setting if it blocks no request of an Ingress with these annotations, and else `None`.
+/// Returns what to report about a ModSecurity setting; `None` if it may block a request of an Ingress with these annotations.
 pub(in crate::ingress_nginx) fn of_setting(
     name: &str,
     value: &str,
@@ -65,20 +65,20 @@ pub(in crate::ingress_nginx) fn of_setting(
     if OF_FIREWALL.contains(&name) && !means_no(value) { of_firewall(annotations, options) } else { None }
 }
 
-/// Returns the verdict about ModSecurity unless it may block requests.
+/// Returns what to report about leaving ModSecurity out; `None` if ModSecurity may block requests.
 fn of_firewall(annotations: &Annotations<'_>, options: &Options) -> Option<Verdict> {
     let data = &options.config_map;
     let is_global = !means_no(setting(data, "enable-modsecurity"));
     let own = annotations.get("enable-modsecurity");
     let is_off = own.and_then(boolean) == Some(false);
-    // A file that is mounted into the controller's pods may turn blocking on.
+    // A file that is mounted into ingress-nginx's pods may turn blocking on.
     if !is_off
         && (!options.mode.knows_controller || options.has_modsecurity_files && (is_global || own.is_some()))
     {
         return None;
     }
     let global_rules = if is_global { setting(data, "modsecurity-snippet") } else { "" };
-    // Rules that block count even if nothing here turns ModSecurity on: the ConfigMap may not be known.
+    // Blocking rules count even if nothing here turns ModSecurity on: the ConfigMap may not be known.
     if !is_off
         && [global_rules, annotations.get("modsecurity-snippet").unwrap_or_default()]
             .into_iter()

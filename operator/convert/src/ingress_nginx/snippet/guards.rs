@@ -8,11 +8,11 @@ use super::parse::{Directive, directives};
 const OF_RESPONSES: &str =
     "add_header default_type expires gzip gzip_min_length gzip_types more_set_headers sub_filter";
 
-/// The other directives that change a message and let it pass.
+/// The directives that change headers or variables, and neither refuse nor redirect a request.
 const OF_MESSAGES: &str = "auth_request_set grpc_set_header more_clear_headers more_set_input_headers proxy_hide_header \
     proxy_set_header set";
 
-/// Returns whether a snippet may be a guard. Setting a request header counts, because it replaces what a client sends.
+/// Returns whether a snippet may restrict access. Setting a request header counts, because it replaces what a client sends.
 pub(in crate::ingress_nginx) fn may_guard(text: &str) -> bool {
     has_more_than("", text, |all| all)
 }

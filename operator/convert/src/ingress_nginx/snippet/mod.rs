@@ -1,4 +1,4 @@
-//! The content of parsed snippets. Each directive is converted, is left out because it refuses no request, or is an obstacle.
+//! The content of parsed snippets. Each directive is converted, is dropped as it refuses no request, or is unsupported.
 
 mod catalog;
 pub(super) mod forbidden;
@@ -24,13 +24,13 @@ pub(super) use self::steps::{Condition, Flag, Step, Test, is_url};
 /// Where a snippet stands in nginx's configuration.
 #[derive(Clone, Copy, Eq, PartialEq)]
 pub(super) enum Level {
-    /// `main-snippet`
+    /// The top level, which has the ConfigMap's `main-snippet`.
     Main,
-    /// `http-snippet`
+    /// The `http` block, which has the ConfigMap's `http-snippet`.
     Http,
-    /// `server-snippet`
+    /// A `server` block, which has the `server-snippet`.
     Server,
-    /// `configuration-snippet` and `auth-snippet`
+    /// The `location` of an Ingress path, which has its `configuration-snippet` or `auth-snippet`.
     Location,
     /// A `location` block in a server or configuration snippet
     Block,
@@ -49,56 +49,56 @@ pub(super) struct Snippet {
     pub(super) hidden_headers: Vec<String>,
     /// `more_set_headers` and `more_clear_headers`, in order. An empty value removes a header.
     pub(super) set_headers: Vec<Header>,
-    /// `add_header`
+    /// The response headers of the `add_header` directives.
     pub(super) added_headers: Vec<Header>,
     /// `proxy_set_header`, or `grpc_set_header` for a gRPC backend.
     pub(super) request_headers: Vec<Header>,
-    /// `more_set_input_headers` and `more_clear_input_headers`
+    /// The request headers that `more_set_input_headers` sets and `more_clear_input_headers` removes.
     pub(super) input_headers: Vec<Header>,
     /// The headers that `expires` sets.
     pub(super) expires: Option<Vec<Header>>,
     /// `auth_request_set`: the names of variables, with their values.
     pub(super) auth_variables: Vec<(String, String)>,
-    /// `default_type`
+    /// The media type in the `default_type` directive.
     pub(super) content_type: Option<String>,
-    /// `gzip`
+    /// Whether the `gzip` directive turns compression on.
     pub(super) compresses: Option<bool>,
-    /// `gzip_types`
+    /// The media types in the `gzip_types` directive.
     pub(super) compressed_types: Option<Vec<String>>,
     /// `gzip_min_length`, as a quantity.
     pub(super) compressed_from: Option<String>,
-    /// `sub_filter`
+    /// The `sub_filter` directives, which replace text in response bodies.
     pub(super) substitution: substitution::Substitution,
     /// `ssl_ciphers`, `ssl_ecdh_curve` and `ssl_protocols`, under the names of their keys in the ConfigMap.
     pub(super) tls: BTreeMap<String, String>,
-    /// `real_ip_header`
+    /// The header that the `real_ip_header` directive takes the client's address from.
     pub(super) address_header: Option<String>,
     /// Whether the snippet has `set_real_ip_from` or `real_ip_recursive off`.
     pub(super) has_own_proxies: bool,
-    /// `error_page`
+    /// The `error_page` directives.
     pub(super) error_pages: Vec<ErrorPage>,
-    /// `proxy_intercept_errors`
+    /// Whether the `proxy_intercept_errors` directive is on.
     pub(super) intercepts_errors: Option<bool>,
     /// `proxy_pass`, in a location that clients cannot reach.
     pub(super) upstream: Option<String>,
-    /// `location`
+    /// The `location` blocks that match paths.
     pub(super) blocks: Vec<Block>,
-    /// `location @NAME`
+    /// The named locations, which are written as `location @NAME`.
     pub(super) named: Vec<Block>,
     /// The names of the `server`s in an `http-snippet` that take requests from Ingresses.
     pub(super) taken_hosts: Vec<String>,
-    /// What differs because directives are left out.
+    /// Messages about how the behavior differs from nginx's because directives are left out.
     pub(super) changes: Vec<String>,
-    /// Advice about misspelled directives that would refuse no request. They close only the Ingress that has them.
+    /// Advice about misspelled directives that would refuse no request. They block only the Ingress that has them.
     pub(super) typos: Vec<String>,
-    /// The unconverted directives that may be guards. Only a `location` block keeps any, and they close only that block's paths.
+    /// The unsupported directives that may restrict access. Only a `location` block keeps any, and only its paths fail closed.
     pub(super) obstacles: Vec<String>,
 }
 
 /// A `location` in a snippet.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Block {
-    /// `=`, `^~`, `~`, `~*` or nothing.
+    /// The modifier before the location's path: `=`, `^~`, `~`, `~*` or nothing.
     pub(super) modifier: String,
     pub(super) path: String,
     pub(super) snippet: Snippet,
@@ -108,19 +108,19 @@ pub(super) struct Block {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct ErrorPage {
     pub(super) statuses: Vec<u16>,
-    /// The status after `=`.
+    /// The status after `=` in the `error_page` directive, which replaces the response's status.
     pub(super) status: Option<u16>,
     /// Whether `=` stands alone, so that clients get the status of the page.
     pub(super) takes_status: bool,
-    /// A URL, a path or the name of a location.
+    /// Where the error page comes from: a URL, a path or the name of a location.
     pub(super) target: String,
 }
 
-/// The most obstacles that a message lists.
+/// The most unsupported directives that a message lists.
 const LISTED_OBSTACLES: usize = 16;
 
 impl Snippet {
-    /// Returns advice about the snippet's obstacles, if it has any.
+    /// Returns advice about the snippet's unsupported directives, if it has any.
     pub(super) fn fix(&self) -> Option<String> {
         let mut list = self.obstacles[..self.obstacles.len().min(LISTED_OBSTACLES)].join(", ");
         if self.obstacles.len() > LISTED_OBSTACLES {
@@ -132,7 +132,7 @@ impl Snippet {
         })
     }
 
-    /// Returns whether the steps must be simulated for each kind of request, instead of becoming the filters of one rule.
+    /// Returns whether the rewrite directives must be simulated for each kind of request, instead of becoming one rule's filters.
     pub(super) fn is_script(&self, level: Level) -> bool {
         self.steps.iter().enumerate().any(|(index, step)| match step {
             Step::Return { .. } => false,
@@ -144,7 +144,7 @@ impl Snippet {
         })
     }
 
-    /// Returns the snippet's steps, including those inside an `if`.
+    /// Returns the snippet's rewrite directives, including those inside an `if`.
     pub(super) fn all_steps(&self) -> impl Iterator<Item = &Step> {
         self.steps.iter().flat_map(|step| {
             let inner: &[Step] = if let Step::If { body, .. } = step { &body.steps } else { &[] };

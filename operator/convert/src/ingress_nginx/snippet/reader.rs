@@ -1,4 +1,4 @@
-//! Sorts the directives of a snippet into what is converted, what is left out, and obstacles.
+//! Sorts the directives of a snippet into what is converted, what is left out, and what is unsupported and may restrict access.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::ingress_nginx::annotations::{Annotations, everywhere, network, size, 
 /// The longest snippet, in bytes.
 const MAX_SNIPPET_BYTES: usize = 64 << 10;
 
-/// The converted directives that nginx allows in any `if`, and the further ones that it allows in the `if` of a location.
+/// The supported directives that nginx allows in any `if`, and those that it allows only in the `if` of a location.
 const IN_ANY_IF: &str = "break return rewrite set";
 const IN_IF_OF_LOCATION: &str = "add_header error_page expires gzip more_clear_headers more_clear_input_headers \
     more_set_headers more_set_input_headers";
@@ -26,7 +26,7 @@ pub(in crate::ingress_nginx) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// Returns a reader that leaves out the waived directives where it cannot convert them.
+    /// Returns a reader that leaves out the directives in `waived` where it cannot convert them, instead of failing.
     pub(in crate::ingress_nginx) fn new(waived: &'a BTreeSet<String>) -> Self {
         Self { waived, is_grpc: false, verifies_backends: false, is_in_if: false }
     }
@@ -38,7 +38,7 @@ impl<'a> Reader<'a> {
         Self { is_grpc: protocol.starts_with("GRPC"), verifies_backends, ..self }
     }
 
-    /// Reads texts as one snippet. The error has advice about all obstacles.
+    /// Reads texts as one snippet. The error has advice about all unsupported directives.
     pub(in crate::ingress_nginx) fn read(self, texts: &[&str], level: Level) -> Result<Snippet, String> {
         let mut snippet = self.read_convertible(texts, level)?;
         if !snippet.obstacles.is_empty() {
@@ -116,7 +116,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Adds a directive without a block; `None` unless it is converted.
+    /// Adds a directive without a block to the snippet; `None` if the directive is not supported.
     fn add(self, snippet: &mut Snippet, name: &str, arguments: &[&str], level: Level) -> Option<()> {
         let is_in_location = !matches!(level, Level::Http | Level::Server);
         match (name, arguments) {
@@ -160,7 +160,7 @@ impl<'a> Reader<'a> {
         Some(())
     }
 
-    /// Adds a directive with a block; `None` unless it is converted.
+    /// Adds a directive with a block to the snippet; `None` if the directive is not supported.
     fn add_block(
         self,
         snippet: &mut Snippet,

@@ -11,37 +11,37 @@ const RESERVED: &str = "args auth_path auth_response_headers best_http_host bloc
 /// A directive of nginx's rewrite module.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Step {
-    /// Responds, with a body or with the URL of a redirect.
+    /// `return`: responds with a body or with the URL of a redirect.
     Return { status: u16, text: String },
-    /// Redirects the requests whose path matches.
+    /// A `rewrite` that redirects the requests whose path matches.
     Redirect { pattern: String, target: String, status: u16 },
-    /// Changes the path if it matches.
+    /// A `rewrite` that changes the request's path if the pattern matches it.
     Rewrite { pattern: String, target: String, flag: Flag },
-    /// Gives a variable a value.
+    /// `set`: gives an nginx variable a value.
     Set { name: String, value: String },
-    /// Runs the steps of a block if a condition holds. The last matching block of a location also applies its other directives.
+    /// `if`: runs a block's rewrite directives if a condition holds. A location's last matching block also applies its others.
     If { condition: Condition, body: Box<Snippet> },
-    /// Skips all later steps.
+    /// `break`: skips all later rewrite directives.
     Break,
-    /// Responds with 404 unless a rewrite has led here.
+    /// `internal`: responds with 404 unless a rewrite has led to the location.
     Internal,
 }
 
 /// The flag of a `rewrite`, which decides what nginx does next.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(in crate::ingress_nginx) enum Flag {
-    /// Run the later steps, and then search for a location.
+    /// Without a flag, nginx runs the later rewrite directives, and then searches for a location.
     None,
-    /// Search for a location at once.
+    /// With `last`, nginx searches for a location at once.
     Last,
-    /// Stay in this location, and use its backend.
+    /// With `break`, nginx stays in the current location, and uses its backend.
     Break,
 }
 
 /// The condition of an `if`.
 #[derive(Clone, Debug, PartialEq)]
 pub(in crate::ingress_nginx) struct Condition {
-    /// The variable, with its `$`.
+    /// The nginx variable that is tested, with its `$`.
     pub(in crate::ingress_nginx) subject: String,
     pub(in crate::ingress_nginx) test: Test,
     pub(in crate::ingress_nginx) is_negated: bool,

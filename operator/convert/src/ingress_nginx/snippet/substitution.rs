@@ -3,21 +3,21 @@
 use super::catalog::swallows_guard;
 use crate::ingress_nginx::annotations::switch;
 
-/// The `sub_filter` directives of one level. Each is inherited separately.
+/// The `sub_filter` directives of one level of nginx's configuration, such as a location. Each setting is inherited separately.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Substitution {
     /// `sub_filter`: texts with their replacements.
     pub(in crate::ingress_nginx) texts: Option<Vec<(String, String)>>,
-    /// `sub_filter_once`
+    /// Whether `sub_filter_once` is on, so that each text is replaced only once.
     pub(in crate::ingress_nginx) once: Option<bool>,
-    /// `sub_filter_types`
+    /// The media types in `sub_filter_types`.
     pub(in crate::ingress_nginx) types: Option<Vec<String>>,
-    /// `sub_filter_last_modified`
+    /// Whether `sub_filter_last_modified` is on.
     pub(in crate::ingress_nginx) keeps_validators: Option<bool>,
 }
 
 impl Substitution {
-    /// Adds a directive; `None` unless it is valid.
+    /// Adds a `sub_filter` directive or one of its settings; `None` unless it is valid.
     pub(super) fn add(&mut self, name: &str, arguments: &[&str]) -> Option<()> {
         match (name, arguments) {
             ("sub_filter", [from, to]) => {
@@ -33,7 +33,7 @@ impl Substitution {
         Some(())
     }
 
-    /// Returns the directives, with those of an outer level where there are none.
+    /// Returns the `sub_filter` settings, with those that are not set inherited from `outer`.
     pub(super) fn or(self, outer: Self) -> Self {
         Self {
             texts: self.texts.or(outer.texts),

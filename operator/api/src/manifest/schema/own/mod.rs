@@ -36,7 +36,7 @@ specs! {
     traffic_policy = "trafficpolicies.yaml";
 }
 
-/// The keywords that [`convert`] knows. Ignoring another keyword would let files accept what clusters refuse.
+/// The OpenAPI keywords that [`convert`] knows. Ignoring another keyword would let files accept what clusters refuse.
 const KEYWORDS: [&str; 24] = [
     "additionalProperties",
     "anyOf",

@@ -61,7 +61,7 @@ const COUNTERPARTS: &[(&str, Violations)] = &[
     }),
 ];
 
-/// Returns the rule with this message; `None` if there is none. Backends and fractions have the same rules as in routes.
+/// Returns the Rust version of the CEL rule with this message, if any. Backends and fractions have the same rules as in routes.
 pub(super) fn counterpart(message: &str) -> Option<Rule> {
     let own = COUNTERPARTS.iter().map(|&(message, violations)| Rule { message, hint: "", violations });
     own.chain(backend().rules).chain(fraction().rules).find(|rule| rule.message == message)

@@ -12,7 +12,7 @@ use crate::relations::BACKEND_KINDS;
 use crate::types::own::rules as cel;
 use crate::types::{AccessPolicySpec, label_keys_rule};
 
-/// Returns where a value violates a rule.
+/// A function that returns where a value violates a validation rule.
 pub(super) type Violations = fn(&Node) -> Vec<RelativePath>;
 
 const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
@@ -131,7 +131,7 @@ const COUNTERPARTS: &[(cel::CelRule, Violations)] = &[
     (cel::CREDENTIAL, |spec| member(spec, "Credential", "credential")),
 ];
 
-/// Returns the rule that checks the same as a CEL expression; `None` if there is none.
+/// Returns the Rust validation rule that checks the same as a CEL expression; `None` if there is none.
 pub(super) fn counterpart(expression: &str, message: &'static str) -> Option<Rule> {
     let violations: Violations = match COUNTERPARTS.iter().find(|(cel, _)| cel.rule == expression) {
         Some((_, violations)) => *violations,

@@ -12,7 +12,7 @@ use crate::ingress_nginx::behavior::variables::literal;
 /// ingress-nginx's default for `auth-cache-duration`.
 const DEFAULT_LIFETIMES: &str = "200 202 401 5m";
 
-/// Returns `authRequest.cache` for the setting `name`. Without a cache, the service is asked about every request.
+/// Returns `authRequest.cache` for the setting `name`. Without a cache, the authorization service is asked about every request.
 pub(in crate::ingress_nginx::behavior) fn settings(
     draft: &mut Draft<'_>,
     name: &'static str,

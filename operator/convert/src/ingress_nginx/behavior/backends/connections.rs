@@ -1,8 +1,7 @@
 //! Converts how a location connects to its backends: the protocol, TLS, the address and the balancing.
 //!
 //! The first location that uses a Service port sets its protocol and TLS in policies, on which other routes may rely. A location
-//! with other needs gets a filter on its backendRef. With the drop-in switch, the policies have the strongest TLS of all
-//! locations.
+//! with other needs gets a filter on its backendRef. With `ingress.dropIn`, the policies have the strongest TLS of all locations.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +24,7 @@ use crate::ingress_nginx::{Cluster, Verdict};
 
 /// The connection settings that a location uses for all of its backends.
 pub(super) struct Connection {
-    /// The protocol and TLS.
+    /// The protocol and TLS settings, which a filter on the backendRef can carry.
     pub(super) of_filter: BackendFilterSettings,
     /// The settings that only a BackendPolicy can have.
     of_policy: Map<String, Value>,
@@ -77,7 +76,7 @@ pub(in crate::ingress_nginx) fn mark_shared_ports(
         if is_uniform && !(may_verify && all[0].0.has_tls && all.len() > 1) {
             continue;
         }
-        // With the drop-in switch, a later Ingress can change the TLS of the port, so the first one needs a filter, too.
+        // With `ingress.dropIn`, a later Ingress can change the TLS of the port, so the first Ingress also needs a filter.
         let others = all.iter().filter(|(protocol, _)| separates_backends || *protocol != all[0].0);
         others.for_each(|(_, source)| source.shares_port.set(true));
     }
@@ -101,7 +100,7 @@ impl Connection {
         Self { of_filter, of_policy: policy_settings(draft) }
     }
 
-    /// Returns the backendRef for a backend of `source`, and adds the policies that it needs to the draft.
+    /// Returns the backendRef for a backend of `source`, and records in `draft` the policies that the backend needs.
     pub(super) fn reference(
         &self,
         draft: &mut Draft<'_>,
@@ -118,7 +117,7 @@ impl Connection {
             session_persistence: (!has_sessions).then_some(false),
             ..self.of_filter.clone()
         };
-        // A served Ingress must not configure the Services of other namespaces.
+        // An Ingress that Postern serves directly must not configure the Services of other namespaces.
         let is_foreign =
             !draft.options.mode.configures_foreign_services && target.namespace != draft.namespace();
         let has_secret = filter.tls.as_ref().is_some_and(|tls| tls.secret_ref.is_some());
@@ -174,7 +173,7 @@ fn unverified(tls: &BackendFilterTls) -> Value {
 /// Returns the `spec` of the BackendTLSPolicy that verifies a Service for all routes, if it can have one.
 fn verification(draft: &Draft<'_>, tls: &BackendFilterTls, service: &ObjectKey, port: u16) -> Option<Value> {
     let secret = tls.secret_ref.as_ref().filter(|_| tls.verify)?;
-    // A served Ingress can also name an XBackend, as `GROUP/KIND/NAME`.
+    // An Ingress that Postern serves directly can also name an XBackend, as `GROUP/KIND/NAME`.
     if secret.namespace.is_some() || service.name.contains("/XBackend/") {
         return None;
     }
@@ -238,7 +237,7 @@ fn algorithm(draft: &mut Draft<'_>) -> Option<&'static str> {
         "load-balance",
         "pods are preferred for having few requests in flight, not for their latency",
     );
-    // `LeastRequest` is the default, so it is written only with the drop-in switch.
+    // `LeastRequest` is the default, so it is written only in the mode that mimics ingress-nginx (`ingress.dropIn`).
     draft.options.mode.copies_details.then_some("LeastRequest")
 }
 

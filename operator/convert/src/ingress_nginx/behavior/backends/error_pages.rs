@@ -20,7 +20,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
     if codes.is_empty() {
         return None;
     }
-    // The controller's default backend serves the pages for the ConfigMap's codes, and for paths that no Ingress has.
+    // ingress-nginx's default backend serves the pages for the ConfigMap's codes, and for paths that no Ingress has.
     let own = own_service(draft).filter(|_| has_own_codes && draft.location.backend.is_some());
     let Some((service, port)) = own.or_else(|| draft.options.default_backend.clone()) else {
         let what = "error responses are not replaced, because the Service with the pages is not known: name it in the \
@@ -56,12 +56,12 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
     Some(codes.chunks(32).map(rule).collect())
 }
 
-/// Returns whether the errors of backends are replaced, too. The ConfigMap and the Ingress can each turn that on by setting
-/// `custom-http-errors`, and neither can turn it off for the other.
+/// Returns whether error pages also replace the error responses of backends. The ConfigMap and the Ingress can each turn that on
+/// by setting `custom-http-errors`, and neither can turn it off for the other.
 fn intercepts(draft: &mut Draft<'_>, has_own_codes: bool) -> bool {
     const DISABLE: &str = "disable-proxy-intercept-errors";
     let options = draft.options;
-    // Reading the annotation records its verdict.
+    // Reading the annotation marks it as supported.
     draft.is_on(DISABLE, false);
     (options.setting("custom-http-errors").is_some() && !options.is_on(DISABLE, false))
         || (has_own_codes && !draft.location.source.annotations.is_on(DISABLE, false))

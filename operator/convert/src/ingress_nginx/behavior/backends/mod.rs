@@ -100,7 +100,7 @@ pub(super) fn balancing(draft: &mut Draft<'_>) -> Option<Value> {
     (balancing != BalancingSettings::default()).then(|| to_value(&balancing))
 }
 
-/// Returns a canary with its backendRef, or `None` if the canary cannot be served. The main Service then gets all requests.
+/// Returns a canary with its backendRef, or `None` if the canary cannot be used. The main Service then gets all requests.
 fn canary<'a>(
     draft: &mut Draft<'_>,
     connection: &Connection,
@@ -152,7 +152,7 @@ fn hide_control_headers(draft: &mut Draft<'_>) {
     if !draft.options.has_defaults {
         return;
     }
-    // For a served Ingress, the TrafficPolicy removes the other `X-Accel-*` headers.
+    // For an Ingress that Postern serves directly, the TrafficPolicy removes all `X-Accel-*` headers but `X-Accel-Redirect`.
     let hidden = if draft.options.mode.copies_details && draft.options.mode.writes_manifests {
         &FOR_NGINX[..]
     } else {

@@ -61,7 +61,7 @@ pub(in crate::ingress_nginx::behavior) fn destination(
     }
 }
 
-/// Returns a destination without endpoints for a named port that is not found. Only a served Ingress picks the port up later.
+/// Returns a destination without endpoints for a named port that is not found. Only a directly served Ingress finds it later.
 fn without_port(draft: &mut Draft<'_>, key: ObjectKey) -> Result<Destination, String> {
     let fix = format!("the port does not exist: use one of the ports of Service {}", key.name);
     let port = match (draft.cluster.service(&key), draft.options.mode.writes_manifests) {

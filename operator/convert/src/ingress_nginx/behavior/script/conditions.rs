@@ -16,7 +16,7 @@ type Forks<'a> = Result<Vec<(Way<'a>, bool)>, String>;
 const LONGEST_PATH: usize = 700;
 pub(super) const LONGEST_HEADER: usize = 4096;
 const LONGEST_PARAMETER: usize = 1024;
-/// The most header and query conditions of a case. A match allows 16, and canaries, proxies and wildcard hosts need some.
+/// The most header and query conditions that snippets add to a match. Of its 16, canaries, proxies and wildcard hosts need some.
 const VALUES_OF_CASE: usize = 12;
 
 const TOO_COMPLEX: &str = "its expression cannot be combined with the path or with an earlier condition";

@@ -15,7 +15,7 @@ use crate::ingress_nginx::behavior::{Draft, external, steps, variables};
 use crate::ingress_nginx::snippet::{ErrorPage, Snippet, Step, is_url};
 
 const REDIRECTS: [u16; 5] = [301, 302, 303, 307, 308];
-/// The CRD's limits on the statuses in one rule, and on the rules in one policy.
+/// The TrafficPolicy CRD's limits on the statuses in one entry of `errorResponses`, and on the number of entries.
 const STATUSES_OF_RULE: usize = 32;
 const RULES_OF_POLICY: usize = 32;
 
@@ -35,7 +35,7 @@ fn block<'a>(draft: &Draft<'a>, page: &ErrorPage) -> Option<&'a Snippet> {
     Some(&block.snippet).filter(|snippet| snippet.obstacles.is_empty() && snippet.addresses.is_empty())
 }
 
-/// Returns the response of a page that needs no backend: the new status if any, a URL or a body, and the body's type.
+/// Returns the response of an `error_page` that needs no backend: the new status if any, a URL or a body, and the body's type.
 fn fixed<'a>(draft: &Draft<'a>, page: &'a ErrorPage) -> Option<(Option<u16>, &'a str, &'a str)> {
     if !page.target.starts_with(['/', '@']) {
         return Some((
@@ -56,7 +56,7 @@ fn fixed<'a>(draft: &Draft<'a>, page: &'a ErrorPage) -> Option<(Option<u16>, &'a
     ))
 }
 
-/// Returns the step that replaces `return STATUS` if an `error_page` handles that status, with the type of its body.
+/// Returns the directive that replaces `return STATUS` if an `error_page` handles that status, with the type of its body.
 pub(in crate::ingress_nginx::behavior) fn for_return<'a>(
     draft: &mut Draft<'a>,
     scope: &Scope<'a>,
@@ -139,7 +139,7 @@ fn add_sign_in<'a>(draft: &mut Draft<'a>, origin: Origin<'a>, page: &'a ErrorPag
     true
 }
 
-/// Returns the rule for a page, without its statuses.
+/// Returns the `errorResponses` entry for an `error_page`, without its statuses.
 fn rule<'a>(draft: &mut Draft<'a>, origin: Origin<'a>, page: &'a ErrorPage) -> Option<ErrorResponseRule> {
     let mut rule = ErrorResponseRule {
         statuses: Vec::new(),
@@ -180,7 +180,7 @@ fn is_target(text: &str) -> bool {
     text.parse::<http::Uri>().is_ok()
 }
 
-/// Returns the Service that serves a page, if nginx calls it in cleartext and without any check.
+/// Returns the Service that serves an `error_page`, if nginx calls it in cleartext and without any check.
 fn service(draft: &mut Draft<'_>, page: &ErrorPage) -> Option<ErrorPageService> {
     let own_path = if page.target.starts_with('/') { page.target.as_str() } else { "/" };
     let (key, port, path) = if page.target.starts_with("@custom_upstream-default-backend_") {

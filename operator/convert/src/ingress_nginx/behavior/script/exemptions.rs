@@ -10,7 +10,7 @@ use crate::ingress_nginx::behavior::{Draft, variables};
 use crate::ingress_nginx::paths;
 use crate::ingress_nginx::snippet::{Step, Test};
 
-/// Returns the requests that a step admits; `None` if it does anything else, or if an exemption would admit more.
+/// Returns the requests that an `if` directive admits; `None` if it does anything else, or if an exemption would admit more.
 pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<ExemptionSettings> {
     let Step::If { condition, body } = step else { return None };
     if condition.is_negated || !matches!(body.steps[..], [Step::Return { status: 200..300, .. }]) {
@@ -48,7 +48,7 @@ pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<Exempti
     Some(exemption)
 }
 
-/// Adds the exemptions to the policy with `external`. Without `satisfy: any`, they do not apply to the other checks.
+/// Adds an `auth-snippet`'s exemptions to the policy with `external`. They skip its other checks only with `satisfy: any`.
 pub(in crate::ingress_nginx::behavior) fn apply(draft: &mut Draft<'_>) {
     if draft.of_service.exemptions.is_empty() {
         return;

@@ -1,4 +1,4 @@
-//! Reports conditions on values that an HTTPRoute match sees differently than nginx. Such a condition must not decide a guard.
+//! Reports conditions on values that an HTTPRoute match sees differently than nginx. Such a condition must not decide access.
 
 use postern_compare::Overlap;
 
@@ -37,7 +37,7 @@ fn is_fixed_page(condition: &Condition, body: &Snippet) -> bool {
 }
 
 impl<'a> Walk<'a, '_> {
-    /// Reports how an `if` condition differs from nginx's. Fails with the reason if a request could evade a guard that way.
+    /// Reports how an `if` condition differs from nginx's. Fails with the reason if that lets a request evade an access check.
     pub(super) fn check_exactness(
         &mut self,
         way: &mut Way<'a>,
@@ -151,7 +151,7 @@ impl<'a> Walk<'a, '_> {
         self.options.is_on("use-forwarded-headers", false) && self.options.know_client_address().is_ok()
     }
 
-    /// Returns whether the headers of proxies are read from every peer, as they are in nginx.
+    /// Returns whether forwarding headers such as `X-Forwarded-For` are accepted from every peer, as they are in nginx.
     fn trusts_everybody(&self) -> bool {
         let trusted =
             networks(self.options.setting("proxy-real-ip-cidr").unwrap_or_default()).unwrap_or_default();

@@ -26,7 +26,7 @@ use crate::ingress_nginx::snippet::{Snippet, Step};
 use crate::ingress_nginx::{Verdict, paths};
 use crate::json::text;
 
-/// The conditions of a case other than the path. Each value is a regular expression for the whole header or parameter.
+/// The conditions, besides the path, that select one branch of a snippet. Each value is a regular expression for a whole value.
 #[derive(Clone, Default, PartialEq)]
 pub(in crate::ingress_nginx) struct Requests {
     /// The methods; empty for any method.
@@ -40,7 +40,7 @@ pub(in crate::ingress_nginx) struct Requests {
 #[derive(Clone, Default)]
 pub(in crate::ingress_nginx) struct Case<'a> {
     pub(in crate::ingress_nginx) requests: Requests,
-    /// Whether the case differs from the location's default handling of all remaining requests.
+    /// Whether snippets handle this subset of requests differently from the location's remaining requests.
     pub(in crate::ingress_nginx) is_special: bool,
     /// The rewrites that apply, and then the response if there is one.
     pub(super) steps: Vec<(Origin<'a>, Step)>,
@@ -54,23 +54,23 @@ pub(in crate::ingress_nginx) struct Case<'a> {
     variables: Variables,
     /// The last `if` of the location that holds.
     pub(super) branch: Option<&'a Snippet>,
-    /// The methods that earlier cases may refuse. nginx rejects their lower-case spelling, which a backend might accept.
+    /// The methods that earlier snippet branches may refuse. nginx rejects them in lower case, but a backend might accept that.
     denied_methods: Vec<&'static str>,
-    /// The headers and expressions that earlier cases may refuse. A client could hide one from a match with `_` or `Connection`.
+    /// The header patterns that earlier snippet branches may refuse. A client could hide such a header with `_` or `Connection`.
     denied_headers: Vec<(String, String)>,
-    /// Whether paths with `%0A` are refused. `.` matches the encoded line feed here, but not the decoded one in nginx.
+    /// Whether paths with `%0A` are refused. `.` matches the encoded line feed in Postern, but not the decoded one in nginx.
     denies_line_feeds: bool,
 }
 
 impl Case<'_> {
-    /// Returns whether a step of the case is changed or not converted.
+    /// Returns whether a directive in this branch of a snippet behaves differently than in nginx, or is unsupported.
     pub(in crate::ingress_nginx) fn has_verdicts(&self) -> bool {
         !self.verdicts.is_empty()
     }
 }
 
 impl Requests {
-    /// Limits the actions of a location to these requests.
+    /// Adds the method, header and query conditions of a snippet's branch to the rules (`actions`) of a location.
     pub(in crate::ingress_nginx) fn limit(&self, actions: Vec<Action>) -> Vec<Action> {
         let mut limited: Vec<Action> = Vec::new();
         let mut taken_scheme: Option<String> = None;
@@ -98,7 +98,7 @@ impl Requests {
         limited
     }
 
-    /// Adds the conditions, except an `X-Forwarded-Proto` that earlier actions match, whose rules would tie with this one.
+    /// Adds a snippet branch's conditions to a rule, except an `X-Forwarded-Proto` that earlier rules match, to avoid a tie.
     fn without_scheme(&self, action: Action, scheme: &str) -> Option<Action> {
         let (mut rest, mut combiner) = (self.clone(), RegexCombiner::default());
         let Some(wanted) = rest.headers.get_mut("x-forwarded-proto") else { return self.with_values(action) };
@@ -128,7 +128,7 @@ impl Requests {
                 let own =
                     if own["type"] == "RegularExpression" { value.to_owned() } else { paths::quoted(value) };
                 match RegexCombiner::default().intersect(&wanted, &own) {
-                    // Dropping this action is safe, because the later actions have all guards of the location.
+                    // Dropping this rule is safe, because the later rules have all access checks of the location.
                     Overlap::Nothing | Overlap::Unknown => return None,
                     Overlap::Everything => {}
                     Overlap::Part(both) => {

@@ -1,4 +1,4 @@
-//! Works out the directives that apply to the requests of a case, from the server down to an `if`, and fills in their variables.
+//! Works out the directives that apply to one branch of a snippet, from the server down to an `if`, and fills in their variables.
 
 use postern_api::types::{
     AuthorizationRuleSettings, AuthorizationSettings, ComputedHeaderSettings, ContentEncoding,
@@ -28,11 +28,11 @@ pub(in crate::ingress_nginx::behavior) type Levels<'a> = [(Origin<'a>, Option<&'
 pub(in crate::ingress_nginx::behavior) struct OfService<'a> {
     /// The variables of `auth_request_set`.
     variables: Variables,
-    /// The service's response headers that variables read. Templates see them as headers of the request.
+    /// The authorization service's response headers that variables read. Templates see them as headers of the request.
     pub(in crate::ingress_nginx::behavior) read_headers: Vec<String>,
-    /// The request headers that are changed before the service is called.
+    /// The request headers that are changed before the authorization service is called.
     pub(in crate::ingress_nginx::behavior) input_headers: Vec<(Origin<'a>, Header)>,
-    /// The requests for which the service is not called.
+    /// The requests for which the authorization service is not called.
     pub(in crate::ingress_nginx::behavior) exemptions: Vec<ExemptionSettings>,
     /// The sign-in page that an `error_page` names.
     pub(in crate::ingress_nginx::behavior) sign_in: Option<(Origin<'a>, String)>,
@@ -45,7 +45,7 @@ impl OfService<'_> {
         variables::replaced(text, |name| {
             Some(variables::replaced(known.get(name)?, |inner| {
                 match inner.strip_prefix("upstream_http_")? {
-                    // The client gets the service's cookies anyway.
+                    // The client gets the authorization service's cookies anyway.
                     "set_cookie" => Some(String::new()),
                     header => {
                         let name = header.replace('_', "-");
@@ -60,11 +60,11 @@ impl OfService<'_> {
     }
 }
 
-/// The directives of a case.
+/// The snippet directives that apply to a request, from the server down to the `if` that matches.
 pub(in crate::ingress_nginx::behavior) struct Scope<'a> {
     /// The snippets as they were written, including the block of the `if` that matches.
     levels: Vec<(Origin<'a>, &'a Snippet)>,
-    /// The header directives of those snippets, with variables replaced by their values.
+    /// The header directives of the snippets in `levels`, with variables replaced by their values.
     filled: Vec<(Origin<'a>, Snippet)>,
     /// The response headers that use the authorization service's response and so need a filter, each with whether it is appended.
     late: Vec<(Origin<'a>, Header, bool)>,
@@ -207,7 +207,7 @@ impl<'a> Scope<'a> {
         add_filter(draft, &settings);
     }
 
-    /// Reports that a snippet's realip directives are not applied, and closes a location whose checks may rely on them.
+    /// Reports that a snippet's realip directives are not applied, and blocks a location whose access checks may rely on them.
     pub(in crate::ingress_nginx::behavior) fn check_client_address(&self, draft: &mut Draft<'a>) {
         let options = draft.options;
         let has_protocol = options.is_on("use-proxy-protocol", false);
@@ -281,7 +281,7 @@ pub(in crate::ingress_nginx::behavior) fn add_input_headers(draft: &mut Draft<'_
     add_filter(draft, &SetHeadersSettings { request, response: Vec::new() });
 }
 
-/// Closes a location in which a client's header would skip the login or choose a canary, although nginx has replaced it by then.
+/// Makes a location fail closed if a client's header would skip the login or choose a canary, although nginx replaces it first.
 pub(in crate::ingress_nginx::behavior) fn check_input_headers(draft: &mut Draft<'_>) {
     for (origin, Header { name, .. }) in draft.of_service.input_headers.clone() {
         let exempting = draft.of_service.exemptions.iter().flat_map(|exemption| &exemption.headers);
@@ -299,7 +299,7 @@ pub(in crate::ingress_nginx::behavior) fn check_input_headers(draft: &mut Draft<
     }
 }
 
-/// Adds a policy that denies other spellings of the methods and headers that earlier cases match.
+/// Adds a policy that denies other spellings of the methods and headers that earlier branches of a snippet match.
 pub(in crate::ingress_nginx::behavior) fn deny_other_spellings(draft: &mut Draft<'_>) {
     let Some(case) = &draft.case else { return };
     let rule = |methods: Vec<String>, headers: Vec<HeaderSettings>| AuthorizationRuleSettings {

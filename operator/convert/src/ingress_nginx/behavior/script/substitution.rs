@@ -10,12 +10,12 @@ use crate::ingress_nginx::Verdict;
 use crate::ingress_nginx::behavior::traffic::media_types;
 use crate::ingress_nginx::behavior::{Draft, Filter, variables};
 
-/// Adds the filter for the responses of the backend.
+/// Adds the ResponseRewrite filter that applies `sub_filter` to the responses of the backend.
 pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope: &Scope<'a>) {
     let Some((origin, texts)) = scope.innermost(|snippet| snippet.substitution.texts.as_deref()) else {
         return;
     };
-    // `sub_filter` refuses no request, so an unsupported one closes only the Ingress that has it.
+    // `sub_filter` refuses no request, so an unsupported one blocks only the Ingress that has it.
     let is_foreign =
         origin.source.annotations.has(origin.name) && origin.source.key != draft.location.source.key;
     let verdict = match filter(draft, scope, texts) {
@@ -29,7 +29,7 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     draft.judge_at(origin, verdict);
 }
 
-/// Returns the `spec` of the filter. The error tells the user what to do.
+/// Returns the `spec` of the HTTPFilter for `sub_filter`. The error tells the user what to do.
 fn filter(draft: &Draft<'_>, scope: &Scope<'_>, texts: &[(String, String)]) -> Result<Value, String> {
     let constant = |text: &str| {
         let host = |name: &str| draft.value("server_name").filter(|_| name == "host");

@@ -13,19 +13,19 @@ use crate::ingress_nginx::servers::{Location, Server};
 use crate::ingress_nginx::snippet::{Flag, Level, Snippet, Step, global};
 use crate::ingress_nginx::{Options, Verdict, paths};
 
-/// The most cases of a location.
+/// The most branches into which snippets may split the requests of one location.
 const MAX_CASES: usize = 64;
-/// The most steps that are followed for a host.
+/// The most rewrite directives that are simulated for a host.
 const MAX_FOLLOWED_STEPS: usize = 16_384;
 /// nginx responds with 500 after this many searches for a location.
 const SEARCHES_OF_NGINX: usize = 10;
 
-/// The conversion of one host.
+/// The simulation of the rewrite directives in the snippets of one host.
 pub(super) struct Walk<'a, 'w> {
     pub(super) server: &'a Server<'a>,
     pub(super) options: &'w Options,
     pub(super) combiner: RegexCombiner,
-    /// Whether a step of the host may keep requests from a backend, so that any condition may be part of a guard.
+    /// Whether a directive of the host may keep requests from a backend, so that any condition may be part of an access check.
     pub(super) has_refusal: bool,
     entries: &'w [Entry<'a>],
     /// The variables whose value comes from `map` or `geo`, until `set` overwrites it.
@@ -55,18 +55,18 @@ pub(super) enum Captures {
     Unknown,
 }
 
-/// One branch of the simulation: a subset of requests, and how far it has got through the steps.
+/// One branch of a snippet's simulation: a subset of requests, and how far it has got through the rewrite directives.
 #[derive(Clone)]
 pub(super) struct Way<'a> {
     pub(super) case: Case<'a>,
-    /// The regular expression for the paths that these requests ask for.
+    /// The regular expression for the paths that the branch's requests ask for.
     pub(super) requested: String,
     pub(super) path: Path,
     pub(super) captures: Captures,
-    /// The conditions whose requests already belong to earlier cases, each as a subject and an expression.
+    /// The conditions whose requests already belong to earlier branches, each as a subject and an expression.
     pub(super) excluded: Vec<(String, String)>,
     pub(super) origin: Origin<'a>,
-    /// The steps that are left in the current `if`, and after it.
+    /// The rewrite directives that are left in the current `if`, and after it.
     left: [&'a [Step]; 2],
     /// The index of the current location in `entries`.
     place: usize,
@@ -77,7 +77,7 @@ pub(super) struct Way<'a> {
     is_done: bool,
 }
 
-/// Returns whether a host's locations may be split into several cases. Only regular expression matches can order those.
+/// Returns whether snippets may split a host's locations into branches. Only regular expression matches can order those.
 pub(in crate::ingress_nginx) fn may_divide(server: &Server<'_>) -> bool {
     let forks = |snippet: &Snippet| snippet.steps.iter().any(|step| !matches!(step, Step::Set { .. }));
     let of_server = server.snippet().iter().any(|snippet| {
@@ -100,7 +100,8 @@ fn has_script(location: &Location<'_>) -> bool {
     })
 }
 
-/// Replaces each location that has a script by its cases, in order. With `follows_server`, any server step counts as a script.
+/// Replaces each location whose snippets branch by one entry for each branch, in order. With `follows_server`, any rewrite
+/// directive of the server counts as branching.
 pub(in crate::ingress_nginx) fn divide<'a>(
     server: &'a Server<'a>,
     options: &Options,
@@ -147,14 +148,14 @@ pub(in crate::ingress_nginx) fn divide<'a>(
     exact
 }
 
-/// Returns whether a step may be a guard. A redirect may lead to a login, and a rewrite to a location that refuses.
+/// Returns whether a directive may restrict access. A redirect may lead to a login, and a rewrite to a location that refuses.
 fn may_refuse(step: &Step) -> bool {
     let Step::If { body, .. } = step else { return matches!(step, Step::Return { status: 400.., .. }) };
     !body.input_headers.is_empty()
         || body.steps.iter().any(|step| !matches!(step, Step::Set { .. } | Step::Return { status: 204, .. }))
 }
 
-/// Returns the snippet with the steps of a location. The controller's default backend and the redirect to a slash have none.
+/// Returns the snippet with a location's rewrite directives. The default backend and the redirect that adds a slash have none.
 fn snippet_of<'a>(server: &Server<'_>, entry: &Entry<'a>) -> Option<&'a Snippet> {
     match entry.block {
         Some((block, _)) => Some(&block.snippet),
@@ -207,7 +208,7 @@ impl<'a> Walk<'a, '_> {
         }
         let count = done.len();
         let entry = |(index, mut way): (usize, Way<'a>)| {
-            // An exact match would precede the other cases.
+            // An exact match would precede the location's other branches.
             let keeps_match = index + 1 == count && (count == 1 || !matches!(matched, PathMatch::Exact(_)));
             way.case.is_special |= index + 1 < count || way.place != place;
             Entry {
@@ -224,7 +225,7 @@ impl<'a> Walk<'a, '_> {
         done.into_iter().enumerate().map(entry).collect()
     }
 
-    /// Executes one step, and returns the resulting branches in the order in which their rules must be tried.
+    /// Executes one rewrite directive, and returns the resulting branches in the order in which their rules must be tried.
     fn advance(&mut self, mut way: Way<'a>) -> Vec<Way<'a>> {
         let Some(step) = way.left.iter_mut().find_map(|steps| steps.split_off_first()) else {
             self.end_steps(&mut way);
@@ -250,7 +251,7 @@ impl<'a> Walk<'a, '_> {
                 };
                 return forks.into_iter().map(take).collect();
             }
-            // A second pass of the same `rewrite` could only produce paths that the first can, so it leads to no other guard.
+            // Repeating the same `rewrite` could only produce paths that its first run can, so it reaches no other access check.
             Err(_) if way.case.steps.last().is_some_and(|(_, last)| last == step) => {
                 way.change("a `rewrite` is applied once, even if its result matches it again");
             }
@@ -264,7 +265,7 @@ impl<'a> Walk<'a, '_> {
         vec![way]
     }
 
-    /// Continues after the last step of a server or a location.
+    /// Continues the simulation after the last rewrite directive of a server or a location.
     fn end_steps(&mut self, way: &mut Way<'a>) {
         let entries = self.entries;
         let entry = &entries[way.place];
@@ -298,7 +299,7 @@ impl<'a> Walk<'a, '_> {
             _ => Origin { source: entry.location.source, name: "configuration-snippet" },
         };
         (way.is_in_location, way.case.is_ended, way.case.branch) = (true, false, None);
-        // Directives that are not understood may come before any step.
+        // Directives that are not understood may come before any rewrite directive.
         let is_clear = |snippet: &&Snippet| {
             entry.obstacle.is_none()
                 && (snippet.fix().is_none()
@@ -376,7 +377,7 @@ impl<'a> Way<'a> {
         self.refuse(fix.into());
     }
 
-    /// Executes a step whose condition or pattern holds.
+    /// Executes a rewrite directive whose condition or pattern holds.
     pub(super) fn take(&mut self, step: &'a Step) {
         match step {
             Step::If { body, .. } => {
@@ -438,14 +439,14 @@ impl<'a> Way<'a> {
         }
     }
 
-    /// Skips the remaining steps. After those of a server, nginx looks for a location in any case.
+    /// Skips the remaining rewrite directives. After those of a server, nginx looks for a location in any case.
     fn stop(&mut self, flag: Flag) {
         self.left = [&[], &[]];
         self.case.is_ended = true;
         self.has_moved &= flag == Flag::Last || !self.is_in_location;
     }
 
-    /// Ends the branch with a response of this status.
+    /// Ends this branch of the simulation with a response of this status.
     pub(super) fn respond_with(&mut self, status: u16) {
         self.respond(Step::Return { status, text: String::new() });
     }
@@ -455,7 +456,7 @@ impl<'a> Way<'a> {
         (self.case.is_ended, self.case.is_early, self.is_done) = (true, !self.is_in_location, true);
     }
 
-    /// Replaces the variables, captures and `$uri` in a text by the values that are known at this step.
+    /// Replaces the variables, captures and `$uri` in a text by the values that are known at this point of the simulation.
     fn resolve(&self, text: &str) -> String {
         let text = self.case.variables.fill(text);
         let text = match &self.captures {
