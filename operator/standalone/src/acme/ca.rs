@@ -321,3 +321,14 @@ async fn failed_validation(order: &mut Order) -> Option<OrderError> {
     let why = reasons.values().next()?.clone();
     Some(OrderError::Validation { hosts: reasons.into_keys().collect(), why })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn certificates_are_ordered_for_p256_keys() {
+        let (_, key) = signing_request(&Hosts::from(["shop.test".to_owned()])).expect("a request");
+        assert!(KeyPair::from_pem(&key).expect("a key").is_compatible(&rcgen::PKCS_ECDSA_P256_SHA256));
+    }
+}
