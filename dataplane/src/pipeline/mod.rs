@@ -3,8 +3,6 @@
 //! [`Pipeline::run`] lists the steps of a request, and [`response::Response::run`] those of a response. Whatever needs the
 //! outside goes through [`Effects`].
 
-#![expect(clippy::result_large_err, reason = "a boxed `Stop` would cost each local reply an allocation")]
-
 mod access;
 mod backend;
 mod balancing;

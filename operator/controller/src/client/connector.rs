@@ -63,7 +63,7 @@ fn proxy(config: &Config) -> Result<Option<Intercept>, BoxError> {
         // The URL may have a password, so the message leaves it out.
         return Err("the URL of the proxy has to begin with http://, https:// or socks5://".into());
     }
-    Ok(Matcher::builder().all(url.to_string()).build().intercept(&config.cluster_url))
+    Ok(Matcher::builder().all(url.to_string()).build_strict()?.intercept(&config.cluster_url))
 }
 
 fn tunnel<C>(proxy: &Intercept, connector: C) -> Tunnel<C> {
@@ -129,7 +129,7 @@ mod tests {
 
     fn config(server: &str, proxy: &str) -> Config {
         // Install the crypto provider, as `main` does.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        let _ = postern_common::ring_provider().install_default();
         let authority = rcgen::generate_simple_self_signed(["api.test".to_owned()]).expect("a certificate");
         let mut config = Config::new(format!("http://{server}").parse().expect("a URL"));
         config.root_cert = Some(vec![authority.cert.der().to_vec()]);

@@ -53,7 +53,8 @@ fn is_excepted(server: &Uri, list: &str) -> bool {
         Ok(_) => entry,
         Err(_) => entry.strip_suffix(&own_port).unwrap_or(entry).trim_matches(['*', '[', ']']),
     });
-    let matcher = Matcher::builder().all("http://proxy.invalid").no(Vec::from_iter(plain).join(",")).build();
+    let matcher =
+        Matcher::builder().all("http://proxy.invalid").no(Vec::from_iter(plain).join(",")).build_lossy();
     entries.clone().any(|entry| entry == "*") || matcher.intercept(server).is_none()
 }
 
