@@ -165,7 +165,7 @@ impl Forwarding {
     pub(crate) fn insert_into(&self, request: &mut RequestHeader) {
         let mut headers = Vec::with_capacity(5);
         self.for_each(request, authority(request), |name, value| {
-            if let Ok(value) = HeaderValue::from_str(value) {
+            if let Ok(value) = HeaderValue::from_bytes(value.as_bytes()) {
                 headers.push((name.clone(), value));
             }
         });
@@ -201,7 +201,7 @@ pub(crate) fn rewrite_forwarded(request: &mut RequestHeader, names_port: bool) {
     let port = arrival::first(headers, &PORT).filter(|_| names_port).and_then(|port| port.parse().ok());
     forwarded::convert(&mut value, "unknown", host, port, arrival::reported_scheme(headers));
     // Inserting fails only for invalid names and values.
-    let _ = request.insert_header(header::FORWARDED, value);
+    let _ = request.insert_header(header::FORWARDED, value.into_bytes());
 }
 
 /// Appends the lines of a header to a list.

@@ -77,7 +77,9 @@ impl Remains<'_> {
         if !has_all_hops || left_out > 0 {
             head.headers.remove(FOR);
         }
-        if let Some(Ok(host)) = self.host.filter(|host| host.len() <= KEPT_BYTES).map(HeaderValue::from_str) {
+        if let Some(host) = self.host.filter(|host| host.len() <= KEPT_BYTES)
+            && let Ok(host) = HeaderValue::from_bytes(host.as_bytes())
+        {
             head.headers.entry(header::HOST).or_insert(host);
         }
         head.extensions.insert(Refused { fault, may_lack_via });

@@ -50,7 +50,7 @@ impl Entry {
             (Some(attribute), None) => Source::Attribute(attribute.clone()),
             (None, Some(value)) if value.attributes().next().is_some() => Source::Template(value.clone()),
             (None, Some(value)) => {
-                let value = HeaderValue::from_str(value.sample("").trim_ascii()).ok()?;
+                let value = HeaderValue::from_bytes(value.sample("").trim_ascii().as_bytes()).ok()?;
                 Source::Fixed(Some(value).filter(|it| !it.is_empty()))
             }
             _ => return None,

@@ -182,7 +182,7 @@ fn parts(origin: &str) -> Option<(Scheme, &str, u16)> {
 }
 
 fn joined(names: &[String]) -> Option<HeaderValue> {
-    if names.is_empty() { None } else { HeaderValue::try_from(names.join(", ")).ok() }
+    if names.is_empty() { None } else { HeaderValue::try_from(names.join(", ").into_bytes()).ok() }
 }
 
 #[cfg(test)]

@@ -35,7 +35,7 @@ impl HeaderChanges {
         let name = |name: &str| HeaderName::from_bytes(name.as_bytes()).ok().filter(is_changeable);
         let lines = |values: &[postern_config::HeaderValue]| {
             let line = |line: &postern_config::HeaderValue| {
-                Some((name(&line.name)?, HeaderValue::from_str(&line.value).ok()?))
+                Some((name(&line.name)?, HeaderValue::from_bytes(line.value.as_bytes()).ok()?))
             };
             values.iter().filter_map(line).collect()
         };

@@ -65,7 +65,7 @@ impl HttpFilter for Redirect {
         };
         let mut reply = LocalReply::new(self.status);
         // Everything in it was part of a valid request or configuration.
-        reply.headers.insert(header::LOCATION, HeaderValue::try_from(url).ok()?);
+        reply.headers.insert(header::LOCATION, HeaderValue::try_from(url.into_bytes()).ok()?);
         Some(reply)
     }
 }

@@ -13,7 +13,7 @@ pub(super) fn htpasswd(bytes: &[u8]) {
     let written = String::from_iter(file.users.iter().map(|(user, hash)| format!("\u{feff}{user}:{hash}\n")));
     assert_eq!(htpasswd::parse(written.as_bytes()).expect("a valid file").users, file.users);
     for (user, hash) in &file.users {
-        assert!(HeaderValue::from_str(user).is_ok());
+        assert!(HeaderValue::from_bytes(user.as_bytes()).is_ok());
         if !matches!(
             Hash::parse(hash).expect("a hash"),
             Hash::Bcrypt { cost: 5.. } | Hash::ShaCrypt { rounds: 5001.., .. }

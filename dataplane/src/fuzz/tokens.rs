@@ -49,7 +49,7 @@ pub(super) fn token(bytes: &[u8]) {
     assert_eq!(claims.issuer(), Some(ISSUER));
     assert!(claims.get("exp").and_then(serde_json::Value::as_f64).is_some_and(|it| it > NOW));
     for name in claims.all().expect("a token").keys().flat_map(|it| [it.clone(), format!("{it}.a")]) {
-        assert!(claims.header_text(&name).is_none_or(|it| HeaderValue::from_str(&it).is_ok()));
+        assert!(claims.header_text(&name).is_none_or(|it| HeaderValue::from_bytes(it.as_bytes()).is_ok()));
     }
 }
 
@@ -79,6 +79,6 @@ pub(super) fn discovery(bytes: &[u8]) {
     .flatten()
     {
         assert_eq!(url.parse::<Uri>().expect("a URL").scheme_str(), Some("https"));
-        assert!(HeaderValue::from_str(&url).is_ok() && !url.contains('#'));
+        assert!(HeaderValue::from_bytes(url.as_bytes()).is_ok() && !url.contains('#'));
     }
 }

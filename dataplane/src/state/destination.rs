@@ -35,7 +35,7 @@ impl Destination {
         let authority = external.map_or_else(|| key.authority(), ToString::to_string);
         // Translation has refused what is no header.
         let headers = otlp.headers.iter().filter_map(|(name, value)| {
-            let mut value = HeaderValue::try_from(value.expose()).ok()?;
+            let mut value = HeaderValue::from_bytes(value.expose().as_bytes()).ok()?;
             value.set_sensitive(true);
             Some((name.parse().ok()?, value))
         });

@@ -151,7 +151,7 @@ impl Observer {
 impl Observation {
     /// Adds the authority of an HTTP/2 request, which nginx treats as its `Host`.
     pub(crate) fn add_authority(&mut self, authority: &str) {
-        if let Ok(value) = http::HeaderValue::from_str(authority) {
+        if let Ok(value) = http::HeaderValue::from_bytes(authority.as_bytes()) {
             self.head_bytes += (authority.len() + "host: \r\n".len()) as u64;
             _ = self.headers.try_insert(http::header::HOST, value);
         }

@@ -123,7 +123,7 @@ fn grpc(service: &ObjectKey, request: Request<Body>) -> Response<Body> {
     let mut response = Response::new(Body::new(messages));
     let headers = response.headers_mut();
     headers.extend(content_type.map(|value| (header::CONTENT_TYPE, value)));
-    if let Ok(name) = HeaderValue::from_str(&service.name) {
+    if let Ok(name) = HeaderValue::from_bytes(service.name.as_bytes()) {
         headers.insert("x-backend", name);
     }
     response

@@ -291,7 +291,7 @@ impl<'a> RequestHead<'a> {
         if let Some(forwarding) = self.forwarding {
             parts.headers.append(header::VIA, HeaderValue::from_static(via::entry(self.request.version)));
             forwarding.for_each(self.request, self.original_host, |name, value| {
-                if let Ok(value) = HeaderValue::from_str(value) {
+                if let Ok(value) = HeaderValue::from_bytes(value.as_bytes()) {
                     parts.headers.insert(name, value);
                 }
             });

@@ -232,7 +232,7 @@ impl<'a> ResponseHead<'a> {
         if let Some(length) = self.content_length(self.framing(head_only, false, false)) {
             headers.insert(header::CONTENT_LENGTH, length.into());
         }
-        if let Some(route) = self.route.and_then(|route| HeaderValue::from_str(route).ok()) {
+        if let Some(route) = self.route.and_then(|route| HeaderValue::from_bytes(route.as_bytes()).ok()) {
             headers.insert(HeaderName::from_static("x-postern-route"), route);
         }
         let mut head = http::Response::new(());

@@ -110,7 +110,7 @@ fn joined(name: &str, suffix: &[u8]) -> Option<HeaderValue> {
 pub(in crate::codec) fn status_trailers(status: u8, message: &str) -> HeaderMap {
     let mut trailers = HeaderMap::with_capacity(2);
     trailers.insert("grpc-status", u16::from(status).into());
-    if let Ok(message) = HeaderValue::from_str(message) {
+    if let Ok(message) = HeaderValue::from_bytes(message.as_bytes()) {
         trailers.insert("grpc-message", message);
     }
     trailers

@@ -35,7 +35,7 @@ impl RuleNames {
         }
         self.next = self.next.wrapping_add(1);
         self.ids.insert(self.next, ());
-        let label = HeaderValue::try_from(format!("{} rule {index}", route.key));
+        let label = HeaderValue::try_from(format!("{} rule {index}", route.key).into_bytes());
         let name = Arc::new(RuleName {
             route: route.clone(),
             route_text: route.to_string().into(),

@@ -35,7 +35,8 @@ impl<'a> Evidence<'a> {
         let kept = record.headers.iter().filter(|(name, _)| !LEFT_OUT.contains(&&**name));
         let mut headers = HeaderMap::new();
         for (name, value) in kept {
-            if let Some(Ok(value)) = value.as_deref().map(HeaderValue::from_str)
+            if let Some(value) = value.as_deref()
+                && let Ok(value) = HeaderValue::from_bytes(value.as_bytes())
                 && let Ok(name) = name.parse::<HeaderName>()
             {
                 // A header that does not fit counts as unlogged.

@@ -99,8 +99,8 @@ impl AuthRequestService {
         let with_method = [("x-original-uri", original.target.as_str()), ("x-scheme", original.scheme)];
         let with_method = with_method.into_iter().filter(|_| self.settings.method.is_some());
         for (name, value) in described.into_iter().chain(with_method) {
-            let value =
-                HeaderValue::from_str(value).map_err(|_| format!("the request does not fit into {name}"))?;
+            let value = HeaderValue::from_bytes(value.as_bytes())
+                .map_err(|_| format!("the request does not fit into {name}"))?;
             set_header(&mut head, &HeaderName::from_static(name), value);
         }
         for (name, template) in &self.headers {

@@ -76,8 +76,8 @@ impl ForwardService {
             ("x-original-uri", &original.target),
             ("x-auth-request-redirect", &url),
         ] {
-            let value =
-                HeaderValue::from_str(value).map_err(|_| format!("the request does not fit into {name}"))?;
+            let value = HeaderValue::from_bytes(value.as_bytes())
+                .map_err(|_| format!("the request does not fit into {name}"))?;
             set_header(&mut head, &HeaderName::from_static(name), value);
         }
         let host =

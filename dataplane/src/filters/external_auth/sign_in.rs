@@ -37,7 +37,7 @@ pub(super) fn location(page: &SignIn, original: &Original) -> Option<HeaderValue
     }
     let query =
         form_urlencoded::Serializer::new(query.to_owned()).append_pair(&page.parameter, &back).finish();
-    HeaderValue::try_from(format!("{base}?{query}{fragment}")).ok()
+    HeaderValue::try_from(format!("{base}?{query}{fragment}").into_bytes()).ok()
 }
 
 /// Returns the redirect that replaces a service's 401. It keeps the cookies, which may start a login or end a session.

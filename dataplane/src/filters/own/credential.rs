@@ -17,7 +17,10 @@ struct Credential {
 }
 
 pub(in crate::filters) fn compile(settings: &postern_config::Credential) -> Box<dyn HttpFilter> {
-    match (HeaderName::try_from(&settings.header), HeaderValue::try_from(settings.value.expose())) {
+    match (
+        HeaderName::try_from(&settings.header),
+        HeaderValue::from_bytes(settings.value.expose().as_bytes()),
+    ) {
         (Ok(name), Ok(mut value)) => {
             value.set_sensitive(true);
             Box::new(Credential { name, value })

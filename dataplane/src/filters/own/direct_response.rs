@@ -23,7 +23,10 @@ impl DirectResponse {
     /// Skips names and values that HTTP does not allow; translation has rejected them before.
     pub(in crate::filters) fn new(settings: &postern_config::DirectResponse) -> Self {
         let line = |line: &postern_config::HeaderValue| {
-            Some((HeaderName::try_from(&line.name).ok()?, HeaderValue::try_from(&line.value).ok()?))
+            Some((
+                HeaderName::try_from(&line.name).ok()?,
+                HeaderValue::from_bytes(line.value.as_bytes()).ok()?,
+            ))
         };
         let status = StatusCode::from_u16(settings.status_code).ok().filter(|it| !it.is_informational());
         Self {
@@ -58,7 +61,7 @@ impl HttpFilter for DirectResponse {
             return Some(reply.into_grpc(self.grpc_status(), message, asked));
         }
         if let Some(body) = Body::choose(&self.bodies, asked) {
-            if let Ok(content_type) = HeaderValue::try_from(&body.content_type) {
+            if let Ok(content_type) = HeaderValue::from_bytes(body.content_type.as_bytes()) {
                 reply.headers.insert(header::CONTENT_TYPE, content_type);
             }
             reply.body = Bytes::from_owner(Arc::<[u8]>::from(Arc::clone(&body.text)));

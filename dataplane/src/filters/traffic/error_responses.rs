@@ -69,7 +69,9 @@ impl Replacement {
                     *transparent,
                 )?)
             }
-            ErrorAction::Redirect(location) => Source::Redirect(HeaderValue::from_str(location).ok()?),
+            ErrorAction::Redirect(location) => {
+                Source::Redirect(HeaderValue::from_bytes(location.as_bytes()).ok()?)
+            }
         };
         let status = match entry.status_code {
             Some(code) => Some(StatusCode::from_u16(code).ok().filter(|it| !it.is_informational())?),
@@ -122,7 +124,8 @@ impl Replacement {
         let (headers, body, is_negotiated) = match &self.source {
             Source::Bodies(bodies) => {
                 let Body { content_type, text } = Body::choose(bodies, &request.head.headers)?;
-                let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type.parse().ok()?)]);
+                let content_type = HeaderValue::from_bytes(content_type.as_bytes()).ok()?;
+                let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, content_type)]);
                 (headers, Bytes::from_owner(Arc::<[u8]>::from(Arc::clone(text))), bodies.len() > 1)
             }
             Source::Service(_) => (HeaderMap::new(), Bytes::new(), true),

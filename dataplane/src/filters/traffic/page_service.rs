@@ -43,7 +43,7 @@ impl PageService {
         let path = Some(path).filter(|path| path.starts_with('/'))?.parse().ok()?;
         let header = |it: &postern_config::HeaderValue| {
             let name = HeaderName::try_from(&it.name).ok().filter(is_changeable)?;
-            Some((name, HeaderValue::from_str(it.value.trim_ascii()).ok()?))
+            Some((name, HeaderValue::from_bytes(it.value.trim_ascii().as_bytes()).ok()?))
         };
         let headers = headers.iter().map(header).collect::<Option<_>>()?;
         Some(Self { name: key.to_string(), index, protocol, path, headers, uses_status, is_transparent })
@@ -100,7 +100,7 @@ impl PageService {
             }
         }
         head.insert_header("x-code", request.status.as_str()).ok()?;
-        head.insert_header("x-original-uri", target::path_and_query(from)).ok()?;
+        head.insert_header("x-original-uri", target::path_and_query(from).as_bytes()).ok()?;
         for accept in from.headers.get_all(header::ACCEPT) {
             head.append_header(header::ACCEPT, accept).ok()?;
             head.append_header("x-format", accept).ok()?;

@@ -22,7 +22,7 @@ impl Certificates {
         let subject =
             rules.subject_pattern.map(|text| TextPattern::new(&text).ok_or("subjectPattern is invalid"));
         let status = rules.refusal_status.map(StatusCode::from_u16).transpose();
-        let location = rules.refusal_redirect.map(HeaderValue::try_from).transpose();
+        let location = rules.refusal_redirect.map(String::into_bytes).map(HeaderValue::try_from).transpose();
         Ok(Self {
             method: settings.method.clone(),
             subject: subject.transpose()?,

@@ -177,7 +177,7 @@ impl Authenticator {
                 }
                 Method::Oidc(_) => (Kind::Login, None),
             };
-            let challenge = challenge.map(HeaderValue::try_from).transpose();
+            let challenge = challenge.map(String::into_bytes).map(HeaderValue::try_from).transpose();
             let challenge = challenge.map_err(|_| "the realm must be printable ASCII")?;
             challenges.extend(challenge.filter(|it| !challenges.contains(it)));
             let header = method.header.as_deref().map(header_name).transpose()?;
@@ -305,14 +305,15 @@ impl Authenticator {
     pub(crate) fn write_identity(&self, verified: &Verified, request: &mut RequestHeader) {
         let Some(method) = self.methods.get(verified.method) else { return };
         if let Some(name) = method.header.as_ref().filter(|_| !verified.subject.is_empty())
-            && let Ok(value) = HeaderValue::from_str(&verified.subject)
+            && let Ok(value) = HeaderValue::from_bytes(verified.subject.as_bytes())
         {
             set_header(request, name, value);
         }
         for (claim, name) in &method.claim_headers {
             let claims = verified.claims();
             if (method.accepts_unverified_email || !claims.is_unverified_email(claim))
-                && let Some(Ok(value)) = claims.header_text(claim).as_deref().map(HeaderValue::from_str)
+                && let Some(text) = claims.header_text(claim)
+                && let Ok(value) = HeaderValue::from_bytes(text.as_bytes())
             {
                 set_header(request, name, value);
             }

@@ -52,7 +52,7 @@ fn accepting(methods: impl IntoIterator<Item = Method>) -> Authenticator {
 fn request(lines: &str) -> RequestHeader {
     let mut request = RequestHeader::build("GET", b"/", None).unwrap();
     for (name, value) in lines.lines().map(|line| line.split_once(": ").unwrap()) {
-        request.append_header(name.to_owned(), value).unwrap();
+        request.append_header(name.to_owned(), value.as_bytes()).unwrap();
     }
     request
 }

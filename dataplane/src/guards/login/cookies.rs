@@ -168,7 +168,7 @@ impl<'a> Cookies<'a> {
         if let Some(domain) = self.domain {
             cookie.extend(["; Domain=", domain]);
         }
-        if let Ok(mut cookie) = HeaderValue::try_from(cookie) {
+        if let Ok(mut cookie) = HeaderValue::try_from(cookie.into_bytes()) {
             cookie.set_sensitive(true);
             out.push(cookie);
         }

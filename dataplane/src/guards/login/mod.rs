@@ -156,7 +156,8 @@ impl Login {
             ForwardedToken::Id => session.id_token.as_deref(),
             ForwardedToken::Access => session.access_token.as_deref(),
         });
-        let mut bearer = token.and_then(|it| HeaderValue::try_from(["Bearer ", it].concat()).ok());
+        let mut bearer =
+            token.and_then(|it| HeaderValue::try_from(["Bearer ", it].concat().into_bytes()).ok());
         bearer.iter_mut().for_each(|it| it.set_sensitive(true));
         let completeness =
             Completeness((!self.settings.skips_user_info).then(|| Arc::clone(&session.user_info)));

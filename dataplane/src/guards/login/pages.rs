@@ -59,7 +59,7 @@ fn escaped(text: impl Iterator<Item = char>) -> String {
 pub(super) fn redirect(url: &str) -> Result<LocalReply, Fault> {
     let invalid = |_| Fault::Authorization("the URL of a redirect is not valid in a header".into());
     let mut reply = reply(StatusCode::FOUND);
-    reply.headers.insert(header::LOCATION, HeaderValue::from_str(url).map_err(invalid)?);
+    reply.headers.insert(header::LOCATION, HeaderValue::from_bytes(url.as_bytes()).map_err(invalid)?);
     Ok(reply)
 }
 

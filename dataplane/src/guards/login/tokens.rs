@@ -243,7 +243,7 @@ impl Login {
             .filter(|_| !self.settings.session.never_refreshes);
         session.access_token = text("access_token").filter(|_| forwards == Some(ForwardedToken::Access));
         if forwards == Some(ForwardedToken::Access)
-            && session.access_token.as_ref().is_none_or(|it| HeaderValue::from_str(it).is_err())
+            && session.access_token.as_ref().is_none_or(|it| HeaderValue::from_bytes(it.as_bytes()).is_err())
         {
             return refused("the access token is not valid in a header");
         }

@@ -160,8 +160,8 @@ impl Client {
 }
 
 fn bearer(token: &str) -> Result<HeaderMap, String> {
-    let mut value =
-        HeaderValue::try_from(format!("Bearer {token}")).map_err(|_| "the token is not valid in a header")?;
+    let mut value = HeaderValue::try_from(format!("Bearer {token}").into_bytes())
+        .map_err(|_| "the token is not valid in a header")?;
     value.set_sensitive(true);
     Ok(HeaderMap::from_iter([(header::AUTHORIZATION, value)]))
 }

@@ -147,7 +147,8 @@ impl<E: Effects> Pipeline<'_, '_, E> {
             _ => inbound.port,
         };
         let port = head.headers.get(PORT).cloned().unwrap_or_else(|| port.into());
-        let host = arrival::reported_host(&head.headers).and_then(|host| HeaderValue::from_str(host).ok());
+        let host = arrival::reported_host(&head.headers)
+            .and_then(|host| HeaderValue::from_bytes(host.as_bytes()).ok());
         let own = [(PORT, Some(port)), (PROTO, head.headers.get(PROTO).cloned()), (HOST, host)];
         let via = Vec::from_iter(head.headers.get_all(header::VIA).iter().cloned());
         self.forwarding.insert_into(head);

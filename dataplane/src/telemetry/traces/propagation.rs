@@ -224,7 +224,7 @@ mod tests {
     fn headers(lines: &[(&'static str, &str)]) -> HeaderMap {
         let mut headers = HeaderMap::new();
         for (name, value) in lines {
-            headers.append(*name, HeaderValue::from_str(value).expect("a header value"));
+            headers.append(*name, HeaderValue::from_bytes(value.as_bytes()).expect("a header value"));
         }
         headers
     }

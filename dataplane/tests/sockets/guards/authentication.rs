@@ -79,6 +79,16 @@ fn backend_gets_the_name_of_a_user_instead_of_the_password() {
 }
 
 #[test]
+fn backend_gets_a_user_name_beyond_ascii() {
+    let backend = Backend::echo();
+    let users = BTreeMap::from([("jürgen".to_owned(), users()["sha1"].clone())]);
+    let gateway = Gateway::with(|_| (), protected(&backend, &users, false));
+    assert_eq!(get(&gateway, &login("jürgen", PASSWORD)).status, 200);
+    // The backend reads the bytes of UTF-8 as Latin-1.
+    assert_eq!(backend.received()[0].header("x-user"), ["j\u{c3}\u{bc}rgen"]);
+}
+
+#[test]
 fn backend_gets_other_cookies_other_schemes_and_forwarded_credentials() {
     let backend = Backend::echo();
     let mut gateway = Gateway::with(|_| (), protected(&backend, &users(), false));

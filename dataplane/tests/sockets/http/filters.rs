@@ -42,6 +42,20 @@ fn request_header_modifier_sets_adds_and_removes() {
 }
 
 #[test]
+fn utf8_in_the_value_of_a_header_modifier_reaches_the_backend() {
+    let (gateway, backend) = gateway(json!([{
+        "type": "requestHeaderModifier",
+        "set": [{ "name": "x-set", "value": "jürgen" }],
+        "add": [{ "name": "x-add", "value": "jürgen" }],
+    }]));
+    assert_eq!(gateway.ask("GET / HTTP/1.1\r\nHost: a\r\n\r\n").status, 200);
+    // The backend reads the bytes of UTF-8 as Latin-1.
+    for name in ["x-set", "x-add"] {
+        assert_eq!(backend.received()[0].header(name), ["j\u{c3}\u{bc}rgen"], "{name}");
+    }
+}
+
+#[test]
 fn connection_header_cannot_remove_what_a_filter_sets() {
     let (gateway, backend) = gateway(
         json!([{ "type": "requestHeaderModifier", "set": [{ "name": "x-user", "value": "alice" }] }]),

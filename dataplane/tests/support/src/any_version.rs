@@ -21,7 +21,7 @@ impl Connection {
     pub async fn get(&mut self, uri: &str, headers: &[(&str, &str)]) -> Result<Option<Answer>, String> {
         let mut request = Request::get(uri);
         for (name, value) in headers {
-            request = request.header(*name, *value);
+            request = request.header(*name, value.as_bytes());
         }
         let request = request.body(()).expect("a request");
         match self {

@@ -144,7 +144,7 @@ impl Http1 {
         for line in lines.filter(|line| !line.is_empty()) {
             let (name, value) = line.split_once(':').ok_or_else(bad)?;
             let name = HeaderName::from_bytes(name.as_bytes()).map_err(|_| bad())?;
-            headers.append(name, HeaderValue::from_str(value.trim()).map_err(|_| bad())?);
+            headers.append(name, HeaderValue::from_bytes(value.trim().as_bytes()).map_err(|_| bad())?);
         }
         let says = |name: &str, value: &str| {
             headers

@@ -64,7 +64,7 @@ impl FromStr for Header {
     fn from_str(text: &str) -> Result<Self, String> {
         let (name, value) = text.split_once(':').ok_or("use the form 'NAME: VALUE'")?;
         let name = name.trim().parse().map_err(|_| format!("`{name}` is not a valid header name"))?;
-        let value = HeaderValue::from_str(value.trim())
+        let value = HeaderValue::from_bytes(value.trim().as_bytes())
             .map_err(|_| format!("`{value}` is not a valid header value"))?;
         Ok(Self(name, value))
     }

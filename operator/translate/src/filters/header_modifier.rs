@@ -133,7 +133,7 @@ fn headers(wanted: &[HttpHeader]) -> Result<Vec<HeaderValue>, Refusal> {
     let mut headers = Vec::with_capacity(wanted.len());
     for header in wanted {
         let name = header_name(&header.name)?;
-        if http::HeaderValue::from_str(&header.value).is_err() {
+        if http::HeaderValue::from_bytes(header.value.as_bytes()).is_err() {
             return unsupported(format!(
                 "the value for header `{name}` contains characters that are not allowed in a header: remove them"
             ));

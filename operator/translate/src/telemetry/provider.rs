@@ -68,7 +68,7 @@ pub(super) fn headers<'a>(
     let mut headers = BTreeMap::new();
     for (place, (name, value)) in all.enumerate() {
         let name = HeaderName::try_from(name).map_err(|_| place)?.to_string();
-        if is_framing(&name) || name == "content-type" || HeaderValue::try_from(value).is_err() {
+        if is_framing(&name) || name == "content-type" || HeaderValue::from_bytes(value.as_bytes()).is_err() {
             return Err(place);
         }
         headers.entry(name).or_insert_with(|| SecretText::new(value.trim()));

@@ -177,7 +177,7 @@ impl Session {
                 (&header::SET_COOKIE, cookie)
             }
         };
-        let Ok(value) = HeaderValue::try_from(value) else { return };
+        let Ok(value) = HeaderValue::try_from(value.into_bytes()) else { return };
         if *name != header::SET_COOKIE {
             headers.remove(name);
         }

@@ -20,7 +20,7 @@ pub(super) fn translate(
 ) -> Result<Credential, Refusal> {
     let header = headers::name("credential.header", wanted.header.as_deref().unwrap_or("authorization"))?;
     let prefix = text("credential.prefix", wanted.prefix.as_deref().unwrap_or_default())?.trim_ascii_start();
-    if http::HeaderValue::from_str(prefix).is_err() {
+    if http::HeaderValue::from_bytes(prefix.as_bytes()).is_err() {
         return invalid("`credential.prefix` has control characters: remove them");
     }
     let KeyReference { name, key } = &wanted.secret_ref;
@@ -45,7 +45,7 @@ fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str,
     })?;
     match str::from_utf8(bytes.trim_ascii()) {
         Ok("") => Err(format!("has an empty value in `{key}`: put the credential there")),
-        Ok(value) if http::HeaderValue::from_str(value).is_ok() => Ok(value),
+        Ok(value) if http::HeaderValue::from_bytes(value.as_bytes()).is_ok() => Ok(value),
         _ => Err(format!("holds a value in `{key}` that a header cannot carry: use one line of text")),
     }
 }

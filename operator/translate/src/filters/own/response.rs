@@ -39,7 +39,7 @@ pub(super) fn direct(
                 "`{field}` sets Content-Type: remove it, and use `contentType` in `bodies`"
             ));
         }
-        if http::HeaderValue::from_str(value).is_err() {
+        if http::HeaderValue::from_bytes(value.as_bytes()).is_err() {
             return invalid(format!("`{field}.value` has control characters: remove them"));
         }
         Ok(HeaderValue { name, value: value.into() })

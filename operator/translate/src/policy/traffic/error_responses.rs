@@ -143,7 +143,7 @@ fn service_headers(field: &str, wanted: &ErrorPageService) -> Result<Vec<HeaderV
     let wanted = bounded(field, &wanted.headers).map_err(|message| Reason::Invalid.because(message))?;
     let all = wanted.iter().enumerate().map(|(index, header)| {
         let name = headers::name(&format!("{field}[{index}].name"), &header.name)?;
-        match http::HeaderValue::from_str(&header.value) {
+        match http::HeaderValue::from_bytes(header.value.as_bytes()) {
             Ok(_) => Ok(HeaderValue { name, value: header.value.clone() }),
             Err(_) => Err(Reason::Invalid.because(format!(
                 "`{field}[{index}].value` has a line break or another control character: remove it"

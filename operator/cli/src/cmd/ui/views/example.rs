@@ -1,6 +1,6 @@
 //! Suggests a request for a rule, to prefill the page's request form. Another rule may still take that request.
 
-use http::{HeaderMap, Method};
+use http::{HeaderMap, HeaderName, HeaderValue, Method};
 use postern_compare::SampleRequest;
 use postern_config::{Config, HeaderMatch, PathMatch, Port, RouteMatch, Scheme, Transport, ValueMatch};
 use postern_explain::describe::sample::{self, Sample};
@@ -15,7 +15,7 @@ pub fn request(config: &Config, port: Port, hostname: &str, wanted: &RouteMatch)
     let mut headers = HeaderMap::new();
     for header in &wanted.headers {
         let (name, value) = exact(header)?;
-        headers.insert(name.parse::<http::HeaderName>().ok()?, value.parse().ok()?);
+        headers.insert(name.parse::<HeaderName>().ok()?, HeaderValue::from_bytes(value.as_bytes()).ok()?);
     }
     let pairs: Vec<_> = wanted.query.iter().map(exact).collect::<Option<_>>()?;
     let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(&pairs).finish();
