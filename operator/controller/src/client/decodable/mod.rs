@@ -6,6 +6,7 @@
 
 mod check;
 mod repair;
+mod split;
 
 use std::io::BufRead;
 

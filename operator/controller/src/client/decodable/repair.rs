@@ -1,12 +1,13 @@
 //! Replaces the values of a response that cannot be decoded, and logs their objects.
 
-use std::collections::BTreeMap;
+use std::borrow::Cow;
 
 use postern_config::ObjectKey;
-use serde_json::value::{RawValue, to_raw_value};
+use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 
 use super::check::{Place, is_reserved};
+use super::split;
 use crate::client::target::{Target, Verb};
 
 /// The name of the unknown field that marks a replaced value, and the spec that contained it. Statuses quote this name.
@@ -17,9 +18,6 @@ const LATEST: &str = "9999-01-01T00:00:00Z";
 /// The depth from which a value is replaced as a whole, since each level costs a pass over it. No timestamp is nested deeper.
 const MAX_SEARCH_DEPTH: usize = 12;
 
-/// A mapping whose values are only skipped over, which works at any depth.
-type Fields<'a> = BTreeMap<String, &'a RawValue>;
-
 /// Returns a decodable form of a page, an event or an object; `None` if it is decodable as it is, or is no JSON.
 pub fn repaired(body: &[u8], target: &Target) -> Option<Vec<u8>> {
     if str::from_utf8(body).is_ok_and(|text| Place::default().accepts(text)) {
@@ -27,33 +25,33 @@ pub fn repaired(body: &[u8], target: &Target) -> Option<Vec<u8>> {
     }
     // The API server also replaces invalid UTF-8, in all strings but those in `fieldsV1`.
     let text = String::from_utf8_lossy(body);
-    let mut fields: Fields<'_> = serde_json::from_str(&text).ok()?;
+    serde_json::from_str::<IgnoredAny>(&text).ok()?;
+    let mut fields = split::fields(&text)?;
     let (name, value) = match target.verb {
-        Verb::Get | Verb::Write => {
-            return Some(object(serde_json::from_str(&text).ok()?, target)?.get().into());
-        }
+        Verb::Get | Verb::Write => return Some(object(&text, target)?.into_owned().into()),
         Verb::Watch => ("object", object(fields.get("object")?, target)?),
         Verb::List => {
-            let items: Vec<&RawValue> = serde_json::from_str(fields.get("items")?.get()).ok()?;
+            let items = split::items(fields.get("items")?)?;
             let items: Vec<_> = items.into_iter().map(|item| object(item, target)).collect::<Option<_>>()?;
-            ("items", to_raw_value(&items).ok()?)
+            ("items", format!("[{}]", items.join(",")).into())
         }
     };
     fields.insert(name.into(), &value);
-    serde_json::to_vec(&fields).ok()
+    let fields = Vec::from_iter(fields.into_iter().map(|(name, value)| format!("{}:{value}", json!(name))));
+    Some(format!("{{{}}}", fields.join(",")).into())
 }
 
-fn object(raw: &RawValue, target: &Target) -> Option<Box<RawValue>> {
-    if Place::default().accepts(raw.get()) {
-        return Some(raw.to_owned());
+fn object<'a>(raw: &'a str, target: &Target) -> Option<Cow<'a, str>> {
+    if Place::default().accepts(raw) {
+        return Some(raw.into());
     }
     let (mut object, mut is_invalid) = (json!({}), false);
-    for (name, field) in serde_json::from_str::<Fields<'_>>(raw.get()).ok()? {
+    for (name, field) in split::fields(raw)? {
         if is_reserved(&name) {
             continue;
         }
         let mut is_lost = false;
-        let mut field = value(field.get(), Place::default().field(&name), &mut is_lost);
+        let mut field = value(field, Place::default().field(&name), &mut is_lost);
         // Mark the spec too: a patch in it may have any shape, so a marker inside the patch would go unnoticed.
         if let Some(spec) = field.as_object_mut().filter(|_| is_lost && name == "spec") {
             spec.insert(MARKER.into(), true.into());
@@ -68,7 +66,7 @@ fn object(raw: &RawValue, target: &Target) -> Option<Box<RawValue>> {
     } else {
         tracing::warn!(resource, object = %key, "ignoring a value that cannot be decoded, such as a time in `managedFields`");
     }
-    to_raw_value(&object).ok()
+    Some(object.to_string().into())
 }
 
 /// Decodes as much of a value as possible. Sets `is_lost` if a part that may matter is replaced.
@@ -85,16 +83,16 @@ fn value(json: &str, place: Place<'_>, is_lost: &mut bool) -> Value {
         return json!({});
     }
     if place.depth < MAX_SEARCH_DEPTH {
-        if let Ok(items) = serde_json::from_str::<Vec<&RawValue>>(json) {
-            return items.iter().map(|item| value(item.get(), place.item(), is_lost)).collect();
+        if let Some(items) = split::items(json) {
+            return items.iter().map(|item| value(item, place.item(), is_lost)).collect();
         }
-        if let Ok(fields) = serde_json::from_str::<Fields<'_>>(json) {
-            let decode = |(name, field): (String, &RawValue)| {
+        if let Some(fields) = split::fields(json) {
+            let decode = |(name, field): (String, &str)| {
                 if is_reserved(&name) {
                     *is_lost = true;
                     return (MARKER.to_owned(), true.into());
                 }
-                let field = value(field.get(), place.field(&name), is_lost);
+                let field = value(field, place.field(&name), is_lost);
                 (name, field)
             };
             return fields.into_iter().map(decode).collect();

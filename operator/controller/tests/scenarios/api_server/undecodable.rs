@@ -36,7 +36,13 @@ fn nested(levels: usize) -> String {
 
 /// Returns JSON that Go accepts and serde_json refuses.
 fn poisons() -> Vec<String> {
-    let others = ["1e999", r#""\ud800""#, r#"{"\ud800":1}"#, r#"{"$serde_json::private::RawValue":1}"#];
+    let others = [
+        "1e999",
+        r#""\ud800""#,
+        r#"{"\ud800":1}"#,
+        r#"{"$serde_json::private::RawValue":1}"#,
+        r#"{"\u0024serde_json::private::RawValue":1}"#,
+    ];
     [nested(130), "[".repeat(9_000) + &"]".repeat(9_000)]
         .into_iter()
         .chain(others.map(String::from))
