@@ -5,7 +5,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use super::source::io_message;
+use super::file::io_message;
 
 /// The most entries that are visited below one folder.
 const MAX_ENTRIES: usize = 100_000;

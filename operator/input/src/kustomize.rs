@@ -8,8 +8,8 @@ use std::process::Command;
 use postern_output::failure::Message;
 use serde_json::Value;
 
+use super::file::{InputFile, io_message, read_regular};
 use super::program;
-use super::source::{InputFile, io_message, read_regular};
 
 /// The suffix after the folder in the file name under which messages show the output of Kustomize.
 pub const BUILT: &str = " (built)";

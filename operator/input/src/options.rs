@@ -9,10 +9,10 @@ use postern_output::failure::{Failure, Message};
 use postern_translate::kinds::{Kind, ObjectRef};
 use postern_translate::manifest::{Variables, is_variable_name};
 
+use super::file::{io_message, read_at_most};
 use super::ingresses::IngressOptions;
-use super::repository::location;
+use super::location::location;
 use super::secret_files::SecretFile;
-use super::source::{io_message, read_at_most};
 
 const HEADING: &str = "Options for repositories";
 /// The size limit of a `--var-file`. Variables come from ConfigMaps and Secrets, which are no larger.

@@ -3,7 +3,7 @@
 use std::io::{self, Read};
 use std::process::{Child, Command, Stdio};
 
-use super::source::read_limited;
+use super::file::read_limited;
 
 /// How much of an error message of the program is kept.
 const MESSAGE_BYTES: u64 = 8 << 10;

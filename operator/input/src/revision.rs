@@ -3,16 +3,10 @@
 use std::path::{Component, Path};
 use std::process::Command;
 
+use super::file::{InputFile, MAX_BYTES, Total, too_large};
 use super::folder::{is_hidden, is_manifest};
 use super::options::Options;
-use super::source::{InputFile, MAX_BYTES, Total, too_large};
 use super::text;
-
-/// Returns the revision and the path of `REVISION:PATH`, unless a file has this name.
-pub fn split(argument: &Path) -> Option<(&str, &str)> {
-    let parts = argument.to_str()?.split_once(':');
-    parts.filter(|(revision, _)| !revision.is_empty() && !revision.starts_with('-') && !argument.exists())
-}
 
 /// Reads a file, or the manifests below a folder. The path begins at the current folder, as that of other arguments does.
 ///
@@ -20,7 +14,7 @@ pub fn split(argument: &Path) -> Option<(&str, &str)> {
 pub fn read(revision: &str, path: &str, options: &Options) -> Result<Vec<InputFile>, String> {
     let cannot = |why: String| format!("cannot read `{revision}:{path}`: {why}");
     let listed = git(&["ls-tree", "-r", "-l", "-z", revision, "--", &format!("./{path}")]).map_err(cannot)?;
-    let (mut files, mut total) = (Vec::new(), Total::new(options));
+    let (mut files, mut total) = (Vec::new(), Total::new(options.no_size_limit));
     let listed = String::from_utf8_lossy(&listed);
     for (about, name) in listed.split('\0').filter_map(|entry| entry.split_once('\t')) {
         let [mode, _, object, size] = Vec::from_iter(about.split_whitespace())[..] else { continue };

@@ -11,7 +11,7 @@ use k8s_openapi::ByteString;
 use postern_config::ObjectKey;
 use postern_translate::kinds::ObjectSet;
 
-use super::source::{io_message, too_large};
+use super::file::{io_message, too_large};
 
 /// The size limit of a `--secret` file. A whole Secret of Kubernetes is no larger.
 const MAX_SECRET_BYTES: u64 = 1 << 20;

@@ -1,23 +1,19 @@
-//! Reads input files.
+//! Reads the files that the paths of a command line stand for.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io::{self, Read};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use postern_output::failure::{Failure, Message};
 use postern_output::notice::Notice;
 
+use super::file::{InputFile, Total, io_message, read_limited, read_regular};
 use super::folder::{self, Folder, parent};
+use super::location::{location, split_revision};
 use super::options::Options;
-use super::repository::location;
-use super::{kustomize, revision, test_files, text};
-
-/// The largest file that is read.
-pub(super) const MAX_BYTES: u64 = 256 << 20;
-/// The most text that is read of all files together, so that no input exhausts memory.
-const MAX_TOTAL_BYTES: u64 = 512 << 20;
+use super::{kustomize, revision, test_files};
 
 /// The options that every command on files has. The command says which of `-f` and `-k` it requires.
 #[derive(Args, Clone, Debug)]
@@ -58,15 +54,6 @@ pub struct Argument {
     pub files: Vec<InputFile>,
 }
 
-/// An input file.
-#[derive(Clone, Debug, Eq, PartialEq)]
-pub struct InputFile {
-    /// The path to show, `-` for standard input.
-    pub path: PathBuf,
-    /// The content. Below a folder, it can be the reason why the file or subfolder cannot be read.
-    pub text: Result<String, String>,
-}
-
 impl Files {
     /// Takes `paths` as the values of `-k` if they are kustomizations, and otherwise as those of `-f`.
     pub fn of(paths: &[PathBuf], are_kustomizations: bool, options: &Options) -> Self {
@@ -101,12 +88,12 @@ impl Files {
         let unreadable = |error| Failure::Unreadable(Message::new(error));
         let of_path = |path: &PathBuf| {
             refuse_url(path)?;
-            let (is_stream, files) = match revision::split(path) {
+            let (is_stream, files) = match split_revision(path) {
                 Some((revision, path)) => (true, revision::read(revision, path, &self.options)),
                 None => (is_stream(path), read(path, &self.options)),
             };
             let files = files.and_then(|files| test_files::skip(path, files)).map_err(unreadable)?;
-            let is_file = match revision::split(path) {
+            let is_file = match split_revision(path) {
                 Some((_, inner)) => folder::is_manifest(Path::new(inner)) || files[0].path == *path,
                 None => !path.is_dir(),
             };
@@ -127,7 +114,7 @@ impl Files {
             }];
             Ok(Argument { path: path.clone(), kind: ArgumentKind::Built, is_stream: false, files })
         };
-        let mut total = Total::new(&self.options);
+        let mut total = Total::new(self.options.no_size_limit);
         let counted = |argument: Result<Argument, Failure>| {
             let argument = argument?;
             argument.files.iter().try_for_each(|file| total.add(file)).map_err(unreadable)?;
@@ -149,7 +136,7 @@ impl Files {
         let inputs = self.kustomize.iter().flat_map(|folder| kustomize::inputs(folder).paths);
         let inputs = inputs.filter(|path| path.is_file()).filter_map(|path| path.canonicalize().ok());
         let mut folders = BTreeSet::from_iter(inputs.map(|path| parent(&path)));
-        for path in self.filename.iter().filter(|path| !is_stream(path) && revision::split(path).is_none()) {
+        for path in self.filename.iter().filter(|path| !is_stream(path) && split_revision(path).is_none()) {
             match Folder::list(path) {
                 Ok(folder) => folders.extend(folder.folders),
                 Err(_) => {
@@ -161,32 +148,6 @@ impl Files {
             }
         }
         folders
-    }
-}
-
-/// The bytes of manifests that may still be read before the total size limit is reached.
-pub(super) struct Total(u64);
-
-impl Total {
-    /// Starts with `MAX_TOTAL_BYTES`, or without a limit for `--no-size-limit`.
-    pub(super) fn new(options: &Options) -> Self {
-        Self(if options.no_size_limit { u64::MAX } else { MAX_TOTAL_BYTES })
-    }
-
-    /// Counts bytes, and returns whether they are within the limit.
-    pub(super) fn admits(&mut self, bytes: usize) -> bool {
-        self.0.checked_sub(bytes as u64).map(|left| self.0 = left).is_some()
-    }
-
-    /// Counts a file. Fails with a message if the files so far exceed the total size limit.
-    pub(super) fn add(&mut self, file: &InputFile) -> Result<(), String> {
-        if self.admits(file.text.as_ref().map_or(0, String::len)) {
-            return Ok(());
-        }
-        let (path, limit) = (file.path.display(), MAX_TOTAL_BYTES >> 20);
-        Err(format!(
-            "with `{path}`, the input is larger than {limit} MiB: pass only the folders that have manifests, or add --no-size-limit"
-        ))
     }
 }
 
@@ -220,46 +181,13 @@ pub fn read(path: &Path, options: &Options) -> Result<Vec<InputFile>, String> {
     if manifests.is_empty() && folders.is_empty() {
         return Err(format!("no .yaml, .yml or .json file in `{}`", path.display()));
     }
-    let mut total = Total::new(options);
+    let mut total = Total::new(options.no_size_limit);
     let file = |path: PathBuf| {
         let file = InputFile { text: read_regular(&path).map_err(|error| io_message(&error)), path };
         total.add(&file).map(|()| file)
     };
     let folders = folders.into_iter().map(|(path, reason)| Ok(InputFile { path, text: Err(reason) }));
     manifests.into_iter().map(file).chain(folders).collect()
-}
-
-/// Reads a file that was found below a folder. Only regular files are read, because a pipe or a device could block.
-pub fn read_regular(path: &Path) -> io::Result<String> {
-    let metadata = fs::metadata(path)?;
-    if !metadata.is_file() {
-        return Err(io::Error::other("not a regular file"));
-    }
-    if metadata.len() > MAX_BYTES {
-        return Err(too_large(MAX_BYTES));
-    }
-    read_into(Vec::with_capacity(metadata.len() as usize), File::open(path)?, MAX_BYTES)
-}
-
-pub(super) fn read_limited(from: impl Read) -> io::Result<String> {
-    read_at_most(from, MAX_BYTES)
-}
-
-/// Reads and decodes a text. Fails if it has more than `limit` bytes.
-pub(super) fn read_at_most(from: impl Read, limit: u64) -> io::Result<String> {
-    read_into(Vec::new(), from, limit)
-}
-
-fn read_into(mut bytes: Vec<u8>, from: impl Read, limit: u64) -> io::Result<String> {
-    if from.take(limit + 1).read_to_end(&mut bytes)? as u64 > limit {
-        return Err(too_large(limit));
-    }
-    bytes.shrink_to_fit();
-    text::decode(bytes)
-}
-
-pub(super) fn too_large(limit: u64) -> io::Error {
-    io::Error::other(format!("larger than {} MiB", limit >> 20))
 }
 
 fn is_stdin(path: &Path) -> bool {
@@ -269,13 +197,4 @@ fn is_stdin(path: &Path) -> bool {
 /// Returns whether the path is standard input, a pipe (such as that of `<(command)`) or a device.
 pub fn is_stream(path: &Path) -> bool {
     is_stdin(path) || fs::metadata(path).is_ok_and(|metadata| !metadata.is_file() && !metadata.is_dir())
-}
-
-/// Returns the message of an I/O error without the error number that Rust appends.
-pub fn io_message(error: &io::Error) -> String {
-    let text = error.to_string();
-    match text.split_once(" (os error") {
-        Some((words, _)) => words.to_lowercase(),
-        None => text,
-    }
 }

@@ -6,7 +6,7 @@ use postern_output::plugin::program;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
-use super::source::InputFile;
+use super::file::InputFile;
 
 /// The fields that tell a test from an object.
 #[derive(Deserialize)]

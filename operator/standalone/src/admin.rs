@@ -16,7 +16,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
 use super::data_planes::DataPlanes;
-use super::last_valid::Held;
+use super::held::Held;
 use super::metrics;
 
 /// The responses of the admin endpoint, replaced as a whole on every reload. They are kept as text, because JSON trees would

@@ -8,6 +8,7 @@ pub mod certificate;
 pub mod data_planes;
 pub mod echo;
 pub mod endpoints;
+pub mod held;
 pub mod last_valid;
 mod listeners;
 pub mod metrics;

@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use postern_config::{ObjectKey, SharedMap};
 
-use super::last_valid::Held;
+use super::held::Held;
 
 /// The most files and objects that the metric `postern_held_back` names.
 const MAX_HELD_SERIES: usize = 100;

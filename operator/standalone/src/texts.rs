@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use postern_input::source::InputFile;
+use postern_input::file::InputFile;
 use postern_translate::manifest::Source;
 
-use super::last_valid::Held;
+use super::held::Held;
 
 /// The texts of the input files that one reload uses.
 #[derive(Default)]

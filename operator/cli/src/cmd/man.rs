@@ -38,7 +38,7 @@ pub fn run(args: &Args, program: Command) -> Result<Verdict, Failure> {
     };
     let mut commands = std::iter::once(&program).chain(program.get_subcommands());
     fs::create_dir_all(folder).and_then(|()| commands.try_for_each(write)).map_err(|error| {
-        let reason = source::io_message(&error);
+        let reason = postern_input::file::io_message(&error);
         Failure::Failed(Message::new(format!("cannot write to `{}`: {reason}", folder.display())))
     })?;
     Ok(Verdict::Success)

@@ -13,7 +13,7 @@ use serde_json::Value;
 const OPERATORS: [&str; 3] = ["and", "or", "unless"];
 
 fn read(path: &str) -> String {
-    fs::read_to_string(Path::new("..").join(path)).expect(path)
+    fs::read_to_string(Path::new("../..").join(path)).expect(path)
 }
 
 /// Returns the metrics in a section of the reference.

@@ -114,6 +114,6 @@ fn output(command: &str) -> String {
     let path = std::env::join_paths(std::iter::once(folder).chain(std::env::split_paths(&others)));
     let script = format!("{{ {command}; }} 2>&1");
     let mut bash = Command::new("bash");
-    bash.current_dir("..").args(["-c", &script]).env("PATH", path.expect("the path is one"));
+    bash.current_dir("../..").args(["-c", &script]).env("PATH", path.expect("the path is one"));
     String::from_utf8(bash.output().expect("bash is there").stdout).expect("UTF-8")
 }

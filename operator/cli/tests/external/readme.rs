@@ -46,7 +46,7 @@ fn readme_commands_print_the_documented_output() {
 }
 
 fn root() -> PathBuf {
-    PathBuf::from("..")
+    PathBuf::from("../..")
 }
 
 /// Returns the commands in `console` blocks, except those of the section that `e2e/run` covers.

@@ -11,8 +11,8 @@ use postern_output::failure::{Failure, Message};
 use postern_translate::manifest::DEFAULT_NAMESPACE;
 use tokio::runtime::{Builder, Runtime};
 
+use crate::file::io_message;
 use crate::ingresses::IngressOptions;
-use crate::source::io_message;
 
 /// Time limit for connecting to the API server.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);

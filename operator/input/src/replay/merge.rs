@@ -13,7 +13,8 @@ use postern_output::failure::{Failure, Message};
 use postern_output::progress;
 
 use crate::Input;
-use crate::source::{io_message, refuse_url};
+use crate::file::io_message;
+use crate::source::refuse_url;
 
 /// The most files that are open at once.
 const MAX_OPEN: usize = 64;

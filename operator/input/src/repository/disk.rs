@@ -7,8 +7,8 @@ use std::process::Command;
 use postern_output::failure::{Failure, Message};
 
 use super::scratch::Scratch;
-use super::tree::location;
-use crate::source::{io_message, read_regular};
+use crate::file::{io_message, read_regular};
+use crate::location::{location, split_revision};
 use crate::{program, revision};
 
 /// The folders of one version of the input. Git revisions stay checked out until this value is dropped.
@@ -36,7 +36,7 @@ impl Disk {
     /// Opens the folders of the command line. Fails if a revision cannot be checked out.
     pub fn open(arguments: &[PathBuf]) -> Result<Self, Failure> {
         let open = |argument: &PathBuf| {
-            let revision = revision::split(argument).map(|(revision, _)| revision);
+            let revision = split_revision(argument).map(|(revision, _)| revision);
             let git = Git::find(if revision.is_some() { Path::new(".") } else { argument });
             let checkout = revision.map(|revision| {
                 let git = git.as_ref().ok_or("the repository has no working tree".to_owned());

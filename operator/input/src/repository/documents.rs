@@ -8,7 +8,8 @@ use postern_translate::manifest::{self, Placed, Source};
 use serde_json::Value;
 
 use super::argo;
-use super::tree::{closeness, location};
+use super::tree::closeness;
+use crate::location::location;
 
 /// Strings of which every text with an object of Flux or Argo CD contains at least one.
 pub const MARKS: [&str; 2] = ["toolkit.fluxcd.io", argo::GROUP];

@@ -34,12 +34,13 @@ use self::disk::Disk;
 use self::layout::Layout;
 use self::render::Rendering;
 use self::tree::Tree;
-pub use self::tree::location;
 use super::messages::count;
 use super::options::Options;
 use super::revision;
-use super::source::{Argument, ArgumentKind, Total};
+use super::source::{Argument, ArgumentKind};
 use super::text::ENCRYPTED;
+use crate::file::Total;
+use crate::location::{location, split_revision};
 
 /// The longest chain of charts that install each other.
 const MAX_NESTED_CHARTS: usize = 16;
@@ -76,7 +77,7 @@ struct Encrypted {
 
 impl Encrypted {
     fn new(path: &Path) -> Self {
-        let bytes = match revision::split(path) {
+        let bytes = match split_revision(path) {
             Some((revision, path)) => revision::bytes(revision, path),
             None => std::fs::read(path).ok(),
         };
@@ -185,7 +186,7 @@ impl Texts {
             }
         }
         placed.extend(layout.outputs(options));
-        if !Total::new(options).admits(placed.iter().map(|it| it.source.text.len()).sum()) {
+        if !Total::new(options.no_size_limit).admits(placed.iter().map(|it| it.source.text.len()).sum()) {
             return Err(layout::too_much());
         }
         Ok(placed)

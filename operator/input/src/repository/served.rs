@@ -7,7 +7,8 @@ use postern_explain::gaps::{Gap, Reach};
 use postern_translate::manifest::{self, Placed, Treatment, object_name};
 
 use super::tree::Tree;
-use super::{Purpose, Reading, Texts, apply_options, location};
+use super::{Purpose, Reading, Texts, apply_options};
+use crate::location::location;
 use crate::options::Options;
 use crate::source::ArgumentKind;
 

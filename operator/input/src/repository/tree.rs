@@ -105,25 +105,6 @@ pub fn is_kustomization(file: &Path) -> bool {
     KUSTOMIZATION.iter().any(|name| file.ends_with(name))
 }
 
-/// Returns the absolute path of a file or folder of the command line. That of `REVISION:PATH` is where Git would check it out.
-pub fn location(path: &Path) -> PathBuf {
-    let path = revision::split(path).map_or(path, |(_, path)| Path::new(path));
-    join(&std::env::current_dir().unwrap_or_default(), path)
-}
-
-/// Joins paths, and resolves `.` and `..` without following links.
-pub fn join(folder: &Path, path: impl AsRef<Path>) -> PathBuf {
-    let mut joined = folder.to_owned();
-    for part in path.as_ref().components() {
-        match part {
-            Component::CurDir => {}
-            Component::ParentDir => _ = joined.pop(),
-            part => joined.push(part),
-        }
-    }
-    joined
-}
-
 /// Returns how many leading names two paths share.
 pub fn closeness(one: &Path, other: &Path) -> usize {
     one.iter().zip(other).take_while(|(own, theirs)| own == theirs).count()

@@ -8,7 +8,8 @@ use postern_translate::manifest::{Duplicate, Rejection, Skip, Source};
 use postern_translate::unread::Effect;
 
 use super::errors::{Cause, Errors, file, label};
-use super::{Candidate, Held, LastValid, files_with_objects};
+use super::{Candidate, LastValid, files_with_objects};
+use crate::held::Held;
 use crate::texts::has_content;
 
 /// Returns the errors of the files, of their documents, and of objects with several definitions.

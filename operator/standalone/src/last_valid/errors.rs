@@ -8,25 +8,7 @@ use postern_translate::kinds::ObjectRef;
 use postern_translate::manifest::object_name;
 use serde::{Deserialize, Serialize};
 
-/// A file or an object with an error that blocks a reload.
-#[derive(Clone, Debug, Eq, PartialEq, Serialize)]
-pub struct Held {
-    /// The kind of the object, or `File`.
-    pub kind: &'static str,
-    /// `NAMESPACE/NAME`, or the path.
-    pub name: String,
-    /// A sentence with the name and the error.
-    pub message: String,
-}
-
-impl Held {
-    pub(super) const FILE: &str = "File";
-
-    /// Describes a file whose error blocks a reload.
-    pub fn file(name: impl ToString, message: String) -> Self {
-        Self { kind: Self::FILE, name: name.to_string(), message }
-    }
-}
+use crate::held::Held;
 
 /// A file or an object that has errors.
 #[derive(Clone, Eq, Ord, PartialEq, PartialOrd)]

@@ -18,9 +18,9 @@ use postern_translate::kinds::{AnyObject, ForeignObjects, ObjectRef};
 use postern_translate::manifest::{self, Duplicate, Loaded, Origin, Placed};
 use postern_translate::unread::Effect;
 
-pub use self::errors::Held;
 use self::errors::{Errors, Known};
 pub use self::translated::Findings;
+use super::held::Held;
 use super::texts::Outdated;
 
 /// The current content of the input files, which a reload may apply.

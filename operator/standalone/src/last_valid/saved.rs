@@ -11,7 +11,8 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::errors::{Cause, Known, Subject, file};
-use super::{Held, LastValid, Version, targets};
+use super::{LastValid, Version, targets};
+use crate::held::Held;
 use crate::state_folder::{StateError, StateFolder};
 
 const FILE: &str = "input";
@@ -191,7 +192,7 @@ mod tests {
         let folder = Folder::with("saved-input", &[]);
         let state = StateFolder::open(&folder.0.join("state")).expect("a new folder");
         let mut unseen = BTreeSet::from_iter(Kind::all());
-        for file in std::fs::read_dir("translate/tests/golden").expect("a folder").flatten() {
+        for file in std::fs::read_dir("../translate/tests/golden").expect("a folder").flatten() {
             let name = file.path().display().to_string();
             if !name.ends_with(".in.yaml") {
                 continue;

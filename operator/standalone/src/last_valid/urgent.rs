@@ -13,8 +13,9 @@ use postern_translate::kinds::{AnyObject, Kind, ObjectRef, ObjectSet};
 use postern_translate::manifest::{Duplicate, Loaded};
 use postern_translate::relations::services_of;
 
-use super::{Held, Version, get};
+use super::{Version, get};
 use crate::backends::{SERVE_AT, served_at};
+use crate::held::Held;
 
 const KINDS: [Kind; 4] = [Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Kind::Service];
 

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Instant;
 
+use postern_input::file::{InputFile, read_regular};
 use postern_input::kustomize;
-use postern_input::source::{InputFile, read_regular};
 
 use crate::poller::Stamps;
 use crate::texts::{LastTexts, fallback_message};

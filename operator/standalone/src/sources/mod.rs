@@ -13,9 +13,10 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use postern_explain::gaps::Gap;
+use postern_input::file::InputFile;
 use postern_input::options::Options;
 use postern_input::repository::{Purpose, Reading, Texts};
-use postern_input::source::{self, Argument, ArgumentKind, Files, InputFile};
+use postern_input::source::{self, Argument, ArgumentKind, Files};
 use postern_input::text::ENCRYPTED;
 use postern_input::{kustomize, test_files};
 use postern_output::failure::Failure;
@@ -25,7 +26,8 @@ use tokio::sync::mpsc::{Receiver, channel};
 
 use self::build::Build;
 use self::options::OptionFiles;
-use super::last_valid::{Candidate, Held, copies};
+use super::held::Held;
+use super::last_valid::{Candidate, copies};
 use super::platform::{REPORTS_CLOSES, find_written};
 use super::poller::{Demand, FileWatcher, QUIET_TIME, SETTLING_TIME, Trigger};
 use super::texts::{Chosen, LastTexts, fallback_message};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use postern_input::options::{Options, VariablesFile};
 use postern_input::secret_files::{self, SecretFile};
 
-use crate::last_valid::Held;
+use crate::held::Held;
 use crate::poller::Stamps;
 use crate::texts::fallback_message;
 

@@ -5,7 +5,7 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::path::Path;
 
-use postern_input::source::{io_message, read_regular};
+use postern_input::file::{io_message, read_regular};
 use postern_output::failure::Message;
 use postern_standalone::backends::SERVE_AT;
 use postern_translate::ingress::fields::is_below;

@@ -8,7 +8,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use postern_explain::describe::sample::quoted;
-use postern_input::source::io_message;
+use postern_input::file::io_message;
 use postern_output::Format;
 use postern_output::failure::{Failure, Message, Verdict};
 use postern_output::plugin::program;

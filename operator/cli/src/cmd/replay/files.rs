@@ -8,7 +8,7 @@ use std::path::Path;
 use postern_explain::describe::first_few;
 use postern_explain::logs::Line;
 use postern_explain::replay::{Place, Tests, Verdict, counted};
-use postern_input::source::io_message;
+use postern_input::file::io_message;
 use postern_output::failure::{Failure, Message};
 use postern_output::notice::Notice;
 

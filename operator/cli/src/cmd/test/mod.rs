@@ -161,7 +161,8 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let (covered, uncovered) = rules(&input).into_iter().partition(|rule| tested.contains(rule));
     let report = Report { tests, covered, uncovered, has_requests };
     if let Some(path) = &args.junit {
-        let failed = |error| format!("cannot write `{}`: {}", path.display(), source::io_message(&error));
+        let failed =
+            |error| format!("cannot write `{}`: {}", path.display(), postern_input::file::io_message(&error));
         let written = fs::write(path, junit::report(&report.tests));
         written.map_err(|error| Failure::Failed(Message::new(failed(error))))?;
     }

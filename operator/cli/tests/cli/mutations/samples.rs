@@ -14,7 +14,7 @@ use super::edits::nodes;
 use super::traffic::Probe;
 
 pub const NGINX_PREFIX: &str = "nginx.ingress.kubernetes.io/";
-const MISTAKES: &str = "src/mistakes/samples";
+const MISTAKES: &str = "../standalone/tests/mistakes/samples";
 
 /// The cases, and then the others from the smallest on.
 pub static SAMPLES: LazyLock<Vec<Sample>> = LazyLock::new(all);

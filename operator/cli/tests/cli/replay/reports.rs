@@ -151,7 +151,7 @@ fn checks_of_the_readme_find_the_edit_and_pass_without_it() {
     for check in checks {
         for (file, code) in [("new.yaml", 1), ("old.yaml", 0)] {
             let line = check.trim_end_matches(" 2>/dev/null").replace("new.yaml", file);
-            let output = postern().current_dir("..").args(line.split(' ')).output().expect("it runs");
+            let output = postern().current_dir("../..").args(line.split(' ')).output().expect("it runs");
             assert_eq!(output.status.code(), Some(code), "{line}: {output:?}");
         }
     }

@@ -61,10 +61,10 @@ fn files(folder: &Path) -> Vec<PathBuf> {
 #[test]
 fn exactly_the_files_of_the_page_are_served_each_with_the_policy() {
     let page = Page::start("-f shop.yaml");
-    let all = files(Path::new("page"));
+    let all = files(Path::new("../page"));
     assert!(all.len() > 30, "{all:?}");
     for file in all {
-        let path = format!("/{}", file.strip_prefix("page").expect("it is below").display());
+        let path = format!("/{}", file.strip_prefix("../page").expect("it is below").display());
         let response = get(page.address, "localhost", &path, &[&page.authorization]);
         if [".html", ".css", ".js", ".mjs", ".svg"].iter().any(|end| path.ends_with(end)) {
             assert_eq!(response.status, 200, "add {path} to src/cmd/ui/server/assets.rs");

@@ -15,16 +15,15 @@ pub struct Folder(pub PathBuf);
 impl Folder {
     /// Creates the folder.
     pub fn with_shop(name: &str) -> Self {
-        let folder = Self(std::env::temp_dir().join(format!("postern-{name}-{}", std::process::id())));
-        fs::create_dir_all(&folder.0).expect("a folder can be made");
+        let folder = Self::with(name, &[]);
         fs::copy(fixtures().join("shop.yaml"), folder.file()).expect("the fixture is there");
         folder
     }
 
     /// Creates a folder with these files alone, each with its path and its text.
     pub fn with(name: &str, files: &[(&str, &str)]) -> Self {
-        let folder = Self::with_shop(name);
-        fs::remove_file(folder.file()).expect("it was just copied");
+        let folder = Self(std::env::temp_dir().join(format!("postern-{name}-{}", std::process::id())));
+        fs::create_dir_all(&folder.0).expect("a folder can be made");
         files.iter().for_each(|(path, text)| folder.write(path, text));
         folder
     }

@@ -8,9 +8,10 @@ use postern_translate::manifest::{self, Placed, Placement, Source, Treatment};
 use serde_json::Value;
 
 use super::{Context, Layout, MAX_CHAIN, MAX_VISITS, Walk, has_deployer, is_component, too_much};
+use crate::location::location;
 use crate::options::Options;
 use crate::repository::render::{Overlay, Rendering};
-use crate::repository::tree::{is_kustomization, location};
+use crate::repository::tree::is_kustomization;
 use crate::repository::unapplied::Layer;
 
 /// How many file visits one run of Kustomize counts as, towards `MAX_VISITS`.

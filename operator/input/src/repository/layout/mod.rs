@@ -17,7 +17,8 @@ use super::argo;
 use super::disk::Disk;
 use super::flux::{self, Substitution, VariableSources};
 use super::render::{Overlay, Rendering};
-use super::tree::{Tree, is_kustomization, join, location};
+use super::tree::{Tree, is_kustomization};
+use crate::location::{join, location};
 use crate::options::Options;
 
 /// The most file visits while following kustomizations. Overlays of overlays can multiply the visits.

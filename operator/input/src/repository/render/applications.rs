@@ -8,8 +8,8 @@ use serde_json::Value;
 
 use super::helm::{Chart, Release};
 use super::{Document, Surroundings, Unrendered};
+use crate::location::join;
 use crate::repository::argo;
-use crate::repository::tree::join;
 
 /// Returns a release for each chart source of a document. Sources with unfilled `{{...}}` are reported elsewhere as unread.
 pub(super) fn releases(

@@ -18,10 +18,11 @@ pub use self::overlay::Overlay;
 use super::disk::Disk;
 use super::documents::{self, Document};
 use super::layout::Deployer;
-use super::tree::{Tree, location};
+use super::tree::Tree;
 use super::unapplied::Layer;
+use crate::file::io_message;
+use crate::location::location;
 use crate::options::Options;
-use crate::source::io_message;
 
 /// The text between the file and the release in the name under which messages show a release's output.
 pub const RELEASE: &str = " (release ";

@@ -9,9 +9,9 @@ use serde_json::{Map, Value, json};
 
 use super::Unrendered;
 use crate::kustomize;
+use crate::location::join;
 use crate::repository::disk::Disk;
 use crate::repository::scratch::Scratch;
-use crate::repository::tree::join;
 
 /// The settings that have the same form in a kustomization.
 const COPIED: [&str; 6] =

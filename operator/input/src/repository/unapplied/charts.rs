@@ -12,8 +12,8 @@ use serde_json::Value;
 
 use super::used::is_routing;
 use super::{Located, RENDER, Search, digest, mentions_routes, values, without_pods};
+use crate::location::location;
 use crate::repository::documents::Document;
-use crate::repository::location;
 use crate::repository::render::RELEASE;
 
 /// Strings of which every text that installs a chart contains at least one.

@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use super::layers::{Step, if_known};
 use super::patches::Patch;
 use super::used::{LOCAL, is_routing};
+use crate::location::join;
 use crate::repository::documents::parse;
-use crate::repository::tree::join;
 
 /// The fields that change nothing that a Gateway reads, or that only qualify another field.
 const HARMLESS: [&str; 11] = [

@@ -15,11 +15,12 @@ use super::sources::is_top;
 use super::used::{self, is_routing};
 use super::{OF_PODS, Search, digest, is_blank, mentions_routes, without_pods};
 use crate::folder::{is_hidden, is_manifest};
+use crate::location::location;
 use crate::repository::documents::{Document, MARKS, parse};
+use crate::repository::layout;
 use crate::repository::patterns::{Pattern, first_ignored};
 use crate::repository::render::RELEASE;
 use crate::repository::tree::is_kustomization;
-use crate::repository::{layout, location};
 
 /// The annotations and labels with which an object tells Flux, Argo CD or Helm whether to deploy it.
 const SKIPS: [&str; 4] = [

@@ -29,8 +29,9 @@ use self::used::Used;
 use super::disk::Disk;
 use super::documents::{self, Document};
 use super::render::Rendering;
-use super::tree::{Tree, is_kustomization, join};
+use super::tree::{Tree, is_kustomization};
 use super::{Reading, Texts};
+use crate::location::join;
 use crate::options::Options;
 
 const RENDER: &str = "add --render";

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::used::is_routing;
 use super::{Located, Search, digest};
-use crate::repository::location;
+use crate::location::location;
 
 /// How SOPS, Ansible Vault, age and PGP mark a text whose kind cannot be seen.
 const CIPHERTEXTS: [&str; 6] = [

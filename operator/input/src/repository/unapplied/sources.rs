@@ -9,9 +9,9 @@ use serde_json::{Value, json};
 use super::deployers::Deployer;
 use super::known::SOURCE;
 use super::without_pods;
+use crate::location::join;
 use crate::repository::disk::address;
 use crate::repository::documents::Document;
-use crate::repository::tree::join;
 
 /// `flux bootstrap` and the Flux Operator give this name to the source of the repository itself.
 const OWN_SOURCE: &str = "flux-system";

@@ -12,8 +12,8 @@ use postern_translate::manifest::Loaded;
 use postern_translate::relations::{Relations, services_of};
 use postern_translate::snapshot::Settings;
 
+use crate::location::location;
 use crate::options::Options;
-use crate::repository::location;
 
 /// The kinds that most repositories have for other purposes.
 const SHARED: [Kind; 5] =

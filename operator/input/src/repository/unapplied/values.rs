@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use super::known::Fields;
 use super::{Search, without_pods};
+use crate::location::join;
 use crate::repository::documents::parse;
-use crate::repository::tree::join;
 
 /// The most keys that are kept of a parameter's path, counted from its end.
 const DEPTH: usize = 32;

@@ -39,7 +39,7 @@ pub(super) struct Sample {
 /// Returns the samples. `base.yaml` is one too, beside `routes.yaml`.
 pub(super) fn all() -> Vec<Sample> {
     let pair = rcgen::generate_simple_self_signed(["shop.test".to_owned()]).expect("a certificate");
-    let folder = "src/mistakes/samples";
+    let folder = "tests/mistakes/samples";
     let read = |name: &str| {
         let text = fs::read_to_string(format!("{folder}/{name}.yaml")).expect("readable");
         let text = text.replace("@certificate", &pair.cert.pem().escape_default().to_string());

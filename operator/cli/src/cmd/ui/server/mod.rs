@@ -12,7 +12,7 @@ use axum::Router;
 use axum::middleware::from_fn_with_state;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
-use postern_input::source::io_message;
+use postern_input::file::io_message;
 use postern_output::failure::{Failure, Message};
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
