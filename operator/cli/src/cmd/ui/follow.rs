@@ -47,7 +47,9 @@ struct Cluster {
 impl Reader {
     /// Reads the texts of files. Fails if a path cannot be read.
     pub fn of_files(older: Option<Files>, files: &Files, namespace: Option<String>) -> Result<Self, Failure> {
-        let versions = Vec::from_iter(older.into_iter().chain([files.clone()]));
+        let mut versions = Vec::from_iter(older.into_iter().chain([files.clone()]));
+        // `lint` compares with what `serve` would read, and `diff` does not.
+        versions[0].options.compares_with_serve = versions.len() == 1;
         let follower = Follower::start(versions, Purpose::Analysis, manifest::DEFAULT_NAMESPACE)?;
         let manifests =
             Manifests { follower, options: files.options.clone(), translators: Default::default() };

@@ -114,3 +114,43 @@ fn endpoint_that_fails_its_health_checks_is_named_with_its_rules() {
     let found = json!([problem["severity"], problem["object"], problem["rules"]]);
     assert_eq!(found, json!(["error", "Service default/app", [["HTTPRoute/default/app", 0]]]));
 }
+
+#[test]
+fn each_misspelled_service_of_a_route_has_its_own_rule_and_hint() {
+    let text = "
+{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, metadata: {name: web},
+ spec: {gatewayClassName: postern, listeners: [{name: http, port: 80, protocol: HTTP}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, metadata: {name: books}, spec: {parentRefs: [{name: web}], rules: [
+ {matches: [{path: {value: /a}}], backendRefs: [{name: lons, port: 80}]},
+ {matches: [{path: {value: /b}}], backendRefs: [{name: serch, port: 80}]},
+ {matches: [{path: {value: /c}}], backendRefs: [{name: lons, port: 80}]}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: loans}, spec: {ports: [{port: 80}]}}
+---
+{apiVersion: v1, kind: Service, metadata: {name: search}, spec: {ports: [{port: 80}]}}";
+    let (_folder, path) = write("ui-two-typos", text);
+    let problems = problems_of(&Page::start(&format!("-f {path}")), "HTTPRoute default/books");
+    let found = Vec::from_iter(
+        problems.iter().map(|it| json!([it["origin"], items(&it["rules"]).len(), it["hint"]])),
+    );
+    let expected = [("/a}", 2, "loans"), ("/b}", 1, "search")].map(|(rule, count, name)| {
+        json!([
+            place(&path, text, rule),
+            count,
+            format!("did you mean Service `{name}`, which no route uses?")
+        ])
+    });
+    assert_eq!(found, expected);
+}
+
+#[test]
+fn kustomization_that_serve_would_ignore_is_listed_once() {
+    let files = [
+        ("all.yaml", &*changed(QUICKSTART, &[])),
+        ("kustomization.yaml", "namespace: prod\nresources: [all.yaml]"),
+    ];
+    let folder = Folder::with("ui-kustomization", &files);
+    let listed = Page::start(&format!("-f {}", folder.0.display())).get("lint");
+    assert_eq!(listed.to_string().matches("`serve -f` applies no kustomizations").count(), 1, "{listed}");
+}

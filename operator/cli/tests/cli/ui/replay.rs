@@ -50,3 +50,15 @@ fn invalid_route_leaves_replay_and_changes_undecided_with_its_error() {
     assert_eq!(replay["undecided"][1]["hint"], "did you mean `matches`?", "{replay}");
     assert_eq!(replay["undecided"], page.get("diff")["undecided"]);
 }
+
+#[test]
+fn replay_gives_no_verdict_without_a_gateway() {
+    let folder = Folder::with(
+        "ui-replay-unexamined",
+        &[("all.yaml", &changed(QUICKSTART, &[])), ("access.log", LINE)],
+    );
+    let replay =
+        Page::start(&format!("-f {0}/all.yaml -n other --replay {0}/access.log", folder.0.display()))
+            .get("replay");
+    assert!(replay["failure"].to_string().contains("has no Gateway"), "{replay}");
+}

@@ -38,6 +38,9 @@ pub struct Problem {
     listeners: Vec<String>,
     /// The addresses of the endpoints that are down.
     down: Vec<String>,
+    /// Why the requests of the `rules` fail. A rule that fails for another reason needs its own line and hint.
+    #[serde(skip)]
+    cause: Option<String>,
 }
 
 /// What the tab Problems lists.
@@ -51,8 +54,8 @@ pub struct Problems {
 
 impl Problem {
     fn new(notice: Notice, object: Option<String>) -> Self {
-        let (origin, path, rules, listeners, down) = Default::default();
-        Self { notice, object, origin, path, rules, listeners, down }
+        let (origin, path, rules, listeners, down, cause) = Default::default();
+        Self { notice, object, origin, path, rules, listeners, down, cause }
     }
 
     fn of_finding(input: &Input, Finding { kind, origin, object, path, fact, hint, .. }: Finding) -> Self {
@@ -168,9 +171,10 @@ fn add_failing_rules(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem
             // The missing Service of an Ingress is served as one without endpoints.
             let missing =
                 backend.and_then(|name| Some(format!("`{}` does not exist", name.split_once(':')?.0)));
-            let says_why = |Problem { notice: Notice { fact, .. }, path, rules, .. }: &Problem| {
-                let is_of_other_rule = path.as_ref().is_some_and(|path| path.starts_with("spec.rules["))
-                    && !rules.contains(&rule);
+            let says_why = |Problem { notice: Notice { fact, .. }, path, rules, cause, .. }: &Problem| {
+                let names_rule = path.as_ref().is_some_and(|path| path.starts_with("spec.rules["));
+                let has_other_cause = cause.as_ref().is_some_and(|cause| *cause != fault.because);
+                let is_of_other_rule = (names_rule || has_other_cause) && !rules.contains(&rule);
                 let mut causes =
                     missing.as_deref().into_iter().chain([fault.because.trim_start_matches("the rule ")]);
                 !is_of_other_rule && causes.any(|cause| fact.contains(cause))
@@ -186,6 +190,7 @@ fn add_failing_rules(input: &Input, by_object: &mut BTreeMap<String, Vec<Problem
                 ));
             }
             known[index].notice.severity = Severity::Error;
+            known[index].cause.get_or_insert(fault.because);
             known[index].add_rule(input, rule.clone());
         }
     }

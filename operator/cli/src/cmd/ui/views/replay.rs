@@ -5,6 +5,7 @@ use std::thread;
 use std::time::Duration;
 
 use postern_explain::replay::Report;
+use postern_input::examined::Needs;
 use postern_input::replay::{LogOptions, load_against, report};
 use postern_input::source::{Files, is_stream};
 use postern_output::failure::{Failure, Message};
@@ -84,6 +85,9 @@ impl Logs {
     }
 
     fn replay(&self, model: &Model) -> Result<View, Notice> {
+        if let Some(why) = model.unexamined(&model.input, Needs::Gateways) {
+            return Err(why);
+        }
         let load = || match &self.against {
             Some(files) => load_against(&files.filename, &files.options).map_err(Notice::from),
             None => Ok(None),
