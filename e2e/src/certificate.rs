@@ -61,7 +61,7 @@ pub fn trust(
     for certificate in certificates {
         roots.add(certificate)?;
     }
-    let provider = Arc::new(postern_common::ring_provider());
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
     let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
     Ok(config.with_root_certificates(roots))
 }

@@ -1,12 +1,6 @@
-//! The crypto provider of rustls: ring, and the post-quantum key exchange X25519MLKEM768, which ring lacks.
+//! Adds the post-quantum key exchange X25519MLKEM768, which ring lacks, to a crypto provider of rustls.
 
 use rustls::crypto::{CryptoProvider, SupportedKxGroup};
-
-/// Returns the provider that uses only ring.
-#[expect(deprecated, reason = "ring has no post-quantum key exchange, which `with_post_quantum` adds")]
-pub fn ring_provider() -> CryptoProvider {
-    rustls::crypto::ring::default_provider()
-}
 
 /// Returns a provider that prefers X25519MLKEM768, and has the faster X25519 of the same library.
 ///

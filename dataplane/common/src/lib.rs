@@ -10,7 +10,7 @@ mod sockets;
 mod token_bucket;
 
 pub use backoff::Backoff;
-pub use key_exchange::{ring_provider, with_post_quantum};
+pub use key_exchange::with_post_quantum;
 pub use lock::lock;
 pub use log_filter::{log_filter, log_variable};
 pub use process::ProcessStats;

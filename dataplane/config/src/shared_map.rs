@@ -81,10 +81,7 @@ impl<K: Clone + Ord, V: Clone + PartialEq> SharedMap<K, V> {
 
     /// Changes all entries, which then share no node with clones.
     pub fn for_each_mut(&mut self, mut change: impl FnMut(&K, &mut V)) {
-        for (key, mut value) in std::mem::take(&mut self.0) {
-            change(&key, &mut value);
-            self.0.insert(key, value);
-        }
+        self.0.iter_mut().for_each(|(key, value)| change(key, value));
     }
 
     /// Removes the entries that are not wanted.

@@ -63,7 +63,7 @@ impl Credentials {
     pub(crate) fn new() -> Self {
         // ring is the default for embedding programs that installed no provider.
         let installed = CryptoProvider::get_default().map(|provider| CryptoProvider::clone(provider));
-        let mut provider = installed.unwrap_or_else(postern_common::ring_provider);
+        let mut provider = installed.unwrap_or_else(rustls::crypto::ring::default_provider);
         // Prefer what browsers do. Processors have instructions for SHA-256, and none for the SHA-384 of the larger key.
         provider
             .cipher_suites
@@ -160,7 +160,7 @@ impl<K: Clone + Ord, F: PartialEq, T> Entries<K, F, T> {
 ///
 /// Fails with a message that says what is wrong.
 pub fn check_certificate(certificate: &Certificate) -> Result<(), String> {
-    load(certificate, &postern_common::ring_provider()).map(drop)
+    load(certificate, &rustls::crypto::ring::default_provider()).map(drop)
 }
 
 fn self_signed() -> Result<Certificate, rcgen::Error> {
@@ -224,5 +224,5 @@ pub fn system_root_store() -> Arc<rustls::RootCertStore> {
 /// Installs ring as the process-wide crypto provider. Call it once, first thing in `main`.
 pub fn install_crypto() {
     // Fails only if a provider is installed already, which is fine: the embedding program chose it.
-    let _ = postern_common::ring_provider().install_default();
+    let _ = rustls::crypto::ring::default_provider().install_default();
 }

@@ -36,6 +36,8 @@ pub(crate) struct Http2Downstream {
 
 /// The limit on that size. Flow control does not apply to heads, so they would pile up for a client that does not read.
 const MAX_INTERIM_SIZE: usize = 32 * 1024;
+/// The bytes that an interim response counts for besides its fields.
+const HEAD_OVERHEAD: usize = 128;
 
 impl Http2Downstream {
     /// Accepts a request. Its head is a [stand-in](crate::codec::refused) if it has more than `head_limit` bytes, has an empty length
@@ -101,7 +103,7 @@ impl Http2Downstream {
         let head = interim.to_http2(true);
         let fields =
             head.headers().iter().map(|(name, value)| name.as_str().len() + value.len() + FIELD_OVERHEAD);
-        self.interim_size += size_of_val(&head) + fields.sum::<usize>();
+        self.interim_size += HEAD_OVERHEAD + fields.sum::<usize>();
         if self.interim_size > MAX_INTERIM_SIZE {
             return Ok(());
         }

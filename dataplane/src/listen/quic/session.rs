@@ -13,8 +13,8 @@ use quinn_proto::crypto::{
 };
 use quinn_proto::transport_parameters::TransportParameters;
 use quinn_proto::{ConnectionId, Side, TransportError, TransportErrorCode};
-use rustls::crypto::ring::cipher_suite;
-use rustls::quic::{KeyChange, Secrets, ServerConnection, Space, Suite, Version};
+use rustls::crypto::ring::{cipher_suite, default_provider};
+use rustls::quic::{KeyChange, Secrets, ServerConnection, Suite, Version};
 use rustls::server::{Acceptor, ResolvesServerCertUsingSni};
 use rustls::{AlertDescription, InvalidMessage, ServerConfig};
 
@@ -49,7 +49,7 @@ impl Sessions {
     pub(super) fn new(shared: Arc<Shared>, port: u16) -> io::Result<Arc<Self>> {
         let initial = cipher_suite::TLS13_AES_128_GCM_SHA256.tls13().and_then(|suite| suite.quic_suite());
         let initial = initial.ok_or(io::ErrorKind::Unsupported)?;
-        let config = ServerConfig::builder_with_provider(Arc::new(postern_common::ring_provider()));
+        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()));
         let config = config.with_safe_default_protocol_versions().map_err(io::Error::other)?;
         let config =
             config.with_no_client_auth().with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()));
@@ -146,14 +146,8 @@ impl crypto::Session for Session {
         if let Some(hello) = &hello {
             self.start(hello)?;
         }
-        // quinn does not name the packet number space, but it passes on only the bytes of the one that the handshake has reached.
-        let space = match (&self.next_secrets, self.is_handshaking()) {
-            (None, _) => Space::Initial,
-            (Some(_), true) => Space::Handshake,
-            (Some(_), false) => Space::ApplicationData,
-        };
         if let Some((tls, _)) = &mut self.tls
-            && let Err(error) = tls.read_hs_in_space(hello.as_deref().unwrap_or(bytes), space)
+            && let Err(error) = tls.read_hs(hello.as_deref().unwrap_or(bytes))
         {
             let alert = tls.alert().unwrap_or(AlertDescription::UnexpectedMessage);
             return Err(self.sessions.refuse(alert, invalid(error).into()));

@@ -97,10 +97,7 @@ async fn ask_with(
     let settings = Settings { workers: 1, ..settings([80]) };
     let key = rustls::crypto::ring::sign::any_supported_type(&key_and_chain(signer).0).expect("a key");
     let resolver = SingleCertAndKey::from(CertifiedKey::new(key_and_chain(certificate).1, key));
-    let server = ServerConfig::builder_with_provider(postern_common::ring_provider().into())
-        .with_protocol_versions(&[version])
-        .expect("ring supports the versions")
-        .with_no_client_auth();
+    let server = ServerConfig::builder_with_protocol_versions(&[version]).with_no_client_auth();
     let origin = TlsOrigin::start("web", Arc::new(server.with_cert_resolver(Arc::new(resolver)))).await;
     let trust = BackendTls {
         hostname: "a.test".parse().expect("a hostname"),

@@ -158,9 +158,7 @@ impl Mutual {
         version: &'static SupportedProtocolVersion,
         credential: Option<&Credential>,
     ) -> Arc<ClientConfig> {
-        let config = ClientConfig::builder_with_provider(postern_common::ring_provider().into())
-            .with_protocol_versions(&[version])
-            .expect("ring supports the versions")
+        let config = ClientConfig::builder_with_protocol_versions(&[version])
             .with_root_certificates(self.server_ca.roots());
         let Some(Credential { chain, key }) = credential else {
             return Arc::new(config.with_no_client_auth());

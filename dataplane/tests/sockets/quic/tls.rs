@@ -5,7 +5,7 @@ use std::sync::Arc;
 use postern_config::{CipherSuite, ClientValidation, Protocol};
 use postern_dataplane_support::{Http3, await_metric, within};
 use rustls::ClientConfig;
-use rustls::crypto::ring::cipher_suite;
+use rustls::crypto::ring::{cipher_suite, default_provider};
 
 use super::{World, status, with_http3};
 
@@ -52,7 +52,7 @@ async fn renewal_keeps_connections_and_sessions() {
 #[tokio::test]
 async fn each_listener_has_its_own_cipher_suites() {
     let mut world = World::new().await;
-    let mut provider = postern_common::ring_provider();
+    let mut provider = default_provider();
     provider.cipher_suites = vec![cipher_suite::TLS13_AES_128_GCM_SHA256];
     let only_aes = ClientConfig::builder_with_provider(provider.into()).with_safe_default_protocol_versions();
     let only_aes = only_aes.expect("TLS 1.3").with_root_certificates(world.ca.roots()).with_no_client_auth();

@@ -55,7 +55,7 @@ impl World {
 }
 
 fn provider() -> rustls::crypto::CryptoProvider {
-    postern_common::with_post_quantum(postern_common::ring_provider())
+    postern_common::with_post_quantum(rustls::crypto::ring::default_provider())
 }
 
 fn tls13() -> TlsParameters {

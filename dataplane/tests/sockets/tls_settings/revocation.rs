@@ -73,9 +73,7 @@ impl World {
         credential: &Credential,
         version: &'static SupportedProtocolVersion,
     ) -> Arc<ClientConfig> {
-        let config = ClientConfig::builder_with_provider(postern_common::ring_provider().into())
-            .with_protocol_versions(&[version])
-            .expect("ring supports the versions")
+        let config = ClientConfig::builder_with_protocol_versions(&[version])
             .with_root_certificates(self.server.roots());
         Arc::new(config.with_client_cert_resolver(Arc::new(presenting(credential))))
     }

@@ -33,10 +33,7 @@ fn pinned(certificates: &[&[u8]]) -> BackendTls {
 
 async fn origin(credential: &Credential, version: &'static SupportedProtocolVersion) -> TlsOrigin {
     postern_dataplane::install_crypto();
-    let config = ServerConfig::builder_with_provider(postern_common::ring_provider().into())
-        .with_protocol_versions(&[version])
-        .expect("ring supports the versions")
-        .with_no_client_auth();
+    let config = ServerConfig::builder_with_protocol_versions(&[version]).with_no_client_auth();
     TlsOrigin::start("web", Arc::new(config.with_cert_resolver(Arc::new(presenting(credential))))).await
 }
 

@@ -110,10 +110,8 @@ impl CertificateAuthority {
         certificate: Option<&Certificate>,
     ) -> Arc<ClientConfig> {
         postern_dataplane::install_crypto();
-        let config = ClientConfig::builder_with_provider(postern_common::ring_provider().into())
-            .with_protocol_versions(versions)
-            .expect("ring supports the versions")
-            .with_root_certificates(self.roots());
+        let config =
+            ClientConfig::builder_with_protocol_versions(versions).with_root_certificates(self.roots());
         let mut config = match certificate.map(key_and_chain) {
             Some((key, chain)) => config.with_client_auth_cert(chain, key).expect("a certificate"),
             None => config.with_no_client_auth(),

@@ -109,19 +109,10 @@ fn configure(
     postern_dataplane::install_crypto();
     let (key, chain) = key_and_chain(certificate);
     let verifier = match clients {
-        Some(clients) => WebPkiClientVerifier::builder_with_provider(
-            clients.roots(),
-            postern_common::ring_provider().into(),
-        )
-        .build()
-        .expect("a verifier"),
+        Some(clients) => WebPkiClientVerifier::builder(clients.roots()).build().expect("a verifier"),
         None => WebPkiClientVerifier::no_client_auth(),
     };
-    let config = ServerConfig::builder_with_provider(postern_common::ring_provider().into())
-        .with_safe_default_protocol_versions()
-        .expect("ring supports the default versions")
-        .with_client_cert_verifier(verifier)
-        .with_single_cert(chain, key);
+    let config = ServerConfig::builder().with_client_cert_verifier(verifier).with_single_cert(chain, key);
     let mut config = config.expect("a certificate with its key");
     config.alpn_protocols = protocols.iter().map(|name| name.as_bytes().to_vec()).collect();
     Arc::new(config)

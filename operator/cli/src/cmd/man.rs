@@ -6,7 +6,7 @@ use std::{fs, io};
 use clap::Command;
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
-use postern_input::source;
+use postern_input::file::io_message;
 use postern_output::failure::{Failure, Message, Verdict};
 
 const HELP: &str = "\
@@ -38,7 +38,7 @@ pub fn run(args: &Args, program: Command) -> Result<Verdict, Failure> {
     };
     let mut commands = std::iter::once(&program).chain(program.get_subcommands());
     fs::create_dir_all(folder).and_then(|()| commands.try_for_each(write)).map_err(|error| {
-        let reason = postern_input::file::io_message(&error);
+        let reason = io_message(&error);
         Failure::Failed(Message::new(format!("cannot write to `{}`: {reason}", folder.display())))
     })?;
     Ok(Verdict::Success)

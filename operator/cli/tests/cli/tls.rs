@@ -5,6 +5,7 @@ use std::net::{SocketAddr, TcpStream};
 use std::sync::Arc;
 
 use postern_dataplane_support::any_certificate::AcceptAnyCertificate;
+use rustls::crypto::ring;
 use rustls::pki_types::{CertificateDer, ServerName};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
@@ -37,7 +38,7 @@ pub fn connect(
     host: &str,
     trusted: Option<&CertificateDer<'static>>,
 ) -> io::Result<StreamOwned<ClientConnection, TcpStream>> {
-    let provider = Arc::new(postern_common::ring_provider());
+    let provider = Arc::new(ring::default_provider());
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
     let builder = builder.expect("ring has the default versions");
     let config = match trusted {

@@ -48,7 +48,7 @@ fn is_loopback(server: &Uri) -> bool {
 fn is_excepted(server: &Uri, list: &str) -> bool {
     let own_port = format!(":{}", server.port_u16().unwrap_or(if is_https(server) { 443 } else { 80 }));
     let entries = list.split(',').map(str::trim);
-    // hyper's matcher knows neither ports nor `*.`, and applies `*` to names only.
+    // hyper's matcher knows neither ports nor `*.`.
     let plain = entries.clone().map(|entry| match entry.parse::<IpAddr>() {
         Ok(_) => entry,
         Err(_) => entry.strip_suffix(&own_port).unwrap_or(entry).trim_matches(['*', '[', ']']),

@@ -9,7 +9,7 @@ use postern_output::failure::{Failure, Message};
 use super::scratch::Scratch;
 use crate::file::{io_message, read_regular};
 use crate::location::{location, split_revision};
-use crate::{program, revision};
+use crate::program;
 
 /// The folders of one version of the input. Git revisions stay checked out until this value is dropped.
 #[derive(Default)]

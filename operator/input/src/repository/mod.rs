@@ -40,7 +40,7 @@ use super::revision;
 use super::source::{Argument, ArgumentKind};
 use super::text::ENCRYPTED;
 use crate::file::Total;
-use crate::location::{location, split_revision};
+use crate::location::{join, location, split_revision};
 
 /// The longest chain of charts that install each other.
 const MAX_NESTED_CHARTS: usize = 16;
@@ -194,7 +194,7 @@ impl Texts {
 
     /// Finds a root from the current folder, or else inside a folder of the command line, as `diff OLD NEW` needs it.
     fn find_root(&self, tree: &Tree, root: &Path) -> Result<PathBuf, Failure> {
-        let inside = self.folders.iter().map(|folder| tree::join(folder, root));
+        let inside = self.folders.iter().map(|folder| join(folder, root));
         std::iter::once(location(root)).chain(inside).find(|path| tree.has_folder(path)).ok_or_else(|| {
             let fact = format!("--root `{}` is not a folder with manifests in the input", root.display());
             let hint = "pass the whole repository with -f, and one of its folders with --root: `-f . --root clusters/prod`";

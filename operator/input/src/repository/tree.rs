@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use postern_translate::manifest::{self, Placed, Placement, Source};
 use serde_json::Value;
 
-use crate::revision;
+use crate::location::{join, location};
 
 /// The names of the file that makes a folder a kustomization.
 const KUSTOMIZATION: [&str; 2] = ["kustomization.yaml", "kustomization.yml"];

@@ -36,11 +36,7 @@ pub(super) struct Client {
 impl Client {
     /// Creates a client that trusts these CAs.
     pub(super) fn new(roots: Arc<RootCertStore>) -> Self {
-        let tls = ClientConfig::builder_with_provider(postern_common::ring_provider().into())
-            .with_safe_default_protocol_versions()
-            .expect("ring supports the default versions")
-            .with_root_certificates(roots)
-            .with_no_client_auth();
+        let tls = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
         let connector = HttpsConnectorBuilder::new().with_tls_config(tls).https_only().enable_http1().build();
         Self { pool: Pool::builder(TokioExecutor::new()).build(connector), retry_after: Arc::default() }
     }

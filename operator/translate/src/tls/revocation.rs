@@ -52,10 +52,6 @@ fn check(der: &CertificateRevocationListDer<'static>) -> Result<(), &'static str
     // rustls parses lists only for a verifier, which needs a CA. This one never verifies anything.
     let empty = || Vec::<u8>::new().into();
     let anchor = TrustAnchor { subject: empty(), subject_public_key_info: empty(), name_constraints: None };
-    #[expect(
-        deprecated,
-        reason = "ring has no post-quantum key exchange, and only its signatures are used here"
-    )]
     let (roots, provider) = (RootCertStore { roots: vec![anchor] }, rustls::crypto::ring::default_provider());
     let builder = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.into());
     builder.with_crls([der.clone()]).build().map(drop).map_err(|error| match error {

@@ -43,7 +43,7 @@ impl Compressor {
     pub(crate) fn memory(encoding: Encoding) -> usize {
         match encoding {
             Encoding::Gzip => 384 << 10,
-            Encoding::Zstd => 1024 << 10,
+            Encoding::Zstd => 1152 << 10,
             Encoding::Brotli => 1536 << 10,
         }
     }

@@ -206,11 +206,7 @@ fn provider_over_tls_needs_a_trusted_certificate_for_its_name_and_no_cleartext_e
     postern_dataplane::install_crypto();
     let (mock, authority) = (Mock::start(), CertificateAuthority::new());
     let (key, chain) = key_and_chain(&authority.certificate(&["localhost"]));
-    let config = rustls::ServerConfig::builder_with_provider(postern_common::ring_provider().into())
-        .with_safe_default_protocol_versions()
-        .expect("ring supports the default versions")
-        .with_no_client_auth()
-        .with_single_cert(chain, key);
+    let config = rustls::ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key);
     let (acceptor, inner) =
         (tokio_rustls::TlsAcceptor::from(Arc::new(config.expect("a key"))), mock.server.address());
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");

@@ -11,6 +11,7 @@ use postern_explain::every::{self, Counterexample, Entry, Proof};
 use postern_explain::expect::{self, Case, Difference};
 use postern_explain::gaps::{self, Question};
 use postern_explain::{describe, route};
+use postern_input::file::io_message;
 use postern_input::origin::Origin;
 use postern_input::{Input, source};
 use postern_output::failure::{Failure, Message, Verdict};
@@ -161,8 +162,7 @@ pub fn run(args: &Args) -> Result<Verdict, Failure> {
     let (covered, uncovered) = rules(&input).into_iter().partition(|rule| tested.contains(rule));
     let report = Report { tests, covered, uncovered, has_requests };
     if let Some(path) = &args.junit {
-        let failed =
-            |error| format!("cannot write `{}`: {}", path.display(), postern_input::file::io_message(&error));
+        let failed = |error| format!("cannot write `{}`: {}", path.display(), io_message(&error));
         let written = fs::write(path, junit::report(&report.tests));
         written.map_err(|error| Failure::Failed(Message::new(failed(error))))?;
     }

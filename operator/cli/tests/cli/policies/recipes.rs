@@ -157,7 +157,7 @@ fn keep_a_user_on_one_pod() {
 #[test]
 fn reach_a_backend_with_a_self_signed_certificate() {
     let pair = rcgen::generate_simple_self_signed(["anything.test".to_owned()]).expect("a certificate");
-    let config = ServerConfig::builder_with_provider(Arc::new(postern_common::ring_provider()));
+    let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
     let config = config.with_safe_default_protocol_versions().expect("ring has them").with_no_client_auth();
     let key = PrivateKeyDer::Pkcs8(pair.signing_key.serialize_der().into());
     let config = config.with_single_cert(vec![pair.cert.der().clone()], key).expect("a pair");

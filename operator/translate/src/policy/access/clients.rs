@@ -32,7 +32,7 @@ pub(super) fn trusted(spec: &AccessPolicySpec) -> Result<Vec<String>, String> {
 /// Returns a network in CIDR notation. An IPv4-mapped one becomes IPv4, like the addresses of clients.
 pub(in crate::policy) fn network(field: &str, text: &str) -> Result<String, String> {
     let parse = || {
-        // The parser of `IpNet` accepts leading zeros, which other programs read as octal numbers.
+        // The parser of `IpNet` refuses a padded length, as in `10.0.0.0/008`, which stored objects may have.
         let Some((address, length)) = text.split_once('/') else {
             return text.parse::<IpAddr>().ok().map(IpNet::from);
         };
