@@ -98,14 +98,14 @@ fn responses_beyond_the_memory_are_uncompressed_and_event_streams_need_none() {
         peer.request();
     });
     // An eighth of it is for encoders, and three quarters of that for the streams of one route.
-    let container = ControlGroup::new(32 << 20);
+    let container = ControlGroup::new(36 << 20);
     container.set_memory(0, 0);
     let gateway = gateway(&backend, |settings| settings.cgroups = vec![container.path().into()]);
     let streams = Vec::from_iter((0..5).map(|_| open(&gateway, "zstd")));
     let zstd = Some("zstd");
     assert_eq!(Vec::from_iter(streams.iter().map(encoding)), [zstd, zstd, zstd, None, None]);
     assert_eq!(encoding(&open(&gateway, "gzip, zstd")), Some("gzip"));
-    assert_eq!(gateway.counter("postern_compression_memory_bytes"), 3 << 20);
+    assert_eq!(gateway.counter("postern_compression_memory_bytes"), 3 * (1152 << 10));
     assert_eq!(gateway.counter("postern_compression_skipped_total"), 2);
 
     drop(streams);
@@ -120,7 +120,7 @@ fn streams_of_one_route_leave_encoders_to_another_and_go_on_with_gzip() {
         peer.send(head("application/json") + &chunk(&text(500)));
         peer.request();
     });
-    let gateway = gateway(&backend, |settings| settings.limits.compression_memory = Some(4 << 20));
+    let gateway = gateway(&backend, |settings| settings.limits.compression_memory = Some(4 * (1152 << 10)));
     let mut streams = ["/", "/", "/", "/", "/other"].map(|path| open_path(&gateway, path, "gzip, zstd"));
     assert_eq!(streams.each_ref().map(encoding), ["zstd", "zstd", "zstd", "gzip", "zstd"].map(Some));
     assert_eq!(gateway.counter("postern_compression_skipped_total"), 0);

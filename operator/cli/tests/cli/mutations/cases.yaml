@@ -1,12 +1,12 @@
 # A case edits its `objects`, those of a `file`, the `annotations` of the Ingress below, and the controller's `configMap`. The objects
-# of `beside`, `forCases` and src/mistakes/samples/base.yaml stay as they are. Of objects with the same name, the first counts.
+# of `beside`, `forCases` and ../standalone/tests/mistakes/samples/base.yaml stay as they are. Of objects with the same name, the first counts.
 #
 # A case with `probes` is served, and may name no backends but the mocks `app`, `canary` and `checker`.
 # Each run makes the `pinned` edits. `diff` has to report them, and they have to admit a probe if there is any.
 
 # The inputs of other tests. They are never served.
 borrowed:
-  - src/mistakes/samples/*.yaml
+  - ../standalone/tests/mistakes/samples/*.yaml
   - translate/tests/golden/*.in.yaml
   - translate/tests/ingress/*.in.yaml
   - translate/tests/oracle/seeds.yaml
@@ -49,32 +49,32 @@ forIngresses:
 ingress: {kind: Ingress, name: shop, spec: {rules: *rules}}
 
 cases:
-  - {name: alternative, file: src/mistakes/samples/alternative.yaml, probes: [*401]}
+  - {name: alternative, file: ../standalone/tests/mistakes/samples/alternative.yaml, probes: [*401]}
   - name: certificates
-    file: src/mistakes/samples/certificates.yaml
+    file: ../standalone/tests/mistakes/samples/certificates.yaml
     probes:
       - {send: "GET https://shop.test:443/", gateway: partners, status: 0}
       - {send: "GET https://shop.test:444/", gateway: partners, status: 0}
       - {send: "GET https://shop.test:445/", gateway: partners, status: 0}
   - name: clients
-    file: src/mistakes/samples/clients.yaml
+    file: ../standalone/tests/mistakes/samples/clients.yaml
     probes: [*403, {send: "GET http://shop.test/health?deep=all", status: 403}]
   - name: filters
-    file: src/mistakes/samples/filters.yaml
+    file: ../standalone/tests/mistakes/samples/filters.yaml
     probes:
       - {send: "GET http://shop.test/admin", status: 401}
       - {send: "GET http://shop.test/metrics", status: 500}
       - {send: "GET http://pay.test/", status: 302}
-  - {name: ingresses, file: src/mistakes/samples/ingresses.yaml, probes: [{send: "GET http://blog.test/admin", status: 403}]}
+  - {name: ingresses, file: ../standalone/tests/mistakes/samples/ingresses.yaml, probes: [{send: "GET http://blog.test/admin", status: 403}]}
   - name: routes
-    file: src/mistakes/samples/routes.yaml
+    file: ../standalone/tests/mistakes/samples/routes.yaml
     probes:
       - {send: "GET http://shop.test/admin/users", status: 401}
       - {send: "GET http://staff.test/ops/a", status: 401}
       - {send: "DELETE http://shop.test/", status: 401}
       - {send: "GET http://shop.test/?debug=all", status: 401}
-  - {name: selected, file: src/mistakes/samples/selected.yaml, probes: [{send: "GET http://shop.test/admin", status: 403}]}
-  - {name: sets, file: src/mistakes/samples/sets.yaml, probes: [{send: "GET http://team.test/", status: 403}]}
+  - {name: selected, file: ../standalone/tests/mistakes/samples/selected.yaml, probes: [{send: "GET http://shop.test/admin", status: 403}]}
+  - {name: sets, file: ../standalone/tests/mistakes/samples/sets.yaml, probes: [{send: "GET http://team.test/", status: 403}]}
   - name: filter of a backendRef
     objects:
       - kind: HTTPRoute
