@@ -1,11 +1,11 @@
 # Everything that must hold before a change is merged.
 
 # Upstream's suite mostly waits for pods, so the tests run beside it.
-steps=(tools format+hygiene+lint workflows build lint-featured charts node test+conformance readme "${plain[@]}" suites site
-  dependencies)
+steps=(tools format+hygiene+lint workflows build charts node test+conformance readme "${plain[@]}" suites site
+  dependencies lint-featured)
 # These steps mostly download and compile, and need only `tools`. They run beside the others, one at a time in this order, mostly with
 # processors that downloads, linkers, sockets and clusters leave idle. Where they stand among the steps, their end is awaited.
-beside=(lint-featured node dependencies)
+beside=(node dependencies lint-featured)
 needs_no_build+=(tools lint lint-featured workflows charts node dependencies)
 reads_no_markdown+=(tools lint-featured workflows node dependencies suites)
 
