@@ -1,5 +1,6 @@
 # A case edits its `objects`, those of a `file`, the `annotations` of the Ingress below, and the controller's `configMap`. The objects
-# of `beside`, `forCases` and ../standalone/tests/mistakes/samples/base.yaml stay as they are. Of objects with the same name, the first counts.
+# of `beside`, `forCases` and ../standalone/tests/mistakes/samples/base.yaml stay as they are. Of objects with the same name, the
+# first counts.
 #
 # A case with `probes` is served, and may name no backends but the mocks `app`, `canary` and `checker`.
 # Each run makes the `pinned` edits. `diff` has to report them, and they have to admit a probe if there is any.
@@ -7,9 +8,9 @@
 # The inputs of other tests. They are never served.
 borrowed:
   - ../standalone/tests/mistakes/samples/*.yaml
-  - translate/tests/golden/*.in.yaml
-  - translate/tests/ingress/*.in.yaml
-  - translate/tests/oracle/seeds.yaml
+  - ../translate/tests/golden/*.in.yaml
+  - ../translate/tests/ingress/*.in.yaml
+  - ../translate/tests/oracle/seeds.yaml
 
 parts:
   - &web [{name: web}]
@@ -450,7 +451,7 @@ cases:
   - name: class in an annotation
     objects: [{kind: Ingress, name: shop, metadata: {annotations: {kubernetes.io/ingress.class: nginx}}, spec: {rules: *rules}}]
   - name: own kinds
-    file: translate/tests/support/src/own_kinds/valid.yaml
+    file: ../translate/tests/support/src/own_kinds/valid.yaml
     beside:
       - {kind: HTTPRoute, name: app, spec: {parentRefs: *web, hostnames: [app.test], rules: [{backendRefs: [*app]}]}}
       - {kind: Service, name: pages, spec: {ports: [{port: 80}]}}

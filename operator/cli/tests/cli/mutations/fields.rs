@@ -12,7 +12,7 @@ use super::edits::nodes;
 use super::rules::{RULES, any_matches};
 use super::samples::{NGINX_PREFIX, SAMPLES, files, read};
 
-const CONVERTER: &str = "convert/src/ingress_nginx";
+const CONVERTER: &str = "../convert/src/ingress_nginx";
 
 /// The fields without further fields below them, each with the values that its schema lists.
 pub static FIELDS: LazyLock<BTreeMap<String, Vec<Value>>> = LazyLock::new(|| {
