@@ -1,4 +1,4 @@
-//! `explain`: what `postern` says of the cluster with `--cluster`, to an administrator and to a user who may read one namespace.
+//! `explain`: what `postern` says of the cluster with `--cluster`, to its administrator and to the users of one namespace.
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -7,6 +7,7 @@ use std::time::Duration;
 use std::{env, fs};
 
 use clap::Args;
+use futures::future::join_all;
 use kube::config::Kubeconfig;
 use serde_json::{Value, json};
 use tokio::time::{sleep, timeout};
@@ -28,7 +29,8 @@ pub struct Options {
 
 const NAMESPACE: &str = "postern-explain";
 const HOST: &str = "explain.example.com";
-/// The account that may read the namespace.
+/// The accounts that may change the namespace, and read a part of it.
+const ADMINISTRATOR: &str = "administrator";
 const VIEWER: &str = "viewer";
 /// The limit for a status to say what is expected: a busy machine may take long.
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -80,6 +82,7 @@ async fn run_all(cluster: &Cluster, report: &mut Report, options: &Options) -> R
     if env::var_os("UPDATE").is_some() {
         fs::write(concat!(env!("CARGO_MANIFEST_DIR"), "/src/explain/expected.txt"), found)?;
     }
+    own_namespace(cluster, report, &program).await?;
     few_rights(cluster, report, &program).await?;
     watched(cluster, report, &program, address).await
 }
@@ -97,17 +100,55 @@ async fn settled(program: &Path, line: &str) -> Result<String, Error> {
     observe(TIMEOUT, is_expected, look).await
 }
 
-/// A user who may read one namespace gets the same answer for it, and is told what is missing.
-async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> Result<(), Error> {
-    let token = request_token(cluster, (NAMESPACE, VIEWER), None, None).await?;
+/// Writes a kubeconfig for an account of the namespace, and returns its path.
+async fn kubeconfig_of(cluster: &Cluster, account: &str) -> Result<PathBuf, Error> {
+    let token = request_token(cluster, (NAMESPACE, account), None, None).await?;
     let mut config = serde_json::to_value(Kubeconfig::read()?)?;
-    config["users"] = json!([{ "name": VIEWER, "user": { "token": token } }]);
+    config["users"] = json!([{ "name": account, "user": { "token": token } }]);
     for context in config["contexts"].as_array_mut().into_iter().flatten() {
-        context["context"]["user"] = VIEWER.into();
+        context["context"]["user"] = account.into();
         context["context"]["namespace"] = NAMESPACE.into();
     }
     let file = env::temp_dir().join(format!("postern-explain-{}.json", std::process::id()));
     fs::write(&file, config.to_string())?;
+    Ok(file)
+}
+
+/// Returns whether a command has said exactly once that it can read only the namespace.
+fn is_told_once(says: &str) -> bool {
+    let limits = Vec::from_iter(says.lines().filter(|line| line.contains("permission to list")));
+    matches!(limits[..], [line] if line.contains(&format!("only in namespace {NAMESPACE}")))
+}
+
+/// The administrator of the namespace gets the answers of the cluster's administrator. `check` skips what is outside of it.
+async fn own_namespace(cluster: &Cluster, report: &mut Report, program: &Path) -> Result<(), Error> {
+    let file = kubeconfig_of(cluster, ADMINISTRATOR).await?;
+    let outputs = join_all(COMMANDS.map(|line| execute(program, line, Some(&file)))).await;
+    fs::remove_file(&file)?;
+    for (line, output) in COMMANDS.into_iter().zip(outputs) {
+        let output = output?;
+        let (found, says) = (transcript(line, &output)?, String::from_utf8_lossy(&output.stderr));
+        let is_right = if line.starts_with("check") {
+            found.lines().filter(|it| it.ends_with("failed")).eq(["routes and policies: failed"])
+        } else if line.starts_with("lint") {
+            // Another namespace may need the unused ReferenceGrant.
+            let (_, findings) = found.split_once('\n').unwrap_or_default();
+            findings.starts_with("HTTPRoute") && EXPECTED.contains(findings) && is_told_once(&says)
+        } else {
+            EXPECTED.contains(&found) && is_told_once(&says)
+        };
+        report.check(
+            format_args!("the namespace's administrator gets the answer of `postern {line}`"),
+            is_right,
+            format_args!("{found}{says}"),
+        );
+    }
+    Ok(())
+}
+
+/// A user who may read one namespace gets the same answer for it, and is told what is missing.
+async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> Result<(), Error> {
+    let file = kubeconfig_of(cluster, VIEWER).await?;
     let output = execute(program, ROUTE, Some(&file)).await;
     let watched = timeout(TIMEOUT, execute(program, WATCH, Some(&file))).await;
     fs::remove_file(&file)?;
@@ -126,8 +167,7 @@ async fn few_rights(cluster: &Cluster, report: &mut Report, program: &Path) -> R
         EXPECTED.contains(&found),
         format_args!("{found}{says}"),
     );
-    let limits = Vec::from_iter(says.lines().filter(|line| line.contains("permission to list")));
-    let is_told = matches!(limits[..], [line] if line.contains("GatewayClass"));
+    let is_told = is_told_once(&says) && says.contains("you lack permission to list");
     report.check("and is told once what cannot be read", is_told, &says);
     Ok(())
 }

@@ -60,7 +60,10 @@ pub(super) fn check(
             false => EXPLAINED.contains(&reason.as_str()) && known.contains(&finding.object),
         };
         if !is_repeated && seen.insert((of.kind, key.clone(), message)) {
-            let is_certain = !input.is_partial && (meant.is_some() || is_certain(input, &of, condition));
+            // In a cluster, references to unreadable objects count as valid, so only grants, labels and rivals can be overlooked.
+            let may_be_wrong =
+                input.is_partial && (!input.is_live() || OF_SURROUNDINGS.contains(&reason.as_str()));
+            let is_certain = !may_be_wrong && (meant.is_some() || is_certain(input, &of, condition));
             reported.push((finding, is_certain));
         }
     }

@@ -58,3 +58,15 @@ fn missing_gateway_is_still_called_missing() {
         "{text}"
     );
 }
+
+#[test]
+fn lint_fails_for_a_missing_service_only_if_the_team_can_read_services() {
+    let text = says("teams-lint", |path| path.contains("/namespaces/shop/"), "lint");
+    assert!(text.contains("\nHTTPRoute shop/cart: status:") && text.contains("exit code: 1\n"), "{text}");
+    let text = says(
+        "teams-lint-unread",
+        |path| path.contains("/namespaces/shop/") && !path.contains("/services"),
+        "lint",
+    );
+    assert!(!text.contains("`shop/cart` does not exist"), "{text}");
+}
