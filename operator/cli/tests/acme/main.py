@@ -103,10 +103,19 @@ class Certificates(World):
             self.assertIn(field, (self.state / ".unfinished.tmp").read_text())
             self.forget_failures()
 
+        # Such a start ends after the sessions' file is written.
+        def start_with_a_taken_address() -> None:
+            self.assertEqual(self.serve("--admin=127.0.0.1:3000").process.wait(40), 1)
+
         pebble = self.pebble()
+        # The .gitignore is written first. The next start completes it.
+        self.assertEqual(self.serve(largest_file=50).process.wait(40), -signal.SIGXFSZ)
+        start_with_a_taken_address()
+        self.assertIn("/*.state", (self.state / ".gitignore").read_text().splitlines())
+        for file in self.state.glob("*.state"):
+            file.unlink()
         killed_in("secret", 50)
-        # An address that is taken ends the start after the sessions' file is written.
-        self.assertEqual(self.serve("--admin=127.0.0.1:3000").process.wait(40), 1)
+        start_with_a_taken_address()
         killed_in("objects", 50)
         # The input is the largest file and is written first, unless it has such an error and no good version.
         (self.state / "input.state").unlink()
