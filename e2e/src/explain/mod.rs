@@ -128,14 +128,15 @@ async fn own_namespace(cluster: &Cluster, report: &mut Report, program: &Path) -
     for (line, output) in COMMANDS.into_iter().zip(outputs) {
         let output = output?;
         let (found, says) = (transcript(line, &output)?, String::from_utf8_lossy(&output.stderr));
+        let is_told = is_told_once(&says) && says.contains("you lack permission to list GatewayClass");
         let is_right = if line.starts_with("check") {
             found.lines().filter(|it| it.ends_with("failed")).eq(["routes and policies: failed"])
         } else if line.starts_with("lint") {
             // Another namespace may need the unused ReferenceGrant.
             let (_, findings) = found.split_once('\n').unwrap_or_default();
-            findings.starts_with("HTTPRoute") && EXPECTED.contains(findings) && is_told_once(&says)
+            findings.starts_with("HTTPRoute") && EXPECTED.contains(findings) && is_told
         } else {
-            EXPECTED.contains(&found) && is_told_once(&says)
+            EXPECTED.contains(&found) && is_told
         };
         report.check(
             format_args!("the namespace's administrator gets the answer of `postern {line}`"),
