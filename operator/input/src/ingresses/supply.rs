@@ -20,8 +20,11 @@ pub(super) const CLASS: &str = "postern";
 
 /// A certificate and its key, which stay the same while `serve` reloads.
 static SELF_SIGNED: LazyLock<[String; 2]> = LazyLock::new(|| {
-    let pair = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("the name is valid");
-    [pair.cert.pem(), pair.signing_key.serialize_pem()].map(|pem| STANDARD.encode(pem))
+    // rcgen's default is P-384, which makes handshakes slower.
+    let pair = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("ring has P-256");
+    let parameters = rcgen::CertificateParams::new(["localhost".to_owned()]).expect("the name is valid");
+    let certificate = parameters.self_signed(&pair).expect("the key can sign");
+    [certificate.pem(), pair.serialize_pem()].map(|pem| STANDARD.encode(pem))
 });
 
 /// Adds an IngressClass of ours for a Gateway. If it replaces a default class, it becomes a default class too.
@@ -113,4 +116,16 @@ fn insert(to: &mut ObjectSet, kind: Kind, key: &ObjectKey, mut object: Value) ->
     }
     to.insert(AnyObject::parse(kind, &object).expect("a supplied object has the shape of its kind"));
     (kind, key.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn self_signed_certificate_has_a_p256_key() {
+        let pem = STANDARD.decode(&SELF_SIGNED[1]).expect("base64");
+        let key = rcgen::KeyPair::from_pem(&String::from_utf8_lossy(&pem)).expect("a key");
+        assert!(key.is_compatible(&rcgen::PKCS_ECDSA_P256_SHA256));
+    }
 }
