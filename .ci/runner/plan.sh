@@ -4,6 +4,7 @@
 # A step is a function without an underscore in its name, below a comment whose first sentence describes it. A file may add its
 # steps to these lists:
 beside=()            # they start in the background, after `tools`
+after_build=()       # they start in the background, after `build`
 needs_no_build=()    # they run even if `build` or `programs` has failed
 reads_no_markdown=() # their results outlast a change of the manual
 reads_commit=()      # they read the last commit, and not only the working tree

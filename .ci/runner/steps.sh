@@ -92,6 +92,14 @@ start_beside() {
   beside=()
 }
 
+start_after_build() {
+  local name
+  for name in "${after_build[@]}"; do
+    if is_among "$name" "${plan[@]}"; then start "$name"; fi
+  done
+  after_build=()
+}
+
 # run_together STEP..: returns when the steps have ended. What a step in the background has printed appears only then.
 run_together() {
   local name

@@ -1,8 +1,9 @@
 # Everything that must hold before a change is merged.
 
-# Upstream's suite mostly waits for pods, so the tests run beside it.
-steps=(tools format+hygiene+lint workflows build charts node test+conformance readme "${plain[@]}" suites site
-  dependencies lint-featured)
+steps=(tools format+hygiene+lint workflows build charts node conformance readme "${plain[@]}" suites site test dependencies
+  lint-featured)
+# The tests use the processors while conformance waits for pods, and later wait for sockets while the other steps compute.
+after_build=(test)
 # These steps mostly download and compile, and need only `tools`. They run beside the others, one at a time in this order, mostly with
 # processors that downloads, linkers, sockets and clusters leave idle. Where they stand among the steps, their end is awaited.
 beside=(node dependencies lint-featured)
