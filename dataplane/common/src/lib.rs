@@ -2,6 +2,7 @@
 
 mod backoff;
 mod key_exchange;
+mod key_pair;
 mod lock;
 mod log_filter;
 pub mod otlp;
@@ -11,6 +12,7 @@ mod token_bucket;
 
 pub use backoff::Backoff;
 pub use key_exchange::with_post_quantum;
+pub use key_pair::new_key_pair;
 pub use lock::lock;
 pub use log_filter::{log_filter, log_variable};
 pub use process::ProcessStats;

@@ -164,8 +164,7 @@ pub fn check_certificate(certificate: &Certificate) -> Result<(), String> {
 }
 
 fn self_signed() -> Result<Certificate, rcgen::Error> {
-    // rcgen's default is P-384, which makes handshakes slower.
-    let pair = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let pair = postern_common::new_key_pair()?;
     // The name is that in the certificate of ingress-nginx.
     let made = rcgen::CertificateParams::new(["ingress.local".to_owned()])?.self_signed(&pair)?;
     Ok(Certificate { chain: made.pem(), key: PrivateKey::new(pair.serialize_pem()) })

@@ -10,7 +10,7 @@ use postern_config::ObjectKey;
 use postern_translate::api::{Listener, SecretObjectReference};
 use postern_translate::kinds::Kind;
 use postern_translate::snapshot::Snapshot;
-use rcgen::{CertificateParams, KeyPair};
+use rcgen::CertificateParams;
 
 /// The most hostnames of routes in a certificate, whose size clients limit.
 const MAX_ROUTE_HOSTS: usize = 100;
@@ -136,7 +136,7 @@ fn secret_key(namespace: &str, reference: &SecretObjectReference) -> Option<Obje
 
 /// Generates a certificate. Fails if a name is not valid in one.
 fn generate(key: &ObjectKey, names: &BTreeSet<String>) -> Result<Secret, rcgen::Error> {
-    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let pair = postern_common::new_key_pair()?;
     let mut names = Vec::from_iter(names.iter().cloned());
     names.push("127.0.0.1".into());
     let certificate = CertificateParams::new(names)?.self_signed(&pair)?;

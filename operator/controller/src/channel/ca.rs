@@ -179,7 +179,7 @@ fn common_name(since: u64) -> String {
 }
 
 fn new_ca(now: u64) -> Result<IssuedCertificate, AuthorityError> {
-    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let key = postern_common::new_key_pair()?;
     let (parameters, until) = ca_parameters(now);
     let certificate = parameters.self_signed(&key)?.pem();
     Ok(IssuedCertificate { certificate, key: key.serialize_pem(), since: now, until })
@@ -203,7 +203,7 @@ fn new_leaf(
     least_until: u64,
 ) -> Result<IssuedCertificate, AuthorityError> {
     let until = (now + LEAF_LIFETIME.as_secs()).max(least_until).min(ca.until);
-    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let key = postern_common::new_key_pair()?;
     let mut parameters = CertificateParams::new(names)?;
     parameters.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     parameters.key_usages = vec![KeyUsagePurpose::DigitalSignature];

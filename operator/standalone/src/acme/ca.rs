@@ -15,7 +15,7 @@ use postern_dataplane::Challenges;
 use postern_explain::describe::first_few;
 use postern_output::failure::Failure;
 use postern_output::notice::Notice;
-use rcgen::{CertificateParams, CertificateSigningRequest, CustomExtension, DistinguishedName, KeyPair};
+use rcgen::{CertificateParams, CertificateSigningRequest, CustomExtension, DistinguishedName};
 use rustls::pki_types::PrivateKeyDer;
 use rustls::sign::CertifiedKey;
 use serde::{Deserialize, Serialize};
@@ -282,7 +282,7 @@ async fn bounded<T>(
 
 /// Creates the request for a certificate, and its key in PEM. instant-acme would choose P-384, which makes handshakes slower.
 fn signing_request(hosts: &Hosts) -> Result<(CertificateSigningRequest, String), rcgen::Error> {
-    let pair = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
+    let pair = postern_common::new_key_pair()?;
     let mut parameters = CertificateParams::new(Vec::from_iter(hosts.iter().cloned()))?;
     // A CA would take rcgen's default common name for another host.
     parameters.distinguished_name = DistinguishedName::new();
@@ -292,7 +292,7 @@ fn signing_request(hosts: &Hosts) -> Result<(CertificateSigningRequest, String),
 /// Creates the certificate of a challenge (RFC 8737, section 3).
 fn proof(host: &str, digest: &[u8]) -> Result<CertifiedKey, OrderError> {
     let (pair, mut parameters) =
-        (KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?, CertificateParams::new([host.to_owned()])?);
+        (postern_common::new_key_pair()?, CertificateParams::new([host.to_owned()])?);
     parameters.custom_extensions = vec![CustomExtension::new_acme_identifier(digest)];
     let certificate = parameters.self_signed(&pair)?;
     let key = rustls::crypto::ring::sign::any_ecdsa_type(&PrivateKeyDer::Pkcs8(pair.serialize_der().into()))?;
@@ -329,6 +329,6 @@ mod tests {
     #[test]
     fn certificates_are_ordered_for_p256_keys() {
         let (_, key) = signing_request(&Hosts::from(["shop.test".to_owned()])).expect("a request");
-        assert!(KeyPair::from_pem(&key).expect("a key").is_compatible(&rcgen::PKCS_ECDSA_P256_SHA256));
+        assert!(rcgen::KeyPair::from_pem(&key).expect("a key").is_compatible(&rcgen::PKCS_ECDSA_P256_SHA256));
     }
 }
