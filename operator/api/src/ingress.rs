@@ -172,17 +172,3 @@ pub fn default_class(classes: &Objects<IngressClass>) -> Option<&IngressClass> {
     let age = |class: &IngressClass| class.metadata.creation_timestamp.as_ref().map(|time| time.0);
     defaults.max_by_key(|(key, class)| (age(class), Reverse(*key))).map(|(_, class)| &**class)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_match_as_clients_send_them() {
-        assert_eq!(
-            literal("/shop/caf\u{e9} (new)", false),
-            PathMatch::PathPrefix("/shop/caf%C3%A9%20(new)".into())
-        );
-        assert_eq!(literal("/a//b.c", true), PathMatch::RegularExpression(r"/a//b\.c".into()));
-    }
-}

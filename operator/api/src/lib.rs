@@ -9,7 +9,7 @@ pub mod kinds;
 pub mod manifest;
 pub mod names;
 pub mod nearest;
-mod pattern;
+pub mod pattern;
 pub mod plain;
 pub mod relations;
 pub mod types;

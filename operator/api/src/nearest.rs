@@ -1,8 +1,9 @@
 //! Suggestions for misspelled names.
 
-/// Limits on the number and length of candidates. A tenant who can create objects could otherwise make translation slow.
-const MAX_CANDIDATES: usize = 50;
-const MAX_LENGTH: usize = 63;
+/// The most candidates that are compared. A tenant who can create objects could otherwise make translation slow.
+pub const MAX_CANDIDATES: usize = 50;
+/// The longest name that is compared, for the same reason.
+pub const MAX_LENGTH: usize = 63;
 
 /// Returns the candidate that `name` was most likely meant to be, or `None` if none is close.
 pub fn closest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
@@ -34,29 +35,4 @@ pub fn is_within(most: usize, word: &str, name: &str) -> bool {
 /// Returns a question to append to a message, or an empty string if no candidate is close.
 pub fn nearest<'a>(name: &str, candidates: impl Iterator<Item = &'a str>) -> String {
     closest(name, candidates).map_or_else(String::new, |candidate| format!("; did you mean `{candidate}`?"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn closest_finds_the_misspelled_name_or_none() {
-        assert_eq!(closest("wbe", ["api", "web", "web-2"].into_iter()), Some("web"));
-        assert_eq!(closest("web", ["api", "web-internal"].into_iter()), None);
-    }
-
-    #[test]
-    fn closest_compares_a_bounded_number_of_short_names() {
-        let long = "x".repeat(MAX_LENGTH + 1);
-        assert_eq!(closest(&long, [&*long].into_iter()), None);
-        let names: Vec<String> = (0..1_000).map(|number| format!("{number:0>MAX_LENGTH$}")).collect();
-        let mut taken = 0;
-        let names = names.iter().map(|name| {
-            taken += 1;
-            name.as_str()
-        });
-        assert_eq!(closest(&"x".repeat(MAX_LENGTH), names), None);
-        assert_eq!(taken, MAX_CANDIDATES);
-    }
 }

@@ -5,7 +5,8 @@ use std::sync::OnceLock;
 use regex_automata::meta::Regex;
 
 /// A regular expression as a CRD or Kubernetes writes it. Without anchors, it may match anywhere in a value.
-pub(crate) struct Pattern {
+pub struct Pattern {
+    /// The expression.
     pub text: &'static str,
     /// A description that follows "must be".
     pub description: &'static str,
@@ -22,7 +23,8 @@ impl Pattern {
         ALL.iter().copied().find(|pattern| pattern.text == text)
     }
 
-    pub(crate) fn is_match(&self, text: &str) -> bool {
+    /// Returns whether the expression matches a text.
+    pub fn is_match(&self, text: &str) -> bool {
         self.compiled
             .get_or_init(|| Regex::new(self.text).expect("the patterns of the API compile: tested"))
             .is_match(text)
@@ -33,7 +35,8 @@ macro_rules! patterns {
     ($($(#[$doc:meta])* $name:ident = $text:literal, $description:literal;)+) => {
         $($(#[$doc])* pub(crate) static $name: Pattern = Pattern::new($text, $description);)+
 
-        static ALL: &[&Pattern] = &[$(&$name),+];
+        /// All patterns.
+        pub static ALL: &[&Pattern] = &[$(&$name),+];
     };
 }
 
@@ -118,17 +121,4 @@ patterns! {
          http.request.method, http.request.header.NAME or http.request.cookie.NAME";
     /// A prefixed path in `routability`; its domain is checked separately.
     PREFIXED = r"^.*/.+$", "a domain and a path";
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn patterns_compile_and_reject_a_trailing_line_break() {
-        for pattern in ALL {
-            // `$` is the end of the text, as in Go.
-            assert!(!pattern.is_match("example.com/a\n"), "{}", pattern.text);
-        }
-    }
 }

@@ -25,7 +25,7 @@ const OTHERS: usize = 2;
 
 /// The set of values that a part of a request, such as the path, can have.
 #[derive(Clone, Copy, Debug, Eq, Hash, PartialEq)]
-pub(crate) struct Domain {
+pub struct Domain {
     /// A regular expression for the printable values of the request part. Sample requests use only these.
     readable: &'static str,
     /// A regular expression for all values of the request part, printable or not.
@@ -33,26 +33,26 @@ pub(crate) struct Domain {
 }
 
 /// A DFA for several regular expressions, each of which must match a whole text.
-pub(crate) struct Automaton {
+pub struct Automaton {
     states: dense::DFA<Vec<u32>>,
     start: StateID,
     /// The most readable byte of each byte class that the automaton distinguishes.
     pub(crate) alphabet: Vec<u8>,
     /// The partition of all texts by which expressions match them.
-    pub(crate) classes: Vec<TextClass>,
+    pub classes: Vec<TextClass>,
 }
 
 /// A class of texts that are all matched by the same expressions.
 #[derive(Debug)]
-pub(crate) struct TextClass {
+pub struct TextClass {
     /// The shortest text of the class. It is empty only if the class has no other text.
-    pub(crate) text: String,
+    pub text: String,
     /// The expressions that match the texts of the class.
-    pub(crate) matching: BTreeSet<String>,
+    pub matching: BTreeSet<String>,
 }
 
 /// Builds automata and caches them.
-pub(crate) struct Automata {
+pub struct Automata {
     known: HashMap<(Domain, BTreeSet<String>), Result<Arc<Automaton>, Obstacle>>,
     /// The remaining memory budget for new automata, in bytes.
     left: usize,
@@ -68,7 +68,7 @@ impl Default for Automata {
 
 impl Domain {
     /// Creates a domain from an expression for its printable values and an expression for all of its values.
-    pub(crate) const fn new(readable: &'static str, all: &'static str) -> Self {
+    pub const fn new(readable: &'static str, all: &'static str) -> Self {
         Self { readable, all }
     }
 }
@@ -82,11 +82,7 @@ impl Automata {
     /// Returns the automaton of expressions for the texts of a domain. All expressions must be valid.
     ///
     /// Fails if the automaton would be too large, or if a class of texts has no printable member.
-    pub(crate) fn of(
-        &mut self,
-        domain: Domain,
-        expressions: BTreeSet<String>,
-    ) -> Result<Arc<Automaton>, Obstacle> {
+    pub fn of(&mut self, domain: Domain, expressions: BTreeSet<String>) -> Result<Arc<Automaton>, Obstacle> {
         let key = (domain, expressions);
         if let Some(known) = self.known.get(&key) {
             return known.clone();
@@ -115,7 +111,7 @@ impl Automaton {
     }
 
     /// Returns the DFA state after reading a text; `None` if no value of the domain begins with that text.
-    pub(crate) fn after(&self, text: &str) -> Option<StateID> {
+    pub fn after(&self, text: &str) -> Option<StateID> {
         text.bytes().try_fold(self.start, |state, byte| self.next(state, byte))
     }
 
@@ -126,7 +122,7 @@ impl Automaton {
 
     /// Returns the indexes of the expressions that match a text which ends in this state; `None` if that text is not a printable
     /// value of the domain.
-    pub(crate) fn matching(&self, state: StateID) -> Option<Vec<usize>> {
+    pub fn matching(&self, state: StateID) -> Option<Vec<usize>> {
         self.matching_in(READABLE, state)
     }
 
@@ -208,58 +204,4 @@ fn text(steps: &[(StateID, usize, u8)], mut at: usize) -> Option<String> {
     }
     bytes.reverse();
     String::from_utf8(bytes).ok()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn classes(domain: &'static str, expressions: &[&str]) -> Vec<(String, String)> {
-        let expressions = expressions.iter().map(ToString::to_string).collect();
-        let automaton =
-            Automata::default().of(Domain::new(domain, domain), expressions).expect("they are small");
-        let classes = automaton.classes.iter();
-        let mut classes: Vec<_> = classes
-            .map(|class| (class.text.clone(), Vec::from_iter(class.matching.iter().cloned()).join(" ")))
-            .collect();
-        classes.sort();
-        classes
-    }
-
-    #[test]
-    fn each_combination_of_expressions_has_its_shortest_text() {
-        let expected = [
-            ("a", "a.*"),
-            ("aab", ".*b a.*"),
-            ("ab", ".*b a.* abc?"),
-            ("abc", "a.* abc?"),
-            ("b", ".*b"),
-            ("c", ""),
-        ];
-        assert_eq!(classes("[a-z]*", &["a.*", ".*b", "abc?"]), expected.map(|(a, b)| (a.into(), b.into())));
-    }
-
-    #[test]
-    fn empty_text_stands_only_for_itself() {
-        assert_eq!(classes("a*", &["a*"]), [("a".into(), "a*".into())]);
-        assert_eq!(classes("a*", &["a+"]), [(String::new(), String::new()), ("a".into(), "a+".into())]);
-    }
-
-    #[test]
-    fn expressions_that_are_too_large_together_are_an_error() {
-        let expressions = [".*a.{24}", ".*b.{24}"].map(String::from).into();
-        let domain = Domain::new(".*", ".*");
-        assert_eq!(Automata::default().of(domain, expressions).err(), Some(Obstacle::LargeExpressions));
-    }
-
-    #[test]
-    fn texts_that_cannot_be_shown_are_an_error_unless_others_match_the_same() {
-        let domain = Domain::new("(?u:.*)", ".*");
-        let obstacle = |expressions: &[&str]| {
-            let expressions = expressions.iter().map(ToString::to_string).collect();
-            Automata::default().of(domain, expressions).err()
-        };
-        assert_eq!(obstacle(&["[ -~]*", ".*"]), None);
-        assert_eq!(obstacle(&[r"a\xff"]), Some(Obstacle::UnreadableText));
-    }
 }

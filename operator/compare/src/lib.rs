@@ -8,7 +8,7 @@
 //! automaton would be too large, the hosts are reported as [`Undecided`] rather than as equal.
 
 mod audit;
-mod automaton;
+pub mod automaton;
 mod combine;
 mod connections;
 mod effort;
@@ -34,7 +34,7 @@ pub use explore::Undecided;
 use explore::{Pair, Search, explore};
 pub use find::{Region, Wanted, connections, find};
 pub use obstacle::Obstacle;
-pub use paths::{Plain, plain_path};
+pub use paths::{PATHS, Plain, plain_path};
 pub use sample::SampleRequest;
 pub use shadows::{Shadow, shadows};
 

@@ -21,7 +21,7 @@ macro_rules! character {
 }
 
 /// Normalized paths with slashes merged. No segment is `.` or `..`.
-const PATHS: Domain = {
+pub const PATHS: Domain = {
     let all = concat!(r"/|(?:/(?:\.*", character!(), r"(?:\.|", character!(), r")*|\.{3,}))+/?");
     Domain::new(all, all)
 };
@@ -180,49 +180,4 @@ pub fn plain_path(expression: &str) -> Option<Plain> {
     };
     let prefix = if prefix.is_empty() { "/" } else { prefix };
     Some(Plain { path: PathMatch::PathPrefix(prefix.into()), also })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn expressions_for_a_path_or_what_is_below_are_plain() {
-        let exact = |path: &str| Some((PathMatch::Exact(path.into()), None));
-        let prefix = |path: &str, also: Option<&str>| {
-            Some((PathMatch::PathPrefix(path.into()), also.map(String::from)))
-        };
-        for (expression, expected) in [
-            ("/api", exact("/api")),
-            (r"^/a\.b/$", exact("/a.b/")),
-            ("/api(/.*)?", prefix("/api", None)),
-            ("/api(/|$)(.*)", prefix("/api", None)),
-            ("/api/.*", prefix("/api", Some("/api"))),
-            (".*", prefix("/", None)),
-            ("/.*", prefix("/", None)),
-            ("/api.*", None),
-            ("/a|/b", None),
-            ("/users/[0-9]+", None),
-            ("(", None),
-            ("x", None),
-        ] {
-            assert_eq!(plain_path(expression).map(|it| (it.path, it.also)), expected, "{expression}");
-        }
-    }
-
-    #[test]
-    fn paths_are_those_that_normalization_returns() {
-        let automaton = Automata::default().of(PATHS, BTreeSet::new()).expect("it is small");
-        let is_path =
-            |path: &str| automaton.after(path).is_some_and(|state| automaton.matching(state).is_some());
-        for path in ["/", "/a", "/a/", "/a.b/.c/..d/...", "/a%20b%2F%5C%7F", "/a;b=c", "/[a]"] {
-            assert!(is_path(path), "{path}");
-        }
-        for path in [
-            "", "a", "*", "//", "/a//b", "/.", "/a/../b", "/..", "/%41", "/%2", "/%2f", "/a b", "/a?b",
-            r"/\", "/é",
-        ] {
-            assert!(!is_path(path), "{path}");
-        }
-    }
 }

@@ -138,26 +138,3 @@ pub(crate) fn is_label(text: &str) -> bool {
         && bytes.last() != Some(&b'-')
         && bytes.iter().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
 }
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn only_other_ordinary_names_skip_the_check() {
-        let check = Check { accepted: &Accepted::default(), name: "test", exempts_converted: false };
-        let value = |[host, first, second, header]: [&str; 4]| json!({ "spec": { "hostnames": [host], "targetRefs": [{ "name": first }, { "name": second }], "set": { "name": header } } });
-        assert_eq!(check.once(&value(["a.test", "a", "b", "x"]), || Ok::<_, ()>(())), Ok(()));
-        assert_eq!(check.once(&value(["b.test", "c", "d", "x"]), || Err(())), Ok(()));
-        for other in [
-            ["a..test", "a", "b", "x"],
-            ["a.test", "a", "a", "x"],
-            ["a.test", "", "b", "x"],
-            ["a.test", "a", "b", "host"],
-        ] {
-            assert_eq!(check.once(&value(other), || Err(())), Err(()), "{other:?}");
-        }
-    }
-}

@@ -99,28 +99,3 @@ pub fn covers(leaf: &CertificateDer<'_>, hostname: &Hostname) -> bool {
     let leaf = ParsedCertificate::try_from(leaf);
     name.is_ok_and(|name| leaf.is_ok_and(|leaf| verify_server_name(&leaf, &name).is_ok()))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn wildcard_certificates_are_for_one_label() {
-        for (name, hostname, is_covered) in [
-            ("shop.test", "Shop.test", true),
-            ("*.shop.test", "app.shop.test", true),
-            ("*.shop.test", "*.shop.test", true),
-            ("*.shop.test", "a.b.shop.test", false),
-            ("*.shop.test", "shop.test", false),
-            ("*.test", "*.shop.test", false),
-            ("app.shop.test", "*.shop.test", false),
-        ] {
-            let pair = rcgen::generate_simple_self_signed([name.to_owned()]).expect("the name is valid");
-            let parsed = match hostname.strip_prefix('*') {
-                Some(suffix) => Hostname::Wildcard(suffix.into()),
-                None => Hostname::Exact(hostname.into()),
-            };
-            assert_eq!(covers(pair.cert.der(), &parsed), is_covered, "{name} for {hostname}");
-        }
-    }
-}

@@ -117,7 +117,7 @@ fn is_cause(of: &Conditions<'_>, condition: &Condition) -> bool {
 }
 
 /// Returns whether a message sends its reader on to other conditions.
-fn leads_elsewhere(message: &str) -> bool {
+pub fn leads_elsewhere(message: &str) -> bool {
     message.split_once(": see ").is_some_and(|(_, place)| place.contains("condition"))
 }
 
@@ -133,18 +133,4 @@ pub fn parent_name(reference: &ParentReference, own_namespace: &str) -> String {
     let section = reference.section_name.iter().map(|name| format!("/{name}"));
     let port = reference.port.iter().map(|port| format!(":{port}"));
     format!("{kind}{namespace}/{}", reference.name) + &section.chain(port).collect::<String>()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn conditions_that_lead_to_others_are_left_out() {
-        assert!(leads_elsewhere("Listeners `http`, `https` are not valid: see their conditions"));
-        assert!(!leads_elsewhere(
-            "Gateway `a/b` has no listener that takes HTTPRoutes: see its allowedRoutes"
-        ));
-        assert!(!leads_elsewhere("No address has been assigned to the Gateway yet"));
-    }
 }

@@ -6,6 +6,7 @@ mod combine;
 mod compare;
 mod cost;
 mod delta;
+mod expressions;
 mod htpasswd;
 mod laws;
 mod layer4;

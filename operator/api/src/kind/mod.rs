@@ -250,13 +250,3 @@ impl Serialize for Kind {
         serializer.serialize_str(self.as_str())
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn no_kind_comes_before_the_first() {
-        assert_eq!(Kind::all().min(), Some(Kind::FIRST));
-    }
-}

@@ -111,19 +111,3 @@ fn find_typos(node: &Node, fields: Fields, name: &str, path: &str, found: &mut V
         found.push(Finding { at: entry.key_at, path, message, hint: Some(hint) });
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::manifest::yaml;
-
-    #[test]
-    fn misspelled_path_type_is_an_error_if_it_would_expose_more_paths() {
-        for (path_type, errors) in [("Exact", 0), ("exact", 1), ("Excat", 1), ("Prefix", 0), ("prefix", 0)] {
-            let rule = format!("{{http: {{paths: [{{path: /a, pathType: {path_type}}}]}}}}");
-            let text = format!("{{apiVersion: {VERSION}, kind: Ingress, spec: {{rules: [{rule}]}}}}");
-            let node = yaml::documents(&text).find_map(Result::ok).expect("a document");
-            assert_eq!(check(&node).len(), errors, "{path_type}");
-        }
-    }
-}

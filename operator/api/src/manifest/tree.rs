@@ -17,30 +17,36 @@ pub(super) struct Position {
 
 /// A value with its position. For a list or a mapping, that is the position of its key.
 #[derive(Clone, Debug)]
-pub(super) struct Node {
-    pub at: Position,
-    pub content: Content,
+pub struct Node {
+    pub(super) at: Position,
+    pub(super) content: Content,
 }
 
 /// The value of a node.
 #[derive(Clone, Debug)]
-pub(super) enum Content {
+pub enum Content {
+    /// No value.
     Null,
+    /// True or false.
     Bool(bool),
+    /// A number.
     Number(Number),
+    /// A string.
     Text(String),
+    /// A list.
     List(Vec<Node>),
+    /// A mapping.
     Map(Vec<Entry>),
     /// A scalar that JSON cannot represent, with the reason.
     Bad(&'static str),
 }
 
-/// An entry of a mapping. Keys can repeat until [`Node::flaws`] has been checked.
+/// An entry of a mapping. Keys can repeat until `Node::flaws` has been checked.
 #[derive(Clone, Debug)]
-pub(super) struct Entry {
-    pub key: String,
-    pub key_at: Position,
-    pub value: Node,
+pub struct Entry {
+    pub(super) key: String,
+    pub(super) key_at: Position,
+    pub(super) value: Node,
 }
 
 /// An error in a value.

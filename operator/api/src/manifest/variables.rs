@@ -76,10 +76,12 @@ pub(super) fn remaining(node: &Node, found: &mut BTreeMap<(usize, usize), String
     }
 }
 
-struct Expansion<'a> {
-    values: &'a Variables,
+/// The substitution of variables in one object.
+pub struct Expansion<'a> {
+    /// The values to substitute.
+    pub values: &'a Variables,
     /// The bytes that substituted variables may still add to the object.
-    room: usize,
+    pub room: usize,
 }
 
 impl Expansion<'_> {
@@ -121,7 +123,8 @@ impl Expansion<'_> {
         replaced + rest
     }
 
-    fn text(&mut self, text: &str) -> String {
+    /// Returns a text with its variables substituted.
+    pub fn text(&mut self, text: &str) -> String {
         let (mut expanded, mut rest) = (String::new(), text);
         while let Some((before, after)) = rest.split_once("${") {
             expanded += before;
@@ -203,37 +206,4 @@ fn typed(text: &str, at: Position) -> Option<Content> {
     let node = yaml::documents(text).next()?.ok()?;
     let is_block = matches!(node.content, Content::Map(_)) && !text.starts_with('{');
     (!is_block).then(|| Node::from_value(node.to_value(), at).content)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn expand(text: &str) -> String {
-        let values = [("DOMAIN", "a.shop.test"), ("EMPTY", ""), ("LOOP", "${LOOP}")];
-        let values = Variables::from(values.map(|(name, value)| (name.into(), value.into())));
-        Expansion { values: &values, room: 100 }.text(text)
-    }
-
-    #[test]
-    fn expressions_have_the_values_that_the_shell_gives_them() {
-        for (text, expanded) in [
-            ("www.${DOMAIN}/${EMPTY}", "www.a.shop.test/"),
-            ("${DOMAIN:=b} ${EMPTY:-c} ${NONE=d} ${NONE:=${DOMAIN}}", "a.shop.test c d a.shop.test"),
-            ("${DOMAIN/./-} ${DOMAIN//./-}", "a-shop.test a-shop-test"),
-            ("${DOMAIN#a.} ${DOMAIN%.test} ${DOMAIN:2:4} ${DOMAIN^^}", "shop.test a.shop shop A.SHOP.TEST"),
-            ("$${DOMAIN} $DOMAIN ${LOOP}", "${DOMAIN} $DOMAIN ${LOOP}"),
-        ] {
-            assert_eq!(expand(text), expanded);
-        }
-    }
-
-    #[test]
-    fn what_cannot_be_evaluated_stays() {
-        for text in ["${NONE}", "/${1}", "${DOMAIN", "${}", "${DOMAIN%.*}", "${DOMAIN\u{e9}}", "${DOMAIN//}"]
-        {
-            assert_eq!(expand(text), text);
-        }
-        assert!(expand(&"${DOMAIN}".repeat(10)).ends_with("test${DOMAIN}"));
-    }
 }

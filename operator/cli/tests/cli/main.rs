@@ -8,6 +8,7 @@ mod cluster;
 mod echo;
 mod every;
 mod explain;
+mod explanations;
 mod first_steps;
 mod foreign;
 mod from_ingress;

@@ -115,14 +115,14 @@ pub(super) fn items(list: &str) -> impl Iterator<Item = &str> {
 
 /// A size in nginx's notation, such as `8m`.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Size {
+pub struct Size {
     pub(super) bytes: u64,
     /// The size as a Kubernetes quantity, in the unit that the user chose.
-    pub(super) quantity: String,
+    pub quantity: String,
 }
 
 /// Parses a size such as `8m`.
-pub(super) fn size(text: &str) -> Option<Size> {
+pub fn size(text: &str) -> Option<Size> {
     let (number, unit) = text.split_at(text.find(|char: char| !char.is_ascii_digit()).unwrap_or(text.len()));
     let (unit, factor) = match unit {
         "" => ("", 1),
@@ -175,33 +175,11 @@ pub(super) fn networks(list: &str) -> Result<Vec<IpNet>, String> {
 }
 
 /// Returns whether a list of networks admits every client. `0.0.0.0/0` alone keeps out those that come by IPv6.
-pub(super) fn admits_everybody(list: &str) -> bool {
+pub fn admits_everybody(list: &str) -> bool {
     networks(list).is_ok_and(|networks| everywhere().iter().all(|all| networks.contains(all)))
 }
 
 /// Returns the networks that have all addresses of IPv4 and IPv6.
 pub(super) fn everywhere() -> [IpNet; 2] {
     [IpNet::V4(ipnet::Ipv4Net::default()), IpNet::V6(ipnet::Ipv6Net::default())]
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_valid_ranges_with_all_addresses_of_both_families_admit_everybody() {
-        for ranges in ["0.0.0.0/0,::/0", "::/0, 192.0.2.1, 0.0.0.0/0"] {
-            assert!(admits_everybody(ranges), "{ranges}");
-        }
-        for ranges in [
-            "0.0.0.0/0",
-            "::/0",
-            "0.0.0.0,::",
-            "0.0.0.0/1,::/0",
-            "0.0.0.0/0,::/0,office",
-            "0.0.0.0/0,::/0,::/129",
-        ] {
-            assert!(!admits_everybody(ranges), "{ranges}");
-        }
-    }
 }

@@ -7,7 +7,7 @@ use super::annotations::{Annotations, is_cleartext, is_off, is_unclear, means_no
 
 /// How the conversion treats an annotation.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Treatment {
+pub enum Treatment {
     /// The annotation becomes filters or policies. Whether it behaves as in ingress-nginx is determined for each path.
     Converted,
     /// The annotation becomes filters or policies that restrict access, so the Ingress's paths must never be served without it.
@@ -25,7 +25,7 @@ const FASTCGI: &str = "put an HTTP server in front of the FastCGI backend";
 const FIREWALL: &str = "put a web application firewall in front of the Service";
 
 /// An unknown annotation name that has one of these words was probably meant to keep clients out.
-const GUARD_WORDS: [&str; 8] =
+pub const GUARD_WORDS: [&str; 8] =
     ["allowlist", "auth", "blacklist", "blocklist", "denylist", "modsecurity", "snippet", "whitelist"];
 
 /// The annotations that ask for TLS, or for its verification.
@@ -33,7 +33,7 @@ const OF_TLS: [&str; 5] =
     ["backend-protocol", "force-ssl-redirect", "proxy-ssl-secret", "proxy-ssl-verify", "ssl-passthrough"];
 
 /// The annotations of ingress-nginx 1.15, sorted by name.
-const ANNOTATIONS: &[(&str, Treatment)] = &[
+pub const ANNOTATIONS: &[(&str, Treatment)] = &[
     ("affinity", Converted),
     ("affinity-canary-behavior", Converted),
     ("affinity-mode", Converted),
@@ -181,7 +181,7 @@ pub(super) fn treatment(name: &str) -> Option<Treatment> {
 }
 
 /// Returns whether an annotation is unneeded, changed or unsupported; `None` if only converting a path can tell.
-pub(super) fn verdict(name: &str, value: &str) -> Option<Verdict> {
+pub fn verdict(name: &str, value: &str) -> Option<Verdict> {
     Some(match treatment(name) {
         Some(Converted | Guard) => Verdict::Unsupported(mistake(name, value)?),
         Some(Tuning) => Verdict::Unneeded("it only tunes nginx and does not affect responses".into()),
@@ -254,7 +254,7 @@ pub(super) fn protects(name: &str, value: &str) -> bool {
 }
 
 /// Returns the annotations that turn a protection on. Their companions, such as `auth-realm`, protect nothing by themselves.
-fn guards() -> impl Iterator<Item = &'static str> {
+pub fn guards() -> impl Iterator<Item = &'static str> {
     [
         "allowlist-source-range",
         "auth-secret",
@@ -272,70 +272,4 @@ fn guards() -> impl Iterator<Item = &'static str> {
         "whitelist-source-range",
     ]
     .into_iter()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn annotations_are_sorted_and_documented() {
-        let page = include_str!("../../../../docs/reference/ingress-nginx.md");
-        let part = |title: &str| {
-            let (_, part) = page.split_once(title).expect("the page has this part");
-            part.split("\n#").next().expect("it has text")
-        };
-        let is_documented = |(name, treatment): &&(&str, Treatment)| {
-            let (title, text) = match treatment {
-                Converted | Guard => ("\n### Converted\n", ""),
-                Changed(what) => ("\n### Changed\n", *what),
-                Unsupported(fix) => ("\n### Not supported\n", *fix),
-                Tuning => ("\n### Not needed\n", ""),
-            };
-            part(title).lines().any(|line| line.contains(&format!("`{name}`")) && line.contains(text))
-        };
-        assert!(ANNOTATIONS.is_sorted_by(|(a, _), (b, _)| a < b));
-        let missing = ANNOTATIONS.iter().filter(|annotation| !is_documented(annotation));
-        assert_eq!(missing.map(|(name, _)| *name).collect::<Vec<_>>(), [""; 0]);
-    }
-
-    #[test]
-    fn guard_is_recognized_in_an_ingress_that_cannot_be_read() {
-        for name in guards().chain(GUARD_WORDS).chain(["force-ssl-redirect", "ssl-passthrough"]) {
-            assert!(
-                postern_api::relations::may_be_guard_annotation(name),
-                "add a word of `{name}` to GUARD_ANNOTATIONS"
-            );
-        }
-    }
-
-    #[test]
-    fn annotation_that_is_off_asks_for_nothing() {
-        assert!(matches!(verdict("enable-modsecurity", "false"), Some(Verdict::Unneeded(_))));
-        assert!(matches!(verdict("enable-modsecurity", "true"), Some(Verdict::Unsupported(_))));
-    }
-
-    #[test]
-    fn unknown_name_is_not_needed_unless_it_looks_like_a_guard() {
-        for name in [
-            "hsts",
-            "add-base-url",
-            "session-cookie-hash",
-            "ssl-protocols",
-            "proxy-buffers",
-            "set-real-ip-from",
-        ] {
-            assert!(matches!(verdict(name, "true"), Some(Verdict::Unneeded(_))), "{name}");
-        }
-        for name in [
-            "auth-ulr",
-            "atuh-url",
-            "whitelist-source-ranges",
-            "white-list-source-range",
-            "Auth-Type",
-            "limit-rsp",
-        ] {
-            assert!(matches!(verdict(name, "true"), Some(Verdict::Unsupported(_))), "{name}");
-        }
-    }
 }

@@ -87,7 +87,7 @@ const CONVERTED: [&str; 41] = [
 ];
 
 /// The keys of ingress-nginx's ConfigMap that a protection depends on, so that a misspelled one must not be ignored.
-const PROTECTIONS: [&str; 11] = [
+pub const PROTECTIONS: [&str; 11] = [
     "block-cidrs",
     "block-referers",
     "block-user-agents",
@@ -358,16 +358,5 @@ fn of_converted(key: &str, value: &str) -> Verdict {
         Some(fix) => Verdict::Unsupported(fix),
         None if is_valid || value.is_empty() => Verdict::Kept,
         None => Verdict::Changed("its value is not valid, so the default applies: correct it".into()),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn guard_for_all_ingresses_protects_one_that_is_not_served() {
-        let unknown =
-            super::PROTECTIONS.into_iter().filter(|key| !postern_api::relations::GUARD_KEYS.contains(key));
-        // These keys only change what another access check does.
-        assert_eq!(Vec::from_iter(unknown), ["global-auth-response-headers", "use-forwarded-headers"]);
     }
 }

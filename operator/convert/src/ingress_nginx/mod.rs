@@ -5,27 +5,27 @@
 //! be converted keeps its paths and responds with 500, so that no request gets past what an annotation demands.
 
 mod admission;
-mod annotations;
-mod behavior;
+pub mod annotations;
+pub mod behavior;
 mod canary;
 mod capabilities;
-mod catalog;
+pub mod catalog;
 mod classes;
-mod controller;
+pub mod controller;
 mod demands;
 mod gateway;
 mod hosts;
 mod matches;
 mod objects;
 mod options;
-mod others;
-mod paths;
-mod proof;
+pub mod others;
+pub mod paths;
+pub mod proof;
 mod report;
 mod rules;
 mod servers;
 mod shape;
-mod snippet;
+pub mod snippet;
 mod source;
 
 use std::cmp::Reverse;

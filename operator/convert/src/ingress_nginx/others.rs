@@ -7,7 +7,7 @@ use super::catalog;
 
 /// Where another program's annotation belongs once its Ingress is converted to Gateway API objects.
 #[derive(Clone, Copy, Debug, Eq, PartialEq)]
-pub(super) enum Place {
+pub enum Place {
     /// The annotation goes on the Gateway or ListenerSet that has the host's certificate, where cert-manager looks for it.
     Listeners,
     /// The annotation goes on the Gateway, where external-dns looks for the target of its records.
@@ -42,7 +42,7 @@ const BOOKKEEPING: [&str; 13] = [
 ];
 
 /// Returns which generated object, if any, gets another program's annotation; `None` for an annotation of ingress-nginx.
-pub(super) fn place(name: &str, value: &str) -> Option<Place> {
+pub fn place(name: &str, value: &str) -> Option<Place> {
     if name.starts_with(PREFIX) {
         return None;
     }
@@ -95,29 +95,4 @@ pub(super) fn has_counterpart(name: &str, own: &Annotations<'_>) -> bool {
 pub(super) fn protection_under_any_prefix<'a>(name: &'a str, value: &str) -> Option<&'a str> {
     let (_, rest) = name.split_once('/')?;
     (catalog::protects(rest, value) && !is_off(value.trim())).then_some(rest)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn guards_of_other_controllers_are_told_from_their_other_annotations() {
-        for name in [
-            "traefik.ingress.kubernetes.io/router.middlewares",
-            "nginx.org/basic-auth-secret",
-            "haproxy.org/allow-list",
-            "konghq.com/plugins",
-            "alb.ingress.kubernetes.io/inbound-cidrs",
-            "ingress.kubernetes.io/whitelist-source-range",
-            "nginx.ingress.kubernetes/auth-url",
-        ] {
-            assert_eq!(place(name, "a"), Some(Place::OtherGuard), "{name}");
-            assert!(postern_api::relations::may_be_guard_annotation(name), "{name}");
-        }
-        for name in ["nginx.org/rewrites", "traefik.ingress.kubernetes.io/router.entrypoints"] {
-            assert_eq!(place(name, "a"), Some(Place::OtherController), "{name}");
-        }
-        assert_eq!(place("example.com/author", "a"), Some(Place::Routes));
-    }
 }

@@ -9,7 +9,7 @@ use postern_config::{PathMatch, PathModifier};
 const TAILS: [(&str, &str); 3] = [("(/|$)(.*)", "$2"), ("/?(.*)", "$1"), ("/(.*)", "$1")];
 
 /// Returns the simplest match that approximates a path's expression, ideally a prefix. The error tells the user what to do.
-pub(super) fn matched(path: &str) -> Result<PathMatch, String> {
+pub fn matched(path: &str) -> Result<PathMatch, String> {
     prefix(path).map_or_else(|| expression(path), |(prefix, _)| Ok(PathMatch::PathPrefix(prefix.into())))
 }
 
@@ -146,7 +146,7 @@ pub(super) fn anchored(path: &str) -> String {
 }
 
 /// Returns the number of groups that a pattern captures.
-pub(super) fn groups(pattern: &str) -> usize {
+pub fn groups(pattern: &str) -> usize {
     let captures = |index: usize| {
         let rest = &pattern[index + 1..];
         !rest.starts_with('?') || rest.starts_with("?P<") || rest.starts_with("?<")
@@ -155,7 +155,7 @@ pub(super) fn groups(pattern: &str) -> usize {
 }
 
 /// Returns the lower-case prefix that all paths which match an expression have in common.
-pub(super) fn start(path: &str) -> String {
+pub fn start(path: &str) -> String {
     let end = path.find(|char| char == '.' || !is_literal(char)).unwrap_or(path.len());
     // A quantifier makes the character before it optional.
     let end = if path[end..].starts_with(['?', '*', '{']) { end.saturating_sub(1) } else { end };
@@ -169,7 +169,7 @@ pub(super) fn quoted(text: &str) -> String {
 }
 
 /// Returns a path prefix that covers all paths of an expression. It replaces an expression that cannot be converted.
-pub(super) fn around(path: &str) -> String {
+pub fn around(path: &str) -> String {
     if has_alternatives(path) {
         return "/".into();
     }
@@ -184,7 +184,7 @@ pub(super) fn around(path: &str) -> String {
 }
 
 /// Returns the standard path modifier for a `rewrite-target`: `Some(None)` if the path stays, `None` if no modifier can do it.
-pub(super) fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>> {
+pub fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>> {
     if !target.starts_with('/') || target.contains('?') {
         return None;
     }
@@ -244,52 +244,4 @@ fn operators(pattern: &str) -> impl Iterator<Item = (usize, char)> + '_ {
         }
         false
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_that_stand_for_a_prefix_are_one() {
-        let is_prefix = |path: &str, prefix: &str| {
-            assert_eq!(matched(path), Ok(PathMatch::PathPrefix(prefix.into())), "{path}");
-        };
-        is_prefix("/", "/");
-        is_prefix("/api", "/api");
-        is_prefix("/robots.txt", "/robots.txt");
-        is_prefix("/api(/|$)(.*)", "/api");
-        is_prefix("/(.*)", "/");
-        let expression = |text: &str| Ok(PathMatch::RegularExpression(text.into()));
-        assert_eq!(matched("/v[0-9]+/users"), expression("(?i)/v[0-9]+/users.*"));
-        assert_eq!(matched("/a(b|c)$"), expression("(?i)/a(b|c)$.*"));
-        assert_eq!(matched("/../shop"), expression("(?i)/../shop.*"));
-        assert_eq!(matched("/a|/b"), expression("(?i).*(?:^/a|/b).*"));
-        assert!(matched("/(?=admin)").is_err());
-        assert_eq!(around("/shop/(?!admin)"), "/shop");
-        assert_eq!(around("/sh(?!admin)"), "/");
-        assert_eq!(around("/shop/?(?!admin)"), "/");
-        assert_eq!(around("/shop/cart|/admin"), "/");
-    }
-
-    #[test]
-    fn groups_and_starts_skip_what_only_looks_like_them() {
-        assert_eq!([r"/a(/|$)(.*)", r"(?i)/\(a[(]\)(?:b)", "/(?P<a>b)"].map(groups), [2, 0, 1]);
-        assert_eq!(["/Api/(.*)", "/apis?", "/a.b", "/a|/b"].map(start), ["/api/", "/api", "/a", ""]);
-    }
-
-    #[test]
-    fn targets_replace_the_prefix_or_the_whole_path() {
-        let prefix = |path: &str| Some(Some(PathModifier::ReplacePrefixMatch(path.into())));
-        let whole = |path: &str| Some(Some(PathModifier::ReplaceFullPath(path.into())));
-        assert_eq!(rewritten("/api(/|$)(.*)", "/$2"), prefix("/"));
-        assert_eq!(rewritten("/api/(.*)", "/v2/$1"), prefix("/v2/"));
-        assert_eq!(rewritten("/(.*)", "/$1"), Some(None));
-        assert_eq!(rewritten("/api", "/"), whole("/"));
-        for (path, target) in
-            [("/api(/|$)(.*)", "/$1"), ("/(a|b)/(.*)", "/$2"), ("/api", "/$1"), ("/a", "https://b/")]
-        {
-            assert!(rewritten(path, target).is_none(), "{path} {target}");
-        }
-    }
 }

@@ -14,17 +14,19 @@ use postern_config::{
 use super::paths;
 
 /// A location whose path is an expression, with the match that stands for it.
-pub(super) struct Served<'a> {
-    pub(super) path: &'a str,
-    pub(super) matched: &'a PathMatch,
+pub struct Served<'a> {
+    /// The path as the Ingress writes it.
+    pub path: &'a str,
+    /// The match that stands for the path.
+    pub matched: &'a PathMatch,
     /// The HTTPRoute that has the match. Between two expressions of the same length, the route whose name sorts first wins.
-    pub(super) route: ObjectKey,
+    pub route: ObjectKey,
     /// A number that is equal for locations which respond in the same way.
-    pub(super) answer: usize,
+    pub answer: usize,
 }
 
 /// Describes each routing difference from ingress-nginx, with a sample request. `locations` are in ingress-nginx's order.
-pub(super) fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
+pub fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     let answers: Vec<usize> = locations.iter().map(|location| location.answer).collect();
     let nginx = ObjectKey::new("ingress", "nginx");
     let before = in_order(locations.iter().map(expression).collect());
@@ -104,51 +106,4 @@ fn table(
         ..Config::default()
     };
     RouteTable::build(&config, |_, _, rule| answers[rule.index])
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn found(paths: &[&str]) -> Vec<String> {
-        found_in(&paths.iter().map(|path| ("web", *path)).collect::<Vec<_>>())
-    }
-
-    /// Returns the routing differences from ingress-nginx for pairs of a route's name and a path.
-    fn found_in(paths: &[(&str, &str)]) -> Vec<String> {
-        let matches: Vec<_> =
-            paths.iter().map(|(_, path)| paths::matched(path).expect("it is supported")).collect();
-        let served = paths.iter().zip(&matches).enumerate().map(|(answer, ((route, path), matched))| {
-            Served { path, matched, route: ObjectKey::new("shop", *route), answer }
-        });
-        differences("a", &served.collect::<Vec<_>>())
-    }
-
-    #[test]
-    fn order_of_prefixes_is_that_of_ingress_nginx() {
-        assert_eq!(found(&["/foo/bar", "/foo", "/"]), [""; 0]);
-        assert_eq!(found(&["/v1.0(/|$)(.*)", "/foo/?(.*)", "/(.*)"]).len(), 1);
-        assert_eq!(found(&["/v[0-9]+/users", "/v[0-9]", "/"]), [""; 0]);
-    }
-
-    #[test]
-    fn prefix_without_its_slash_is_a_difference() {
-        let expected = "a request such as http://a/foo matched `/` before, and now matches `/foo/`";
-        assert_eq!(found(&["/foo/", "/"]), [expected]);
-    }
-
-    #[test]
-    fn prefix_that_precedes_an_expression_is_a_difference() {
-        let expected = "a request such as http://a/foo/bar/bar matched `/foo/bar/[A-Z0-9]{3}` before, and now matches \
-             `/foo/bar/bar`";
-        assert_eq!(found(&["/foo/bar/[A-Z0-9]{3}", "/foo/bar/bar"]), [expected]);
-    }
-
-    #[test]
-    fn expression_whose_route_has_the_first_name_is_a_difference() {
-        let found = |routes: [&str; 2]| found_in(&[(routes[0], "/v[1-9]"), (routes[1], "/v[0-7]")]);
-        assert_eq!(found(["api", "web"]), [""; 0]);
-        let expected = "a request such as http://a/v1 matched `/v[1-9]` before, and now matches `/v[0-7]`";
-        assert_eq!(found(["web", "api"]), [expected]);
-    }
 }

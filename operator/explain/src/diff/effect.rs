@@ -190,7 +190,7 @@ fn backend_parts(share: &Share) -> Vec<String> {
 
 /// Replaces weights by the smallest ones that give the same shares, and removes backends with the weight 0, unless all have that
 /// weight or `uses_all` is set.
-fn reduce<B>(backends: &mut Vec<B>, uses_all: bool, weight: fn(&mut B) -> &mut u32) {
+pub fn reduce<B>(backends: &mut Vec<B>, uses_all: bool, weight: fn(&mut B) -> &mut u32) {
     let divisor = backends.iter_mut().fold(0, |divisor, backend| common_divisor(divisor, *weight(backend)));
     if divisor > 0 {
         backends.retain_mut(|backend| uses_all || *weight(backend) > 0);
@@ -239,22 +239,4 @@ fn guards<'a>(filters: impl Iterator<Item = &'a Filter>, key_sets: impl FnOnce()
         all.extend(key_sets());
     }
     all
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn weights_are_compared_by_the_shares_that_they_give() {
-        for (mut weights, reduced) in [
-            (vec![90, 10], vec![9, 1]),
-            (vec![9, 1], vec![9, 1]),
-            (vec![0, 5], vec![1]),
-            (vec![0, 0], vec![0, 0]),
-        ] {
-            reduce(&mut weights, false, |weight| weight);
-            assert_eq!(weights, reduced);
-        }
-    }
 }

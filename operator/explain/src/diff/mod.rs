@@ -25,6 +25,7 @@ use postern_config::{Config, ObjectKey};
 use postern_translate::kinds::Kind;
 
 pub use self::access::AccessChange;
+pub use self::effect::reduce;
 pub use self::headline::Headline;
 pub use self::limits::LimitChange;
 pub use self::reach::Reach;

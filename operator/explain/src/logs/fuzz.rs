@@ -33,20 +33,3 @@ fn check(line: &Line<'_>) {
     assert!(record.method.as_deref().is_none_or(|method| method.bytes().all(|byte| byte.is_ascii_graphic())));
     assert!(record.status.is_none_or(|status| status < 1000));
 }
-
-#[cfg(test)]
-mod tests {
-    use base64::prelude::{BASE64_STANDARD, Engine};
-
-    const CORPORA: [&str; 2] = [
-        include_str!("../../../../dataplane/tests/fuzz/log.corpus"),
-        include_str!("../../../../dataplane/tests/fuzz/log-format.corpus"),
-    ];
-
-    #[test]
-    fn corpora_break_no_law() {
-        for ((_, target), corpus) in super::TARGETS.into_iter().zip(CORPORA) {
-            corpus.lines().for_each(|line| target(&BASE64_STANDARD.decode(line).expect("Base64")));
-        }
-    }
-}

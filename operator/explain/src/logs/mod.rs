@@ -5,7 +5,6 @@
 mod archive;
 mod escapes;
 mod fields;
-#[cfg(any(test, feature = "fuzz"))]
 pub mod fuzz;
 mod keyed;
 mod pairs;

@@ -4,6 +4,7 @@ mod access_mistakes;
 mod access_secrets;
 mod access_tokens;
 mod annotations;
+mod api;
 mod attachment;
 mod challenges;
 mod chart;

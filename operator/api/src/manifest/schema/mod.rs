@@ -29,6 +29,7 @@ use std::sync::LazyLock;
 
 pub(super) use check::check;
 pub use openapi::{openapi, openapi_of_version};
+pub use own::check_convertible;
 use serde_json::Value;
 
 use self::own::{access_policy, backend_policy, http_filter, parameters, rate_limit_policy, traffic_policy};

@@ -48,36 +48,3 @@ impl<T: Serialize> Serialize for Part<T> {
         }
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-    use crate::types::{BackendPolicySpec, TrafficPolicySpec};
-
-    fn message<T: DeserializeOwned>(value: Value) -> String {
-        match serde_json::from_value::<Part<T>>(value) {
-            Ok(Part::Unreadable { why, .. }) => why,
-            _ => String::new(),
-        }
-    }
-
-    #[test]
-    fn messages_about_policies_name_no_type_of_rust() {
-        for (found, expected) in [
-            (message::<TrafficPolicySpec>(json!({ "retry": 3 })), "must be a mapping, not 3"),
-            (
-                message::<TrafficPolicySpec>(json!({ "requestBody": { "max": true } })),
-                "must be a whole number or a string",
-            ),
-            (
-                message::<BackendPolicySpec>(json!({ "tls": { "verify": "No" } })),
-                "unsupported value `No`, expected `Pinned` or `None`",
-            ),
-            (message::<BackendPolicySpec>(json!({ "tls": {} })), "missing field `verify`"),
-        ] {
-            assert_eq!(found, expected);
-        }
-    }
-}

@@ -14,18 +14,3 @@ fn max_bits(address: std::net::IpAddr) -> u8 {
 pub fn is_safe_for_pods(annotation: &str) -> bool {
     !annotation.starts_with("container.apparmor.security.beta.kubernetes.io/")
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn networks_are_addresses_with_a_prefix_length() {
-        for good in ["10.0.0.0/8", "0.0.0.0/0", "2001:db8::/32", "::1/128"] {
-            assert!(is_network(good), "{good}");
-        }
-        for wrong in ["10.0.0.0", "10.0.0.0/33", "300.0.0.0/8", "::/129", "/8", "a/8", ""] {
-            assert!(!is_network(wrong), "{wrong}");
-        }
-    }
-}

@@ -64,27 +64,3 @@ pub fn billionths(amount: &str) -> Option<i128> {
     let divisor = 10_i128.checked_pow(places)?;
     Some(scaled / divisor + i128::from(scaled % divisor > 0))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn equal_quantities_have_many_spellings() {
-        for (one, other) in [
-            ("1000m", "1"),
-            ("1.50", "1500m"),
-            (".5", "500m"),
-            ("1024Mi", "1Gi"),
-            ("1536.5Mi", "1573376Ki"),
-            ("3e9", "3G"),
-            ("1000", "1k"),
-        ] {
-            assert!(billionths(one).is_some() && billionths(one) == billionths(other), "{one} {other}");
-        }
-        assert_ne!(billionths("1M"), billionths("1Mi"));
-        for none in ["", "much", "1x", "-1", "1e99", "1.2.3"] {
-            assert_eq!(billionths(none), None, "{none}");
-        }
-    }
-}

@@ -2,6 +2,7 @@
 
 mod arrivals;
 mod hits;
+mod log_corpora;
 mod log_readers;
 mod pairs;
 mod reports;

@@ -60,6 +60,26 @@ fn sources(folder: &str) -> Vec<(String, String)> {
 }
 
 #[test]
+fn libraries_whose_tests_never_run_have_none() {
+    let is_untested = |folder: &String| {
+        let manifest = read(format!("{folder}/Cargo.toml"));
+        let section = manifest.lines().skip_while(|line| *line != "[lib]").skip(1);
+        section.take_while(|line| !line.starts_with('[')).any(|line| line == "test = false")
+    };
+    let is_test = |line: &str| ["#[test]", "#[tokio::test"].iter().any(|it| line.trim().starts_with(it));
+    let folders = Vec::from_iter(crates().into_iter().filter(is_untested));
+    assert!(!folders.is_empty(), "no library with `test = false` was found");
+    let folders = folders.iter().map(|folder| format!("{folder}/src"));
+    let folders = folders.filter(|folder| Path::new(ROOT).join(folder).is_dir());
+    let mut found = Vec::from_iter(folders.flat_map(|folder| files(&folder, "rs")));
+    found.retain(|path| read(path).lines().any(is_test));
+    assert!(
+        found.is_empty(),
+        "these libraries have `test = false`, so move their tests to a test executable: {found:?}"
+    );
+}
+
+#[test]
 fn modules_have_no_import_circle() {
     let with_sources = crates().into_iter().filter(|it| Path::new(ROOT).join(it).join("src").is_dir());
     let graphs: BTreeMap<_, _> = with_sources.map(|it| (it.clone(), imports(&sources(&it)))).collect();

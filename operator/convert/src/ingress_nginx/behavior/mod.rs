@@ -1,6 +1,6 @@
 //! Works out what nginx does with the requests of one location, as filters and settings of policies.
 //!
-//! Each module reads one family of annotations into a [`Draft`]. Reading an annotation marks it as supported, and the module
+//! Each module reads one family of annotations into a `Draft`. Reading an annotation marks it as supported, and the module
 //! replaces that mark where Postern behaves differently.
 
 mod access;
@@ -16,7 +16,7 @@ mod limits;
 mod redirects;
 mod script;
 mod steps;
-mod traffic;
+pub mod traffic;
 mod urls;
 mod variables;
 

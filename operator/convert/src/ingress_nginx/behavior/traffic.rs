@@ -98,7 +98,7 @@ fn buffer_for(limit: Option<&Size>) -> Value {
 }
 
 /// Returns seconds as a duration of the Gateway API, which has at most five digits for each unit.
-pub(super) fn duration(seconds: u32) -> String {
+pub fn duration(seconds: u32) -> String {
     let parts = [((seconds / 3600).min(99_999), "h"), (seconds / 60 % 60, "m"), (seconds % 60, "s")];
     let parts = parts.iter().filter(|(number, unit)| *number > 0 || (seconds == 0 && *unit == "s"));
     parts.map(|(number, unit)| number.to_string() + unit).collect()
@@ -164,19 +164,4 @@ fn without_gzip(mask: &str) -> Result<UserAgentSettings, String> {
         },
         _ => UserAgentSettings { user_agent: blocked::expression(&format!("\"~*{mask}\""))?, except: None },
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sizes_and_seconds_get_the_units_of_kubernetes() {
-        assert_eq!(
-            ["0", "0m", "512", "8M", "1g"].map(|it| size(it).expect(it).quantity),
-            ["0", "0", "512", "8Mi", "1Gi"]
-        );
-        assert_eq!(["", "m", "8MB", "1.5m", "-1"].map(size), [const { None }; 5]);
-        assert_eq!([0, 75, 3600, 604_800].map(duration), ["0s", "1m15s", "1h", "168h"]);
-    }
 }

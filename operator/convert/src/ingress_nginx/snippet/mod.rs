@@ -6,7 +6,7 @@ pub(super) mod global;
 mod guards;
 mod headers;
 pub(super) mod logging;
-mod parse;
+pub mod parse;
 mod reader;
 mod steps;
 mod substitution;

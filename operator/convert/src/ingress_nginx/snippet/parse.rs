@@ -8,15 +8,16 @@ const MAX_DEPTH: usize = 8;
 
 /// A directive, with its quotes and escapes resolved.
 #[derive(Debug, PartialEq)]
-pub(super) struct Directive {
+pub struct Directive {
     pub(super) name: String,
-    pub(super) arguments: Vec<String>,
+    /// The words after the name.
+    pub arguments: Vec<String>,
     /// The directives between the braces, if the directive has a block instead of a semicolon.
-    pub(super) block: Option<Vec<Directive>>,
+    pub block: Option<Vec<Directive>>,
 }
 
 /// Returns the directives of a text. Fails with what is wrong.
-pub(super) fn directives(text: &str) -> Result<Vec<Directive>, String> {
+pub fn directives(text: &str) -> Result<Vec<Directive>, String> {
     block(&mut text.chars().peekable(), 0)
 }
 
@@ -103,25 +104,4 @@ fn word(first: char, chars: &mut Peekable<Chars<'_>>) -> Result<String, String> 
         next = chars.next_if(|it| quote.is_some() || goes_on(it));
     }
     if quote.is_some() { Err("a quote is not closed".into()) } else { Ok(word) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn quotes_escapes_comments_and_variables_are_read_as_nginx_reads_them() {
-        let read = directives("a 'b; \\'c' \\.d${e}f#g; # h;\nlocation ~ \"{\"{i;}").expect("it is valid");
-        assert_eq!(read[0].arguments, ["b; 'c", "\\.d${e}f#g"]);
-        assert_eq!(read[1].arguments, ["~", "{"]);
-        assert_eq!(read[1].block, directives("i;").ok());
-        assert_eq!(read.len(), 2);
-    }
-
-    #[test]
-    fn text_that_nginx_rejects_is_rejected() {
-        for text in ["deny all", "a 'b;", "}", "a {", ";", "a { b }", "a; } b {", &"a {".repeat(100_000)] {
-            assert!(directives(text).is_err(), "{text}");
-        }
-    }
 }

@@ -3,8 +3,13 @@
 //! An input can have options, in a line such as `# options: {"portable": true}`. See [`options`].
 #![expect(clippy::disallowed_methods, reason = "a test reads its cases from files")]
 
+mod accepted;
+mod catalog;
 mod guards;
+mod order;
+mod paths;
 mod snippets;
+mod syntax;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

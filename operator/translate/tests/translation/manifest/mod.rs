@@ -4,9 +4,13 @@ mod cache;
 mod fields;
 mod forms;
 mod own_kinds;
+mod own_schemas;
 mod parameters;
+mod path_types;
 mod rules;
+mod scalars;
 mod total;
+mod variables;
 mod versions;
 
 use postern_translate::manifest::{Loaded, Source, load};

@@ -15,15 +15,12 @@ use crate::manifest::yaml;
 macro_rules! specs {
     ($($module:ident = $file:literal;)+) => {
         $(pub(super) mod $module {
-            pub(super) const CRD: &str = include_str!(concat!("../../../../../../crds/", $file));
+            const CRD: &str = include_str!(concat!("../../../../../../crds/", $file));
 
             pub(in crate::manifest::schema) fn spec() -> super::Schema {
                 super::spec(CRD).expect("the CRDs can be converted: tested")
             }
         })+
-
-        #[cfg(test)]
-        const CRDS: &[(&str, &str)] = &[$(($file, $module::CRD)),+];
     };
 }
 
@@ -73,6 +70,11 @@ fn spec(text: &str) -> Result<Schema, String> {
         parameter_rules::check_networks(&mut schema);
     }
     Ok(schema)
+}
+
+/// Fails with the reason if files cannot be checked against an OpenAPI schema as a cluster checks objects.
+pub fn check_convertible(openapi: &Value) -> Result<(), String> {
+    convert(openapi).map(drop)
 }
 
 /// Converts an OpenAPI schema. Fails for a keyword, a pattern or a CEL rule that has no counterpart.
@@ -149,33 +151,4 @@ fn items(list: &Value) -> &[Value] {
 
 fn leaked(text: &Value) -> &'static str {
     text.as_str().unwrap_or_default().to_owned().leak()
-}
-
-#[cfg(test)]
-mod tests {
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn every_keyword_pattern_and_rule_of_the_crds_has_a_counterpart() {
-        for (file, text) in CRDS {
-            assert_eq!(spec(text).err(), None, "{file}");
-        }
-    }
-
-    #[test]
-    fn what_has_no_counterpart_is_not_skipped() {
-        let rules = json!([{ "rule": "self != 'a'", "message": "must not be a" }]);
-        for (keyword, value, expected) in [
-            ("x-kubernetes-validations", rules, "add a counterpart"),
-            ("pattern", json!("^a$"), "with a description"),
-            ("oneOf", json!([]), "`oneOf` is not converted"),
-        ] {
-            let schema =
-                json!({ "type": "object", "properties": { "name": { "type": "string", keyword: value } } });
-            let error = convert(&schema).err().unwrap_or_default();
-            assert!(error.starts_with("name: ") && error.contains(expected), "{keyword}: {error}");
-        }
-    }
 }
