@@ -120,7 +120,7 @@ impl<'t> Url<'t> {
         };
         let (scheme, rest) =
             text.split_once("://").filter(|(it, _)| ["http", "https"].contains(it)).ok_or_else(fix)?;
-        // A variable at the start is the host. A later variable begins the path.
+        // In `$host$request_uri`, the variable at the start is the host. Any later variable begins the path.
         let ends = |(index, char): &(usize, char)| "/?".contains(*char) || (*char == '$' && *index > 0);
         let (authority, target) =
             rest.split_at(rest.char_indices().find(ends).map_or(rest.len(), |(index, _)| index));

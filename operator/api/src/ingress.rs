@@ -115,8 +115,8 @@ pub const NGINX_CONTROLLER: &str = "k8s.io/ingress-nginx";
 pub const NGINX_CLASS: &str = "nginx";
 /// The annotation that marks the default IngressClass, which applies to Ingresses that name no class.
 pub const IS_DEFAULT: &str = "ingressclass.kubernetes.io/is-default-class";
-/// An annotation on an IngressClass, whose value is the value of [`CLASS_ANNOTATION`] that selects the class, or empty if none
-/// does. The name of a class with this annotation counts only in `ingressClassName`.
+/// The IngressClass annotation that says which value of [`CLASS_ANNOTATION`] on an Ingress selects the class. If it is empty, no
+/// value does. A class with this annotation is selected by its own name only through `ingressClassName`.
 pub const SELECTED_BY: &str = "postern.dev/class-annotation";
 
 /// Returns the class of an Ingress, if it is Postern's. Calls `named` if the Ingress has `ingressClassName`, and `all` otherwise.

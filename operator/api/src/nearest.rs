@@ -2,7 +2,7 @@
 
 /// The most candidates that are compared. A tenant who can create objects could otherwise make translation slow.
 pub const MAX_CANDIDATES: usize = 50;
-/// The longest name that is compared, for the same reason.
+/// The longest name that is compared. A tenant could otherwise make translation slow with very long names.
 pub const MAX_LENGTH: usize = 63;
 
 /// Returns the candidate that `name` was most likely meant to be, or `None` if none is close.

@@ -26,7 +26,8 @@ pub struct Obscured<'a, A> {
     pub listener: &'a str,
     /// The route match that gets no request.
     pub candidate: &'a Candidate<A>,
-    /// The matches that get the obscured match's requests. Empty if no host leads to it, or if it has an invalid condition.
+    /// The route matches that get the requests instead of `candidate`. Empty if no host leads to `candidate`, or if one of
+    /// its conditions is invalid.
     pub by: Vec<&'a Candidate<A>>,
 }
 

@@ -79,9 +79,10 @@ impl Automata {
         Self { known: HashMap::new(), left: total, max_size }
     }
 
-    /// Returns the automaton of expressions for the texts of a domain. All expressions must be valid.
+    /// Returns the DFA that shows which of `expressions` match a value of `domain`, such as a path. All
+    /// expressions must be valid.
     ///
-    /// Fails if the automaton would be too large, or if a class of texts has no printable member.
+    /// Fails if the DFA would be too large, or if some combination of expressions is matched only by unprintable texts.
     pub fn of(&mut self, domain: Domain, expressions: BTreeSet<String>) -> Result<Arc<Automaton>, Obstacle> {
         let key = (domain, expressions);
         if let Some(known) = self.known.get(&key) {
@@ -120,8 +121,8 @@ impl Automaton {
         Some(self.states.next_state(state, byte)).filter(|next| !self.states.is_dead_state(*next))
     }
 
-    /// Returns the indexes of the expressions that match a text which ends in this state; `None` if that text is not a printable
-    /// value of the domain.
+    /// Returns the indexes of the regular expressions that match a text which leads the DFA to `state`. Returns `None` if that
+    /// text is not a valid, printable value of the request part, such as a path.
     pub fn matching(&self, state: StateID) -> Option<Vec<usize>> {
         self.matching_in(READABLE, state)
     }
@@ -146,7 +147,7 @@ impl Automaton {
         let mut possible: BTreeSet<Vec<usize>> = BTreeSet::new();
         let mut at = 0;
         while let Some(&(state, ..)) = steps.get(at) {
-            // Skip the start state at first, because an empty text is a poor example.
+            // The start state stands for the empty text, which is a poor example. It is used below only if no other text fits.
             if at > 0 {
                 self.matching(state).into_iter().for_each(|it| _ = shortest.entry(it).or_insert(at));
             }

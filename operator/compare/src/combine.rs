@@ -263,7 +263,7 @@ impl Node {
 struct Operation {
     wants_second: bool,
     work_left: usize,
-    /// The remainders of both expressions after each byte so far.
+    /// For each byte stepped through so far, what both regular expressions still had to match. It detects cycles.
     followed: Vec<(Node, Node)>,
 }
 
@@ -317,7 +317,8 @@ impl Operation {
         parts.iter().map(|part| self.node(part)).collect()
     }
 
-    /// Returns the derivative of a node: what must follow a byte of `set`, which is a result of [`Node::divide`].
+    /// Returns the expression for what must follow once `node` has consumed a byte of `set` (its derivative). `set` comes from
+    /// [`Node::divide`], so `node` treats all of its bytes alike.
     fn after(&mut self, node: &Node, set: Bytes) -> Option<Node> {
         self.spend(1)?;
         match node {

@@ -27,7 +27,8 @@ impl Effort {
         Self(nanoseconds)
     }
 
-    /// Returns the cost of finding the route matches for a path. Only regular expressions are tried one by one.
+    /// Returns the estimated nanoseconds for finding the route matches of a path. Only regular expressions add to the cost,
+    /// because only they are tried one by one.
     pub(crate) fn of_lookup(candidates: &[&Candidate<()>]) -> u64 {
         let expressions = candidates
             .iter()

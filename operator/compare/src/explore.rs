@@ -19,7 +19,7 @@ pub(crate) type Pair<'a, A> = [Option<&'a Candidate<A>>; 2];
 /// Hosts whose requests could not all be examined.
 #[derive(Clone, Debug, Eq, PartialEq)]
 pub struct Undecided {
-    /// The listener port of the hosts.
+    /// The listener port on which the requests for these hosts arrive.
     pub port: Port,
     /// The most specific hostname that matches these hosts; `*` for all other hosts.
     pub hostname: String,
@@ -35,7 +35,7 @@ pub(crate) trait Search<'a, A> {
     /// Called with the listener of each table that gets the requests of a class of hosts.
     fn meet(&mut self, _port: Port, _listeners: [Option<&'a ListenerTable<A>>; 2]) {}
 
-    /// Returns whether the search can skip `candidates`, which are each routing table's matches for some host or path.
+    /// Returns whether the search needs no sample requests for a host or path, given each routing table's route matches for it.
     fn is_settled(&self, candidates: [&[&'a Candidate<A>]; 2]) -> bool;
 
     /// Returns whether the search needs sample requests for this pair of matches.

@@ -1,4 +1,5 @@
-//! Finds requests that a given match gets, and that are inside some regions of requests and outside others.
+//! Finds requests that a given route match gets, and that are inside some `Region`s and outside others. A region is a set of
+//! requests, described by hostnames and match conditions.
 //!
 //! Removing a header never makes more conditions hold. So if such a request exists, there is also one that has only what the
 //! match and the required regions ask for.
@@ -70,11 +71,12 @@ impl Region {
     }
 }
 
-/// Visits wanted requests until `visit` returns `true`. If none is visited and no host is `Undecided`, there is no such request.
+/// Calls `visit` with requests that fit the descriptions from `wanted`, until `visit` returns `true`. If `visit` is never called
+/// and no host is returned as `Undecided`, no such request exists.
 ///
 /// `wanted` is called once for each match of each listener, and with `None` for the requests that no match takes. Requests that
-/// routing refuses as ambiguous or too long are visited too, and so is `OPTIONS *`. So are those that a match loses in a tie
-/// between routes of unknown age.
+/// routing refuses as ambiguous or too long are visited too, and so is `OPTIONS *`. If two routes tie and their creation times
+/// are unknown, the requests count for both, since either route could win.
 pub fn find<'a, T>(
     table: &'a RouteTable<()>,
     mut wanted: impl FnMut(&'a str, Option<&'a Candidate<()>>) -> Vec<Wanted<T>>,
@@ -142,7 +144,8 @@ fn taker(listener: &ListenerTable<()>, candidate: Option<&Candidate<()>>) -> Tak
     (ptr::from_ref(listener), candidate.map(ptr::from_ref))
 }
 
-/// Returns the matches that can get a request for a path, and the later ones that could precede them if the routes had ages.
+/// Returns the route matches that can get a request for a path. This includes matches that lose only because their routes have no
+/// creation time yet, and that could win in a cluster.
 fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candidate<()>>> {
     let mut all = takers(on_path);
     if let Some(&Some(last)) = all.last() {
@@ -153,8 +156,8 @@ fn takers_at_any_age<'a>(on_path: &[&'a Candidate<()>]) -> Vec<Option<&'a Candid
     all
 }
 
-/// Returns whether a match precedes another only because its route has no creation time, as in files. The routes of Ingresses are
-/// ordered by name on purpose, and conflicts between Ingresses are settled before.
+/// Returns whether `winner` precedes `loser` only because its route has no creation time, as in files. That is never so for the
+/// routes made from Ingresses: their conflicts are already settled, and they are ordered by name on purpose.
 fn may_swap(winner: &Candidate<()>, loser: &Candidate<()>) -> bool {
     let rank = winner.rank();
     rank.created == 0
@@ -177,7 +180,7 @@ fn present<'r>(regions: &'r [Rc<Region>], host: &str, path: &str) -> Vec<&'r Can
 
 struct Finder<'f, T> {
     explorer: Explorer,
-    /// A condition that requires `OPTIONS`, the only method that can have the path `*`.
+    /// A match for the method `OPTIONS`. It is required of requests for the path `*`, which no other method can have.
     options: &'f Candidate<()>,
     visit: &'f mut dyn FnMut(&SampleRequest, &T) -> bool,
 }
@@ -193,7 +196,7 @@ struct Class<'c> {
 }
 
 impl<T> Finder<'_, T> {
-    /// Visits the searched-for requests for a class of hosts. Returns whether `visit` has ended the search.
+    /// Calls `visit` with the requests to `host` that fit a description in `all`. Returns whether `visit` has ended the search.
     fn on_host(
         &mut self,
         port: Port,

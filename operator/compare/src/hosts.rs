@@ -7,7 +7,7 @@ use postern_config::Hostname;
 use postern_config::routing::compiled::Value;
 use postern_config::routing::{Candidate, PortTable};
 
-/// A class of hosts.
+/// A set of hosts that all have the same listeners and routes, so that one sample host stands for all of them.
 pub(crate) struct HostClass {
     /// The most specific hostname that matches these hosts; `*` for all other hosts.
     pub(crate) hostname: String,

@@ -79,10 +79,10 @@ pub enum Decision<'a, A> {
     Refused,
 }
 
-/// Compares how two tables route all possible requests.
+/// Compares how two routing tables route all possible requests.
 ///
-/// Two decisions are the same if their actions are equal, and so is any prefix that a filter replaces. The host of a request over
-/// TLS is assumed to be the server name of its connection.
+/// A request is routed alike if its two rules have equal actions and, where a filter replaces the matched path prefix, equal
+/// prefixes. The host of a request over TLS is assumed to be the server name of its connection.
 pub fn compare<'a, A: PartialEq>(old: &'a RouteTable<A>, new: &'a RouteTable<A>) -> Comparison<'a, A> {
     let mut changes =
         Changes { tables: [old, new], seen: HashSet::new(), differences: Vec::new(), met: BTreeSet::new() };
@@ -99,7 +99,7 @@ struct Changes<'a, A> {
     /// The pairs of an old and a new routing decision that already have a sample request.
     seen: HashSet<[Key<'a, A>; 2]>,
     differences: Vec<Difference<'a, A>>,
-    /// The port and the names of each old and new listener that get the same requests.
+    /// The pairs of an old and a new listener that get the same requests, each as the port and the two listener names.
     met: BTreeSet<(Port, [Option<&'a str>; 2])>,
 }
 

@@ -97,8 +97,9 @@ impl Literals<'_> {
         Ok(found.into_values().collect())
     }
 
-    /// Searches the automaton's states for paths below a prefix, shortest path first. Each path that may still become an exact
-    /// path or prefix of a match is followed. Of all other paths, only one is followed for each state.
+    /// Searches breadth-first for a sample path below `prefix` for each combination of matching regular expressions. A path is
+    /// always extended while it could still grow into a route's exact path or prefix. Of all other paths, only the first to reach
+    /// each DFA state is extended.
     fn walk(
         &self,
         prefix: &str,
@@ -153,8 +154,8 @@ pub struct Plain {
     pub also: Option<String>,
 }
 
-/// Returns an exact path or a prefix that matches the same paths as a regular expression, or one more: `/api/.*` is the prefix
-/// `/api` without `/api` itself. `None` if there is none.
+/// Returns an exact or prefix match that can replace a regular expression, or `None` if there is none. It may match one extra
+/// path: `/api/.*` becomes the prefix `/api`, which also matches `/api` itself.
 pub fn plain_path(expression: &str) -> Option<Plain> {
     check_regex(expression).ok()?;
     let mut automata = Automata::default();

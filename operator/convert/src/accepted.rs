@@ -9,20 +9,22 @@ use serde_json::Value;
 
 /// The capacity of the cache of validated values, in bytes. A full cache is cleared.
 const CAPACITY: usize = 1 << 20;
-/// The most distinct names that are replaced by numbers in the cache key of one value.
+/// The most distinct object names and hostnames that a cache key replaces by numbers. Further names stay in the key as text.
 const NAMES: usize = 64;
 
-/// The cache keys (`Outline`s) of the values that have passed a validation, and their total size. Clones share the cache.
+/// A cache of the JSON values that have passed a validation: their keys (`Outline`s) and the keys' total size. Clones share it.
 #[derive(Clone, Debug, Default)]
 pub struct Accepted(Arc<Mutex<(BTreeSet<Vec<u8>>, usize)>>);
 
-/// A cached validation. Its result must not depend on which plain DNS names the objects and the hostnames of routes have.
+/// A validation whose successes are cached. The cache ignores object names and route hostnames that are ordinary DNS names, so
+/// the validation's result must not depend on them.
 pub struct Check<'a> {
     /// The cache of the values that have passed validation before.
     pub accepted: &'a Accepted,
-    /// The name that distinguishes this check from others in the cache.
+    /// The name of the validation. It is part of the cache key, so that different validations share no results.
     pub name: &'a str,
-    /// Whether the check accepts all names of objects that are made from Ingresses.
+    /// Whether the validation accepts any name that was generated for an object of an Ingress, even one that is no DNS name. The
+    /// cache then ignores those names too.
     pub exempts_converted: bool,
 }
 
@@ -95,7 +97,8 @@ impl<'a> Outline<'a> {
         }
     }
 
-    /// Returns a tag for the kind of name that a text is, if the cache key can replace it by a number.
+    /// Returns a byte that stands for the type of name that `text` is, such as `h` for a hostname. Returns `None` if `text` is no
+    /// name that the cache key may replace by a number.
     fn class(&self, text: &str, parent: &str, field: &str) -> Option<u8> {
         match (parent, field) {
             (

@@ -1,4 +1,5 @@
-//! Objects that exist and are left out because they are invalid or unread. References to them must not say that they are missing.
+//! Objects that exist, but that Postern does not use because they are invalid or could not be read. A message about a reference
+//! to such an object must not say that the object does not exist.
 
 use std::fmt;
 
@@ -49,7 +50,8 @@ impl ObjectSet {
         !self.gateways.contains_key(key) && !self.invalid.contains_key(&(Kind::Gateway, key.clone()))
     }
 
-    /// Returns why an object is missing, as the predicate of a sentence, or `otherwise` unless it is recorded as invalid.
+    /// Returns the words that follow an unusable object's name in a message, such as `is invalid: ...`. Returns `otherwise` if
+    /// the object is not recorded as invalid.
     pub fn why_missing(&self, kind: Kind, key: &ObjectKey, otherwise: &str) -> String {
         match self.invalid.get(&(kind, key.clone())) {
             None => otherwise.into(),

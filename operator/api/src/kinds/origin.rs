@@ -9,7 +9,7 @@ pub struct Origin {
     pub source: String,
     /// The line, from 1.
     pub line: usize,
-    /// The offset in lines of each item of `spec.rules` from `line`, if an object begins at that line.
+    /// If an object begins at `line`: how many lines further down each item of its `spec.rules` begins.
     pub rules: Box<[usize]>,
 }
 
@@ -19,7 +19,7 @@ impl Origin {
         Self { source: source.into(), line, rules: Box::default() }
     }
 
-    /// Returns the line of a rule, or that of its object if the rule's own is unknown.
+    /// Returns the line of the route rule at `index`, or the first line of the route if the rule's line is unknown.
     pub fn of_rule(&self, index: usize) -> Self {
         Self::new(&self.source, self.line + self.rules.get(index).unwrap_or(&0))
     }

@@ -53,7 +53,7 @@ struct Part {
     contribution: Arc<Contribution>,
 }
 
-/// The objects that an error-free document or file yields, independently of others. Line numbers count from its own start.
+/// The result of loading one error-free document or file on its own. Line numbers count from the start of that document or file.
 struct Contribution {
     objects: Vec<Found>,
     foreign: Vec<Foreign>,
@@ -71,7 +71,7 @@ impl Cache {
     }
 
     fn read<'a>(&mut self, sources: &[impl Text], namespace: &'a str) -> Loading<'a> {
-        // The files whose objects are not inserted yet.
+        // The parsed files whose objects have not been inserted into `loading` yet.
         let mut pending: Vec<Arc<Parsed>> = Vec::new();
         let mut loading = Loading::read(sources, namespace, |loading, source, placement| {
             let room = if placement.is_unlimited {
@@ -158,7 +158,8 @@ impl Assembly {
 }
 
 impl Parsed {
-    /// Parses a text, reusing the unchanged documents of other versions. Returns `None` if it has more values than `room`.
+    /// Parses a file's text, and reuses the unchanged documents of `others`, the cached versions of that file. Returns `None` if
+    /// the text has more YAML values than `room`.
     fn new(key: &Key, text: &str, others: &[Arc<Self>], room: usize) -> Option<Self> {
         let known = BTreeMap::from_iter(others.iter().flat_map(|other| {
             other.parts.iter().map(|part| (&other.text[part.bytes.clone()], &part.contribution))
@@ -181,7 +182,8 @@ impl Parsed {
         let (.., placement) = key;
         if placement.treatment.is_loaded() && has_independent_documents(text) {
             let parsed = of_parts(documents(text))?;
-            // Whether a document without a kind is skipped or is an error depends on the other documents.
+            // A document without a kind is skipped or is an error, depending on the rest of its file.
+            // Such a file is parsed whole.
             let lacks_kind =
                 |part: &Part| part.contribution.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest);
             if parsed.has_error || !parsed.parts.iter().any(lacks_kind) {
@@ -234,7 +236,8 @@ fn documents(text: &str) -> Vec<&str> {
 }
 
 impl Contribution {
-    /// Loads a text by itself. Returns `None` if it has an error: placeholders for invalid objects depend on all objects' order.
+    /// Loads a text by itself. Returns `None` if it has an error. Such a text cannot be loaded alone, because the placeholder
+    /// that replaces an invalid object depends on the order of all objects.
     fn of((name, namespace, placement): &Key, text: &str) -> Option<Self> {
         let mut alone = Loading { namespace, held: Some(Vec::new()), ..Loading::default() };
         alone.text(&Source { name: name.clone(), text: text.into() }, placement).ok()?;

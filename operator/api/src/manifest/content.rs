@@ -28,8 +28,8 @@ fn value(after_name: &str) -> &str {
     text.split(|c: char| !c.is_ascii_alphanumeric() && !"./-".contains(c)).next().unwrap_or_default()
 }
 
-/// Returns whether a text, valid or not, has one of our kinds at the top of a document. Nothing in such a file is skipped: a
-/// stray `---` makes a second document of the rest of an object.
+/// Returns whether a text, valid or not, has a kind that Postern reads at the top level of a document. Such a file may have no
+/// skipped documents, since one that looks like no manifest could be the rest of an object after a stray `---`.
 pub(super) fn declares_known_kind(text: &str) -> bool {
     text.lines().any(|line| {
         line.strip_prefix("kind:").is_some_and(|rest| is_known_kind(value(rest)))
@@ -88,7 +88,8 @@ pub(super) fn resembles_known_kind(node: &Node) -> bool {
     has_type || node.field("spec").is_some_and(|spec| fields.iter().any(|field| spec.has(field)))
 }
 
-/// Returns whether a document that is not loaded has Helm values with a route, or is such values.
+/// Returns whether a document that Postern does not load has Helm values that configure a route. The document is either a values
+/// file, or an object that embeds values, such as a HelmRelease.
 pub(super) fn has_routes_in_values(node: &Node) -> bool {
     const HOLDERS: [&str; 6] =
         ["Application", "ApplicationSet", "HelmChart", "HelmChartConfig", "HelmRelease", "Kustomization"];

@@ -169,7 +169,7 @@ impl Generated {
     }
 }
 
-/// Returns whether a controller may create a Service for an object.
+/// Returns whether this may be a custom resource whose operator creates a Service for it, as database operators do.
 fn is_operated(group: &str, kind: &str) -> bool {
     let is_setting =
         ["Filter", "Middleware", "Monitor", "Policy", "Route", "Rule"].iter().any(|it| kind.ends_with(it));

@@ -38,7 +38,8 @@ pub(super) fn identify(node: &Node, reads_ingresses: bool) -> Result<Identity, F
     }
     let ignored = || Ok(Identity::Ignored { api_version: api_version.into(), kind: kind.into() });
     let kinds = Kind::all().filter(|it| reads_ingresses || !it.is_of_ingresses());
-    // An ignored object is not checked further, but may hide one of our objects that lacks its leading `---`.
+    // Objects of unknown kinds are not validated. But a second `kind` key may begin an object that Postern reads and whose
+    // leading `---` was forgotten, so that case is an error.
     if let [_, second, ..] = kind_fields(node)[..]
         && kind_fields(node).iter().any(|value| kinds.clone().any(|it| value.as_text() == Some(it.as_str())))
     {
@@ -83,7 +84,7 @@ pub(super) fn identify(node: &Node, reads_ingresses: bool) -> Result<Identity, F
 /// Returns the kind that an invalid document was meant to have; `None` if that cannot be determined.
 pub(super) fn meant_kind(node: &Node) -> Option<Kind> {
     let [kind] = kind_fields(node)[..] else { return None };
-    // References have a kind too, and a stray `---` can make a document of one.
+    // A reference such as a `targetRef` has a `kind` too, and looks like an object if a stray `---` precedes it.
     let kind = kind.as_text().filter(|_| node.has("apiVersion") || node.has("metadata"))?;
     let exact = Kind::find_ignoring_case(kind);
     let group = node.text("apiVersion").and_then(|text| text.split('/').next());

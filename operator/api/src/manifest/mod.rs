@@ -172,12 +172,12 @@ struct Loading<'a> {
     skipped: BTreeMap<(Skip, String), Skipped>,
     /// The number of YAML keys and values loaded so far. Each error counts as `ERROR_SIZE` values.
     size: usize,
-    /// Collects the valid objects instead of `loaded`, if the text is loaded for a [`Cache`].
+    /// If the text is loaded for a [`Cache`], its valid objects are collected here instead of in `loaded`.
     held: Option<Vec<cache::Found>>,
 }
 
 impl<'a> Loading<'a> {
-    /// Reads each manifest file with `add`, which fails if the objects so far exceed the limit on loaded YAML values.
+    /// Calls `add` for each manifest file. If `add` fails because the files have too many YAML values, only that error is kept.
     fn read(
         sources: &[impl Text],
         namespace: &'a str,
@@ -211,7 +211,7 @@ impl<'a> Loading<'a> {
                 (Effect::StandIn(object), _) => {
                     _ = loaded.origins.insert((object.kind(), object.key()), place.clone())
                 }
-                // The document's kind may be misspelled.
+                // Record the document as invalid under the kind that it was meant to have, since its `kind` may be misspelled.
                 (Effect::FailsIngresses, Some(name)) => {
                     _ = loaded.objects.invalid.insert(name.clone(), Invalid::InFile(place.to_string()))
                 }
@@ -238,7 +238,8 @@ impl<'a> Loading<'a> {
                 let errors = alone.loaded.errors.into_iter().filter(|error| error.variable().is_none());
                 self.loaded.errors.extend(errors);
                 self.size = alone.size;
-                // Helm values and the like are not listed as resources.
+                // A kustomization never lists Helm values and other non-manifests as resources, so do
+                // not report them as unlisted.
                 if alone.skipped.keys().any(|(reason, _)| *reason == Skip::NoManifest) {
                     self.skipped.append(&mut alone.skipped);
                     return Ok(());
@@ -263,7 +264,8 @@ impl<'a> Loading<'a> {
         let Source { name, text } = source;
         let first_error = self.loaded.errors.len();
         let is_lenient = placement.treatment != Treatment::Strict && !content::declares_known_kind(text);
-        // The namespaces of other files depend on a kustomization.
+        // Whether a syntax error is reported instead of skipped. In a kustomization it is, because that sets the
+        // namespaces of other files.
         let must_parse = LazyCell::new(|| {
             !is_lenient
                 || content::names_routing_kind(text)
@@ -279,7 +281,8 @@ impl<'a> Loading<'a> {
                 Ok(node) => {
                     let may_continue = neighbors.may_continue(&node);
                     self.document(name, node, placement, is_lenient);
-                    // A `---` that comes too early puts the end of one object before the next object, which has another kind.
+                    // A `---` that comes too early joins the end of one object, such as its `spec`, to the next object. Record
+                    // that end as a rejected document of its own, because it does not have the next object's kind.
                     if may_continue && (neighbors.follows_error() || self.rejected.len() > rejected) {
                         self.rejected.insert(rejected, Rejected::at(Origin::new(name.clone(), line)));
                     }
@@ -351,7 +354,8 @@ impl<'a> Loading<'a> {
             self.loaded.errors.truncate(errors);
             self.skip(Skip::Base, source, line, false);
         }
-        // Input that is only analyzed gets its variables before deployment, so a missing variable must not block other objects.
+        // Files that are only analyzed, not served, get their variables later, when they are deployed. So an object that lacks a
+        // variable must not block other objects, unless it is a policy.
         if self.loaded.errors.len() == errors || placement.accepts_encrypted && needs_variable && !is_policy {
             self.rejected.truncate(rejected);
         }

@@ -32,7 +32,8 @@ pub(super) enum Validated {
     },
 }
 
-/// Reads an object like [`read`], and also refuses the mistakes that remove protection although the schema allows them.
+/// Reads an object like [`read`], and also refuses mistakes that the schema allows but that would turn an access check off, such
+/// as an AccessPolicy's `addresses:` without a value.
 pub(super) fn read_for_use(node: Node, namespace: &str, reads_ingresses: bool) -> Validated {
     let (paths, message, hint) = match node.text("kind").and_then(Kind::find) {
         Some(Kind::Ingress) if reads_ingresses => {
@@ -90,7 +91,8 @@ pub(super) fn read(mut node: Node, namespace: &str, reads_ingresses: bool) -> Va
     }
 }
 
-/// Returns the kind and name of a Secret or ConfigMap that SOPS has encrypted. Its public ciphertext must not become a key.
+/// Returns the kind and name of a Secret or ConfigMap that SOPS has encrypted. Anyone who can read the file knows the ciphertext,
+/// so it must never be used as a password or key.
 pub(super) fn encrypted(node: &Node, namespace: &str) -> Option<ObjectRef> {
     let has_data =
         node.text("apiVersion") == Some("v1") && matches!(node.text("kind"), Some("Secret" | "ConfigMap"));

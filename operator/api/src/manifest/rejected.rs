@@ -52,8 +52,8 @@ impl Rejected {
     }
 }
 
-/// Tracks the documents of one file, to find the lines of those whose kind is unknown. A parser may skip any amount of text after
-/// an error, so an unknown document gets all lines between two documents whose kinds are known.
+/// Tracks the documents of one file, to find the lines of a rejected document whose kind is unknown. The parser may skip any
+/// amount of text after an error, so such a document gets all lines between the surrounding documents of known kinds.
 #[derive(Default)]
 pub(super) struct Neighbors<'t> {
     text: &'t str,
@@ -61,14 +61,14 @@ pub(super) struct Neighbors<'t> {
     lines: Vec<&'t str>,
     /// The line at which the last document of a known kind begins, from 1.
     known: Option<usize>,
-    /// The `metadata.name` of the last document of a known kind, and of the latest document.
+    /// The `metadata.name` of the last document whose kind is known, and that of the last document of any sort.
     known_name: String,
     latest_name: String,
-    /// The index of the first rejected document after the last document of a known kind.
+    /// The index of the first rejected document of unknown kind since the last document whose kind is known.
     unknown: Option<usize>,
     /// The index of the latest document, if it was rejected.
     latest: Option<usize>,
-    /// Which of the top-level fields in [`PARTS`], such as `spec`, the latest document lacks.
+    /// For each top-level field in [`PARTS`], such as `spec`: whether the most recently parsed document lacks it.
     lacks: [bool; PARTS.len()],
 }
 
@@ -90,7 +90,8 @@ impl<'t> Neighbors<'t> {
         self.latest.is_some()
     }
 
-    /// Records a loaded document, which is at `index` if it was rejected. `line` is its first line, unless it has a syntax error.
+    /// Records the document that was just loaded. If it was rejected, it is `rejected[index]`. `line` is its first line, or
+    /// `None` if it has a syntax error.
     pub(super) fn follow(&mut self, rejected: &mut [Rejected], index: usize, line: Option<usize>) {
         if let Some(earlier) = std::mem::replace(&mut self.latest, (index < rejected.len()).then_some(index))
         {
@@ -120,12 +121,12 @@ impl<'t> Neighbors<'t> {
         let marker = self.known.and(with_known.iter().position(|line| after_marker(line).is_some()));
         let own = &with_known[marker.unwrap_or(0)..];
         unread.keys = Keys::of_lines(own);
-        // A stray `---` makes a second document of the rest of an object.
+        // These lines begin no object, so they may be the rest of the previous one, cut off by a stray `---`.
         if marker.is_some() && !(begins_like_object(own) && unread.keys.has_any(&["apiVersion", "metadata"]))
         {
             (unread.keys, unread.fragment_of) = (Keys::of_lines(with_known), Some(self.known_name.clone()));
         }
-        // Clear the lines so that each is scanned once, because one line of JSON can have any number of documents.
+        // Blank the lines so that they are not scanned again: one long line of JSON can have any number of documents.
         with_known.fill("");
     }
 }
@@ -140,14 +141,15 @@ fn begins_like_object(lines: &[&str]) -> bool {
     let mut contents = lines.iter().map(|line| after_marker(line).map_or(*line, str::trim_start));
     let first = contents.find(|line| !matches!(line.trim_start().chars().next(), None | Some('#' | '%')));
     let key = first.and_then(|line| line.split(':').next()).unwrap_or_default();
-    // References have a kind too, but an indented one.
+    // A reference such as a `targetRef` has a `kind` too, so `kind` counts only if it is not indented.
     key.starts_with('{') || key == "kind" || key.trim_start().starts_with("apiVersion")
 }
 
 fn mistake(object: &Node, Finding { path, message, .. }: &Finding) -> Mistake {
     let mut mistake = Mistake::at(path);
     mistake.is_repeated = message.starts_with("duplicate key");
-    // A wrong indentation can put lines into any field, which is then unknown or has the wrong type.
+    // Wrongly indented lines end up in another field, which is then reported as unknown or mistyped. Remember that field's keys,
+    // since they may belong elsewhere.
     if ["unknown field", "must be a ", "must be true"].iter().any(|start| message.starts_with(start)) {
         let name = path.rsplit('.').next().unwrap_or_default();
         add_keys(name, object.nearest(path), false, mistake.stray.insert(Keys::default()));

@@ -39,7 +39,8 @@ pub(super) fn explain(text: &str, errors: &mut [ManifestError]) {
             && (error.message.starts_with(yaml::INVALID) || error.message == yaml::NO_KEY);
         let render = |tool: &str| format!("render templates first, for example with {tool}");
         if !is_syntax {
-            // A required field that ytt would fill in is null, and is reported at the mapping around it.
+            // A required field that ytt would fill in is null. The error then points at the enclosing mapping, so look for ytt's
+            // `#@` in the next line too.
             let of_ytt =
                 || lines[index..].iter().take(2).find_map(|line| find(line).filter(|it| it.0 == "#@"));
             if let Some((marker, tool)) = find(value_at(line, error.column)).or_else(of_ytt) {
@@ -109,7 +110,7 @@ fn directives(lines: &[&str]) -> Vec<Option<(usize, Marker)>> {
         }
         let header = content.trim_end_matches(['-', '+']);
         block_indent = (header.ends_with(" |") || header.ends_with(" >")).then_some(indent);
-        // An error at the end of a document is reported at the `---` of the next one.
+        // The parser reports an error at the end of a document at the next `---`, so that line still gets the marker.
         let before = last;
         last = marker_at(content).filter(|it| it.0 != "#@").map(|marker| (index + 1, marker)).or(last);
         if line.starts_with("---") {

@@ -46,7 +46,8 @@ fn placeholder_at(text: &str) -> Option<&str> {
     (inner[end..].starts_with('>') && inner[..end].contains(':')).then(|| &text[..end + 2])
 }
 
-/// Returns the name that a text begins with, which is empty if there is none. `${1}` is a capture of a rewrite.
+/// Returns the variable name that a text begins with, or an empty string. A name cannot begin with a digit, because `${1}` refers
+/// to a capture group in a rewrite.
 fn name_at(text: &str) -> &str {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
     if text.starts_with(|c: char| c.is_ascii_digit()) { "" } else { &text[..end] }
@@ -199,7 +200,7 @@ fn operate(value: &str, operation: &str) -> Option<String> {
 
 /// Parses a substituted value as YAML, as Flux does: `port: ${PORT}` is a number, and `${HOSTS}` can be `[a, b]`.
 fn typed(text: &str, at: Position) -> Option<Content> {
-    // YAML aliases could multiply the size of the value.
+    // Parse only simple values as YAML. With an anchor (`&`), aliases could multiply the size of the value.
     if text.contains(['\n', '&']) || text.starts_with(['-', '?']) && text.contains(' ') {
         return None;
     }

@@ -21,7 +21,8 @@ const ALIAS_BUDGET: usize = 16 << 20;
 const MAX_OBJECT_VALUES: usize = 1_000_000;
 /// The number of values above which an object counts as large, and a list of objects is returned in parts.
 const MANY_VALUES: usize = 100_000;
-/// The most bytes that an object may still have once it counts as large. This refuses most oversized objects unparsed.
+/// The most bytes of text that may remain of an object once it has more than `MANY_VALUES` values. This limit refuses most
+/// oversized objects without parsing them to the end.
 const MAX_OBJECT_BYTES: usize = 16 << 20;
 /// What the aliases of one document may expand to, in bytes, however long its text is.
 const DOCUMENT_ALIAS_BUDGET: usize = 256 << 20;
@@ -124,7 +125,7 @@ impl<'a> Documents<'a> {
     /// Returns the bytes from a position to the next line with `---` or `...`, which YAML allows nowhere but between documents.
     fn rest(&self, from: &Marker) -> Range<usize> {
         let text = self.text;
-        // The position of an empty value can be that of the `---` itself.
+        // Start one byte earlier, because the parser may give an empty value the position of the following `---`.
         let from = text.floor_char_boundary(from.byte_offset().unwrap_or(text.len()).saturating_sub(1));
         let is_marker = |line: &str| {
             let rest = line.strip_prefix("---").or_else(|| line.strip_prefix("..."));
@@ -283,7 +284,8 @@ impl TreeBuilder {
             _ => Content::Null,
         };
         let Open { at, kind, .. } = &self.open[0];
-        // Items get their kind from an `HTTPRouteList`. kubectl prints `kind: List` last, but its items have kinds.
+        // The items of a list such as `HTTPRouteList` get their kind from the list, so copy its `apiVersion` and `kind`. kubectl
+        // prints `kind: List` after the items, but those items have kinds of their own.
         if let OpenKind::Map { entries, .. } = kind {
             let fields = entries.iter().filter(|it| ["apiVersion", "kind"].contains(&it.key.as_str()));
             let mut list = Node::new(*at, Content::Map(fields.cloned().collect()));

@@ -178,8 +178,9 @@ impl Relations {
         self.references.push(Reference { kind, key, need });
     }
 
-    /// Reads a reference with a `kind` field. The group is ignored, because translation reports what was probably meant. Returns
-    /// `None` for a Secret or ConfigMap, which the operator would otherwise keep in memory.
+    /// Reads a reference whose `kind` the user chooses. Its group is ignored, because translation looks the object up even after
+    /// a wrong group, to report what was probably meant. Returns `None` for a Secret or ConfigMap, because the operator keeps
+    /// every referenced one in memory.
     fn chosen(&self, kind: &str, namespace: Option<&str>, name: &str, need: Need) -> Option<Reference> {
         let kind = Kind::find(kind)?;
         let namespace =

@@ -9,8 +9,8 @@ use crate::types::{Quantity, RequestBodyLimit, TrafficPolicySpec, TrafficSetting
 /// The body limit in bytes that replaces an unreadable limit. A limit of 0 would permit every size.
 pub const SMALLEST_BODY_LIMIT: u8 = 1;
 
-/// Returns an invalid TrafficPolicy's body settings, or settings that refuse bodies if its own or its targets cannot be
-/// determined. Returns `None` if the policy certainly restricts nothing.
+/// Returns the request body settings of an invalid TrafficPolicy. If an error hides those settings or the policy's targets,
+/// returns settings that refuse bodies. Returns `None` if the policy certainly restricts no bodies.
 pub(super) fn stand_in(policy: &Unread) -> Option<TrafficPolicySpec> {
     if !policy.keys.has_any(&["requestBody", "requestBuffer"])
         && !has_stray_size(policy)
@@ -57,7 +57,7 @@ fn body_settings(policy: &Unread) -> Option<TrafficPolicySpec> {
     }
     let mut enforce: Vec<_> = parse::<Option<_>>(&spec["enforce"]).ok()?.unwrap_or_default();
     enforce.retain(|setting| matches!(setting, TrafficSetting::RequestBody | TrafficSetting::RequestBuffer));
-    // Only `enforce` is a list of names, so another field with such a list may be a misspelled `enforce`.
+    // `enforce` is the only field that is a list of strings, so any other such list may be a misspelled `enforce`.
     if spec["enforce"].is_null() && spec.as_object()?.values().any(|setting| setting[0].is_string()) {
         return None;
     }

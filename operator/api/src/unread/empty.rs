@@ -25,7 +25,7 @@ pub(crate) fn checks(kind: Kind, object: &Value) -> Vec<String> {
 pub(crate) fn address_sources(parameters: &Value) -> Vec<String> {
     let (data_plane, mut found) = (&parameters["spec"]["dataPlane"], Vec::new());
     find(data_plane, "spec.dataPlane", "clientAddress", &mut found);
-    // Without `trustedProxies`, `Hops` trusts every peer, while the other sources trust none.
+    // An empty `trustedProxies` matters only with `from: Hops`, which then trusts every peer. Other values of `from` trust none.
     if data_plane["clientAddress"]["from"] == "Hops" {
         find(data_plane, "spec.dataPlane", "trustedProxies", &mut found);
     }

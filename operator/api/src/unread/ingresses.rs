@@ -19,7 +19,8 @@ use crate::types::Ingress;
 /// The annotations that keep requests from a backend, or encrypt them on their way to it.
 const OTHER_PROTECTIONS: [&str; 3] = ["backend-protocol", "permanent-redirect", "temporal-redirect"];
 
-/// Returns whether a request could be admitted wrongly if this valid Ingress were left out.
+/// Returns whether an Ingress is protected by its annotations, by TLS on its hosts, or by ingress-nginx's ConfigMap. Ignoring
+/// such an Ingress could let requests through that should be refused.
 pub fn is_protected_ingress(objects: &ObjectSet, key: &ObjectKey) -> bool {
     let Some(ingress) = objects.ingresses.get(key) else { return false };
     let rules = ingress.spec.as_ref().and_then(|spec| spec.rules.as_ref());
@@ -73,8 +74,9 @@ enum Closed {
 }
 
 impl Closed {
-    /// Returns the annotation that refuses an invalid Ingress's requests: a snippet with an unknown directive. Such a directive
-    /// could restrict access, so it fails closed in each mode of serving Ingresses, without a special case in any.
+    /// Returns an annotation that makes the placeholder for an invalid Ingress refuse requests: a snippet with a
+    /// made-up directive. An unknown directive could restrict access, so every mode of serving Ingresses fails closed
+    /// on it without special code.
     fn annotation(self) -> (String, String) {
         let snippet = match self {
             Self::Paths => "configuration-snippet",
@@ -84,8 +86,8 @@ impl Closed {
     }
 }
 
-/// Returns the placeholder for an invalid Ingress, which refuses the Ingress's paths, or its whole hosts if an error may have
-/// garbled the paths or annotations. Returns `None` if that is so for the class or the hosts.
+/// Returns a placeholder Ingress that refuses the requests for an invalid Ingress's paths. If an error may have garbled the paths
+/// or annotations, it refuses all requests for the hosts. Returns `None` if the class or the hosts may be garbled.
 pub(super) fn stand_in(ingress: &Unread) -> Option<AnyObject> {
     let (spec, mut metadata) = (&ingress.value["spec"], ingress.metadata());
     let class = spec["ingressClassName"].as_str().map(str::to_owned);

@@ -71,8 +71,9 @@ pub fn read_stored(kind: Kind, mut value: Value) -> Result<AnyObject, NotUnderst
     })
 }
 
-/// Returns the request-refusing placeholder for an object that is valid but cannot be translated; `None` if it can be left out
-/// safely. With `is_minimal`, it has no matches or targets, and so blocks all hosts of a route or a policy's whole namespace.
+/// Returns a placeholder that refuses the requests of an object that is valid but cannot be translated; `None` if ignoring the
+/// object is safe. With `is_minimal`, the placeholder drops the object's matches or targets, so it blocks all paths on a route's
+/// hosts, or a policy's whole namespace.
 pub fn untranslatable(
     objects: &ObjectSet,
     kind: Kind,
@@ -80,7 +81,7 @@ pub fn untranslatable(
     is_minimal: bool,
 ) -> Option<AnyObject> {
     let mut value = serde_json::to_value(objects.get(kind, key)?).ok()?;
-    // The less the placeholder keeps of the object, the less likely it is to trigger the same bug in translation.
+    // The object has triggered a bug in translation. The less its placeholder keeps, the less likely that is to recur.
     let needed = ["annotations", "creationTimestamp", "generation", "labels", "name", "namespace", "uid"];
     value["metadata"].as_object_mut()?.retain(|name, _| needed.contains(&name.as_str()));
     let keys = Keys::of_value(if kind.role() == Role::Ingress { &value["metadata"] } else { &value["spec"] });
@@ -90,7 +91,7 @@ pub fn untranslatable(
     } else {
         &[]
     };
-    // A BackendTLSPolicy has no selectors, so it needs its targets.
+    // The placeholder for a BackendTLSPolicy keeps its targets, since that kind has no selector to cover a whole namespace.
     let mistakes =
         doubted.iter().copied().filter(|_| kind != Kind::BackendTlsPolicy).map(Mistake::at).collect();
     let unread = Unread { kind: Some(kind), value, keys, mistakes, why, ..Unread::default() };
@@ -99,7 +100,8 @@ pub fn untranslatable(
         .filter(|_| kind.role() == Role::Descendant || Protected::new(objects).depends_on(&unread))
 }
 
-/// Returns the request-refusing placeholder for a policy that is defined several times. With a `number`, it gets a unique name.
+/// Returns a placeholder that refuses the requests to the targets of a policy that is defined several times. `number` makes the
+/// placeholder's name unique among those of the other definitions.
 pub fn ambiguous(policy: &AnyObject, why: &str, number: Option<usize>) -> Option<AnyObject> {
     let value = serde_json::to_value(policy).ok()?;
     let mut stand_in =
@@ -123,7 +125,7 @@ pub(crate) struct Unread {
     pub(crate) mistakes: Vec<Mistake>,
     /// The message that tells the user where the error is.
     pub(crate) why: String,
-    /// Whether the document's namespace is the default one, which it would also get if an error hid its own.
+    /// Whether the document has the default namespace. That may be wrong, since an error could have hidden `metadata.namespace`.
     pub(crate) has_default_namespace: bool,
     /// The name of the preceding object, if this document may be the rest of that object. `keys` then has the keys of both.
     pub(crate) fragment_of: Option<String>,
@@ -148,8 +150,8 @@ impl Mistake {
         Self { field: without_indexes, stray: None, is_repeated: false }
     }
 
-    /// Returns whether the value of a field may not be what its author meant, because of this error. `names` are the keys that
-    /// belong to that field and to no other.
+    /// Returns whether this error may have changed the value of `field`. `names` are keys that occur only in `field`: if the
+    /// error is a stray field that contains one of them, a part of `field` may have ended up there.
     fn concerns(&self, field: &str, names: &[&str]) -> bool {
         is_within(&self.field, field)
             || self.is_repeated && is_within(field, &self.field)
@@ -173,8 +175,9 @@ impl Unread {
         metadata.get("namespace").map_or(Some(""), Value::as_str).filter(|_| !is_doubtful)
     }
 
-    /// Returns an object of the same kind that refuses all requests in the original's scope, as far as that is known. Returns
-    /// `None` for an object that protects nothing, or whose absence already makes its referrers fail.
+    /// Returns the placeholder for this invalid object: an object of the same kind that refuses all requests that the original
+    /// applied to, as far as those are known. Returns `None` if the original protects nothing, or if the objects that refer to it
+    /// already fail when it is missing.
     fn stand_in(&self) -> Option<AnyObject> {
         let kind = self.kind?;
         match kind.role() {
@@ -226,7 +229,8 @@ impl Unread {
         parse(&Value::from_iter(readable)).unwrap_or_default()
     }
 
-    /// Returns the unknown field that marks an invalid object's placeholder. Translation refuses it, and reads its [`cause`].
+    /// Returns the made-up field that marks the spec of a placeholder for an invalid object. Translation refuses a spec with an
+    /// unknown field, and gets the original error message from [`cause`].
     fn marker(&self) -> UnknownFields {
         [(UNREADABLE.to_owned(), self.why.as_str().into())].into()
     }

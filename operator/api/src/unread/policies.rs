@@ -33,7 +33,7 @@ impl Targets {
     /// Reads the targets of an invalid policy; `None` if it has none, or if an error may have changed any of them.
     pub(super) fn of(policy: &Unread) -> Option<Self> {
         let (spec, kinds) = (&policy.value["spec"], target_kinds(policy.kind?));
-        // Groups and kinds are read leniently below.
+        // An error in a target's `group` or `kind` does not hide the target, because both are read leniently below.
         let is_harmless = |mistake: &&Mistake| {
             let in_targets =
                 ["spec.targetRefs", "spec.targetSelectors"].map(|list| mistake.field.strip_prefix(list));
@@ -121,12 +121,12 @@ pub(super) fn stand_in(policy: &Unread, kind: Kind) -> Option<AnyObject> {
     })
 }
 
-/// Gives precedence to the placeholder for an invalid TrafficPolicy with unknown targets. The placeholder covers whole routes and
-/// Gateways, where it would lose to an older policy, although the original may have won at a rule or a listener.
+/// Makes the placeholder for an invalid TrafficPolicy with unknown targets win over other policies. The original may have won by
+/// targeting a rule or a listener. The placeholder targets whole routes and Gateways, where the oldest policy wins.
 fn put_first(TrafficPolicy { metadata, spec, .. }: &mut TrafficPolicy) {
     // An object without a creation time counts as the oldest.
     metadata.creation_timestamp = None;
-    // The placeholder's body limit may now displace an enforced limit, so it must be enforced too.
+    // The placeholder may now win over a policy that lists its body limit in `enforce`, so it must enforce its own limit too.
     if spec.request_body.is_some() && !spec.enforce.contains(&TrafficSetting::RequestBody) {
         spec.enforce.push(TrafficSetting::RequestBody);
     }

@@ -16,7 +16,8 @@ const GUARD_FILTERS: &[&str] = &["ExtensionRef", "ExternalAuth", "extensionRef",
 /// The keys of the checks in AccessPolicies and RateLimitPolicies.
 const CHECKS: &[&str] =
     &["addresses", "authentication", "authorization", "concurrent", "csrf", "external", "per"];
-/// The keys of optional protecting fields in kinds such as Gateway. An object that has lost such a field is still valid.
+/// The keys of optional fields that protect requests, such as a Gateway's `tls.frontend`. If a stray `---` cuts such a field off,
+/// the rest of the object is still valid.
 const OPTIONAL: &[&str] = &[
     "claims",
     "clientAddress",
@@ -50,7 +51,8 @@ impl<'a> Protected<'a> {
         }
     }
 
-    /// Returns whether a request could be admitted wrongly if an invalid document were left out.
+    /// Returns whether ignoring an invalid document could let a request through that the document would
+    /// have refused or protected.
     pub(super) fn depends_on(&self, unread: &Unread) -> bool {
         let has = |names: &[&str]| unread.keys.has_any(names);
         // Helm values and patches have the same keys as objects, but lack top-level fields such as `kind` and `metadata`.
@@ -96,7 +98,8 @@ impl<'a> Protected<'a> {
     fn may_refuse_by_itself(&self, route: &Unread) -> bool {
         let spec = &route.value["spec"];
 
-        // If the route shows no backend or redirect, assume that it may refuse requests when other routes do.
+        // If the route shows no backend or redirect, its filters may be lost. Assume that one of them refuses requests if any
+        // other route or HTTPFilter does.
         let is_blank =
             !route.keys.has_any(&["backendRefs", "statusCode"]) || route.is_garbled("spec.rules.filters");
         let has_guarding_route = || {
@@ -113,8 +116,8 @@ impl<'a> Protected<'a> {
             || is_blank && *self.has_guarding_route.get_or_init(has_guarding_route)
     }
 
-    /// Returns whether a protecting policy could target an invalid route or ListenerSet. An unnamed one may be any missing
-    /// target.
+    /// Returns whether a protecting policy could target an invalid route or ListenerSet. If an error hides the object's name, it
+    /// may be any target that a policy names and that does not exist.
     fn may_be_target(&self, unread: &Unread) -> bool {
         if let (Some(kind), Some(namespace), Some(name)) = (unread.kind, unread.namespace(), unread.name()) {
             return self.guards.iter().any(|guard| guard.may_target(kind, &ObjectKey::new(namespace, name)));
@@ -133,8 +136,8 @@ impl<'a> Protected<'a> {
         })
     }
 
-    /// Returns whether an AccessPolicy may exempt a host of a route. Without the route, that host's requests would reach a less
-    /// specific route and skip the policy's checks.
+    /// Returns whether the `exempt` list of an AccessPolicy may name a host of an invalid route. If the route were ignored, that
+    /// host's requests would reach a less specific route, and skip the policy's checks there.
     fn may_be_exempt(&self, route: &Unread) -> bool {
         let own = route.kind.and(route.hostnames());
         let exemptions = self.objects.access_policies.values().flat_map(|policy| &policy.spec.exempt);
@@ -160,8 +163,8 @@ impl<'a> Protected<'a> {
             })
     }
 
-    /// Returns whether an invalid GatewayClass may set the client address that access checks see. In files, Gateways run without
-    /// it.
+    /// Returns whether the parameters of an invalid GatewayClass may decide which client address access checks see. That matters
+    /// because Gateways from files are served even without their class.
     fn needs_class(&self, class: &Unread) -> bool {
         let ObjectSet { gateways, ingresses, parameters, invalid, .. } = self.objects;
         let controller = class.value["spec"]["controllerName"]
@@ -176,7 +179,8 @@ impl<'a> Protected<'a> {
         is_used && has_address_source && !(self.guards.is_empty() && ingresses.is_empty())
     }
 
-    /// Returns whether a protected route may need the labels of a Namespace to attach. `None` stands for any missing Namespace.
+    /// Returns whether a protected route may attach to a listener only through the labels of the Namespace `name`. With `None`,
+    /// the name is unknown, so every Namespace that is not defined counts.
     fn needs_namespace(&self, name: Option<&str>) -> bool {
         let ObjectSet { gateways, listener_sets, namespaces, .. } = self.objects;
         let own = gateways.values().flat_map(|gateway| &gateway.spec.listeners);

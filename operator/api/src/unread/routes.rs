@@ -34,7 +34,7 @@ impl Unread {
     /// Returns the rules of an invalid route with only their names and matches, unless an error may have changed those.
     pub(super) fn matches(&self) -> Option<Vec<Value>> {
         let rules = self.value["spec"]["rules"].as_array().filter(|rules| !rules.is_empty())?;
-        // Validation fills in the default match.
+        // Validation gives a rule without `matches` the path `/`, so a rule with that path may have lost its matches too.
         let lacks_matches =
             |rule: &Value| rule["matches"].is_null() || rule["matches"][0]["path"]["value"] == "/";
         let names = ["rules", "matches", "path", "method", "headers", "queryParams"];

@@ -14,9 +14,10 @@ use crate::kinds::{AnyObject, AnyRoute, Kind, ObjectSet, Role};
 pub enum Effect {
     /// The document protects nothing, and is left out.
     LeftOut,
-    /// This placeholder object of the same kind replaces the document, and refuses its requests.
+    /// The document is replaced by this placeholder: an object of the same kind that refuses the requests it applied to.
     StandIn(AnyObject),
-    /// The document may protect Ingresses, which fail closed while it is [invalid](ObjectSet::invalid).
+    /// The document is a ConfigMap or Gateway whose settings may protect Ingresses. Those Ingresses fail closed while the
+    /// document is [invalid](ObjectSet::invalid).
     FailsIngresses,
     /// The document may protect any request, so none of the loaded files may be served.
     UnknownScope,
@@ -25,7 +26,7 @@ pub enum Effect {
 /// Returns the effect of each invalid document, and adds the placeholders that refuse their requests to `objects`.
 pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effect> {
     let mut effects = vec![Effect::LeftOut; documents.len()];
-    // Policies come first, because the placeholder for an invalid policy makes its routes count as protected.
+    // Handle invalid policies first: the routes that their placeholders target count as protected in the second pass.
     for is_policy in [true, false] {
         let before = objects.clone();
         let protected = Protected::new(&before);
@@ -55,10 +56,11 @@ pub(crate) fn decide(objects: &mut ObjectSet, documents: &[&Unread]) -> Vec<Effe
     effects
 }
 
-/// Returns whether an invalid document's placeholder would get all of its requests, and none of another object's on that host.
+/// Returns whether enough is known of an invalid document to replace it by a placeholder. The placeholder must get all requests
+/// that the document would get, and none that belong to another object on the same host.
 fn has_known_scope(objects: &ObjectSet, unread: &Unread) -> bool {
     let Some(namespace) = unread.namespace() else { return false };
-    // The name decides between routes with the same match, and between settings for the same target.
+    // Names break ties between routes with the same match, and between TrafficPolicies for the same target.
     let has_name = unread.name().is_some();
     if unread.has_role(Role::Descendant) {
         return Targets::of(unread).is_some() && (has_name || !unread.is_of_kind(Kind::TrafficPolicy));

@@ -36,17 +36,17 @@ pub struct Exit<'c> {
 pub enum Kind<'c> {
     /// A backend gets the request.
     Backend,
-    /// The fallback of this backend gets the request.
+    /// The backend given here is unavailable, and its fallback backend gets the request.
     Standby(&'c BackendKey),
     /// A mirror backend gets a copy of the request.
     Mirror,
-    /// An authorization service gets the requests below this prefix.
+    /// The request's path is below this prefix, so an AccessPolicy sends it to its authorization service instead of the backend.
     Service(&'c str),
     /// A direct response with a status below 400.
     Response,
     /// A redirect that may lead to another host.
     Redirect,
-    /// A redirect within the same host, or the error response for an invalid backendRef.
+    /// The client gets no content, only a redirect within the same host or the error response for an invalid backendRef.
     Nothing,
     /// The rule refuses the request, with a direct response or by having no backend.
     Refusal,
@@ -173,7 +173,8 @@ impl<'c> Exit<'c> {
         Self { kind, backend, ..self.clone() }
     }
 
-    /// Adds the outcomes that `filters` create, such as redirects. Returns whether a request can get past all of the filters.
+    /// Adds to `exits` the responses that `filters` can send, such as redirects. Returns whether a request
+    /// can get past all filters.
     fn pass(&mut self, filters: &'c [Filter], exits: &mut Vec<Self>) -> bool {
         for filter in filters {
             // This `match` has no wildcard arm, so that a new filter cannot be overlooked.

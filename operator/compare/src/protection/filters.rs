@@ -17,7 +17,7 @@ struct Checked {
 impl FilterChecks {
     /// Collects the filters that can refuse requests, from the possible outcomes of one rule on one listener.
     pub fn new(exits: &[Exit<'_>]) -> Self {
-        // Rules without such filters are equal, whatever their backends are.
+        // Omit the backends if no filter can refuse requests, so that all rules without such filters compare as equal.
         let has_any = exits.iter().any(|exit| !exit.filters.is_empty());
         let serving = exits.iter().filter(|exit| exit.serves());
         let mut all = Vec::from_iter(serving.map(|exit| Checked {
@@ -28,7 +28,8 @@ impl FilterChecks {
         Self(all)
     }
 
-    /// Returns the filters that some requests no longer pass in `newer`. A new backend needs the filters of all old backends.
+    /// Returns the request-refusing filters that some requests skip in `newer`, a later version of the rule. A backend that only
+    /// `newer` has is expected to have the filters of all old backends.
     pub fn lost_in(&self, newer: &Self, is_same: fn(&Filter, &Filter) -> bool) -> Vec<&Filter> {
         let mut lost = Vec::new();
         for new in &newer.0 {

@@ -1,4 +1,5 @@
-//! What protects a request, for `every` tests, `diff`, `lint`, `replay`, reloads and the warnings in statuses.
+//! Determines which access checks protect a request. This is used by the `every` cases of `postern test`, by `postern diff`,
+//! `lint` and `replay`, by reloads, and for the warnings in statuses.
 //!
 //! A [`Place`] is a rule on a listener. Its [`Exit`]s are the outcomes of its requests, such as a backend or a redirect, each
 //! with the checks before it. A place is as well protected as its weakest exit.

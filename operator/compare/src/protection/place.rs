@@ -122,7 +122,8 @@ impl<'c> Place<'c> {
         self.listener.protocol.is_layer4() || self.is_redirect_to_https()
     }
 
-    /// Returns the protection of the rule's weakest outcome, for requests that skip the policies that `is_exempt` accepts.
+    /// Returns how well the rule's least protected backend or response is protected. A policy for which `is_exempt`
+    /// returns true does not count.
     pub fn protection(&self, is_exempt: impl Fn(&Guard<'c>) -> bool) -> Protection {
         if self.guards.is_err() {
             return Protection::Closed;
@@ -182,7 +183,7 @@ impl Check<'_> {
     }
 }
 
-/// Returns the access checks of a listener's filters and client certificate validation, without its policies.
+/// Returns the access checks that a listener has apart from policies: its filters, and a required client certificate.
 pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>> {
     let lets_nothing_out = |filter: &&Filter| !matches!(filter, Filter::DirectResponse(_));
     let filters = listener.filters.iter().take_while(lets_nothing_out).filter(|filter| is_check(filter));
@@ -192,7 +193,7 @@ pub(super) fn of_listener(listener: &Listener) -> impl Iterator<Item = Check<'_>
         .chain(validation.filter(|validation| validation.is_required()).map(Check::Certificate))
 }
 
-/// Returns whether a rule on a listener has backendRefs with the weight 0 that a failover or a session can choose.
+/// Returns whether a rule has a backendRef with the weight 0 that can still get requests, by failover or session persistence.
 fn overrules_weights(config: &Config, listener: &str, route: &RouteName, rule: &RouteRule) -> bool {
     rule.backend_refs().iter().any(|backend| backend.weight == 0)
         && chooses_by_order(config, listener, route, rule)

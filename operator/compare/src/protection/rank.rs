@@ -15,7 +15,8 @@ pub enum Protection {
     /// No check, or only the CSRF check, deny lists, or an authorization service that fails open.
     #[default]
     Open,
-    /// An allow list of networks or requests without credentials, or credentials that some networks need not send.
+    /// An allow list admits only some networks or requests, but asks for no credentials. Or credentials are required,
+    /// but not from all networks.
     Restricted,
     /// An authorization service, of a policy or of an ExternalAuth filter.
     External,

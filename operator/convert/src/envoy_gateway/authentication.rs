@@ -163,7 +163,8 @@ fn tokens(context: &Context<'_>, fields: &mut Fields<'_>) -> Vec<Value> {
     methods.into_iter().map(|method| json!({ "jwt": method })).chain([json!({ "oidc": login })]).collect()
 }
 
-/// Sets `audiences` to `*` if it is empty. Envoy Gateway then accepts any audience, but Postern only tokens without one.
+/// Sets an empty `audiences` to `*`. With an empty list, Envoy Gateway accepts any token audience, while Postern accepts only
+/// tokens that have no audience.
 fn keep_audiences(fields: &mut Fields<'_>, path: &str, method: &mut Value) {
     let audiences = items(&method["audiences"]);
     if audiences.is_empty() {

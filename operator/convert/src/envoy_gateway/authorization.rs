@@ -168,7 +168,7 @@ fn combine(rules: &[Rule<'_>], allows_others: bool, spec: &mut Value) -> Result<
     };
     let (listed, ruled): (Vec<_>, Vec<_>) = denials.iter().partition(|rule| rule.request.is_null());
     let mut denied = Vec::from_iter(listed.iter().flat_map(|rule| rule.networks.clone()));
-    // In `addresses`, a narrower allowed network would win over the denial, unless it is denied too.
+    // In an AccessPolicy's `addresses`, the narrowest network wins. So an allowed network inside a denied one is denied too.
     let allowed = allowances.iter().flat_map(|rule| rule.networks.clone());
     denied.extend(allowed.filter(|network| listed.iter().any(|rule| rule.surrounds(network))));
     set(spec, "addresses.deny", nonempty(denied));

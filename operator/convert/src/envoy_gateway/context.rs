@@ -88,7 +88,8 @@ impl<'a> Context<'a> {
         others.filter(|(_, targets)| targets.iter().any(&is_wanted)).map(|(other, _)| *other).collect()
     }
 
-    /// Returns the policies of the same kind that this one replaces in Envoy Gateway, because they are at a higher level.
+    /// Returns the policies of the same kind that `policy` overrides in Envoy Gateway, as a route's
+    /// policy overrides its Gateway's.
     pub fn above(&self, policy: &Foreign) -> Vec<&'a Foreign> {
         let targets = self.index.targets(policy);
         let ancestors = Vec::from_iter(targets.iter().flat_map(|it| it.ancestors(self.index.objects)));
@@ -255,7 +256,8 @@ impl<'a> Context<'a> {
         }))
     }
 
-    /// Marks each access policy for which no object was generated as replaced. Otherwise, its targets would refuse all requests.
+    /// For each access policy of Envoy Gateway that no generated object replaces, annotates its targets as replacing it.
+    /// Otherwise Postern would see an access check that it cannot enforce, and refuse all requests to those targets.
     pub fn replace_remaining_guards(&mut self) {
         for (source, targets) in
             self.sources.clone().into_iter().filter(|(source, _)| policies::is_guard(source))

@@ -95,7 +95,8 @@ pub fn start(context: &mut Context<'_>, classes: &[String], new_class: &str) -> 
     incomplete
 }
 
-/// Writes the PosternParameters. An `incomplete` Gateway names parameters that do not exist, so that it gets no load balancer.
+/// Writes the PosternParameters of each Gateway. The Gateways in `incomplete`, whose EnvoyProxy is missing, get only a reference
+/// to parameters that do not exist, so that no load balancer is created for them.
 pub fn finish(context: &mut Context<'_>, incomplete: &BTreeSet<ObjectKey>) {
     for (key, spec) in std::mem::take(&mut context.parameters) {
         let (target, mut value) = (Target::new(Kind::Gateway, &key), object(Kind::Parameters, &key, spec));

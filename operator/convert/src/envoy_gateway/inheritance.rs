@@ -10,7 +10,8 @@ use serde_json::Value;
 use super::context::Context;
 use super::fields::{Fields, set};
 
-/// Turns off in the `spec` of a TrafficPolicy the settings that it would inherit from the policies generated for higher levels.
+/// Turns off, in a TrafficPolicy's `spec`, the settings that it would inherit from a higher policy, such as the Gateway's. In
+/// Envoy Gateway, a policy without `mergeType` inherits nothing.
 pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) {
     if fields.has("mergeType") {
         return;
@@ -43,7 +44,8 @@ pub fn cancel(context: &Context<'_>, fields: &mut Fields<'_>, spec: &mut Value) 
     }
 }
 
-/// Returns the policies that `policy` may replace. A route outside the input, such as a Helm chart's, can have any Gateway.
+/// Returns the higher policies that `policy` may override. If it targets a route that is not in the input, such as one from a
+/// Helm chart, that route's Gateway is unknown, so the policies of all Gateways count.
 fn above<'a>(context: &Context<'a>, policy: &Foreign) -> Vec<&'a Foreign> {
     let mut above = context.above(policy);
     let mut routes =

@@ -1,4 +1,5 @@
-//! Converts the `rateLimit` of a BackendTrafficPolicy. An unsupported condition is left out, so the limit counts more requests.
+//! Converts the `rateLimit` of a BackendTrafficPolicy. An unsupported condition on requests is dropped, so its rate limit applies
+//! to more requests than in Envoy Gateway.
 
 use serde_json::{Value, json};
 

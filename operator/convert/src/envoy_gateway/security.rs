@@ -49,7 +49,7 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     if let Some(fix) = policies.iter().find_map(invalid).filter(|_| !fields.has_hole("")) {
         fields.note_hole("the result", fix);
     }
-    // Without CORS, browsers only refuse more, so an unsupported field in `cors` need not block the policy's targets.
+    // An unsupported field in `cors` need not block the policy's targets, since missing CORS headers only make browsers stricter.
     fields.judge("cors", Verdict::Kept);
     if fields.has_hole("") {
         context.close(fields, &attachments, is_replaceable);
@@ -61,7 +61,8 @@ pub fn convert(context: &mut Context<'_>, fields: &mut Fields<'_>) {
     cors(context, fields);
 }
 
-/// Reports where Postern combines policies differently than Envoy Gateway. Returns whether lower policies replace this one.
+/// Reports where Postern combines SecurityPolicies differently than Envoy Gateway. Returns whether a more specific policy, such
+/// as a route's, replaces this one instead of adding to it.
 fn levels(context: &Context<'_>, fields: &mut Fields<'_>, is_empty: bool) -> bool {
     let source = fields.source;
     let targets = context.index.targets(source);
@@ -87,7 +88,8 @@ fn levels(context: &Context<'_>, fields: &mut Fields<'_>, is_empty: bool) -> boo
     let has_rules = !context
         .others(source, |other| other.section.is_some() && targets.contains(&other.whole()))
         .is_empty();
-    // A policy that merges with this one must not replace it. Its route may be missing from the input, so any such policy counts.
+    // A policy with `mergeType` must add to this one, not replace it. Any such policy counts, since its
+    // route may not be in the input.
     let merges = context
         .of_kind("SecurityPolicy")
         .iter()

@@ -71,7 +71,8 @@ pub fn replacement<'c>(context: &'c Context<'_>, reference: &Value, namespace: &
     found.filter(|_| is_backend && is_in(reference, namespace))
 }
 
-/// Recognizes one backend with one fallback Backend. Returns the latter's index, the backend's `targetRef`, and its `fallback`.
+/// Recognizes backendRefs that consist of one ordinary backend and one fallback Backend. Returns the index of the fallback, and
+/// the `targetRef` and the `fallback` for a BackendPolicy of the ordinary backend.
 fn pair(context: &Context<'_>, references: &[Value], namespace: &str) -> Option<(usize, Value, Value)> {
     let [first, second] = references else { return None };
     let (index, standby) =

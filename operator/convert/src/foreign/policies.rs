@@ -126,7 +126,8 @@ impl Replaced {
         Self(replaced)
     }
 
-    /// Collects the policies that are replaced by any policy of Postern or any possible target.
+    /// Collects the foreign policies that are marked as replaced, by an annotation on a Postern policy or on an object
+    /// that policies can target.
     pub fn of_all(index: &Index<'_>) -> Self {
         let policies = index.objects.descendants().map(|it| (it.key, it.metadata));
         Self::by(policies.chain(index.candidates()))

@@ -8,7 +8,7 @@ use super::annotations::{Annotations, is_cleartext, is_off, is_unclear, means_no
 /// How the conversion treats an annotation.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Treatment {
-    /// The annotation becomes filters or policies. Whether it behaves as in ingress-nginx is determined for each path.
+    /// The annotation becomes filters or policies. The conversion of each Ingress path reports any difference from ingress-nginx.
     Converted,
     /// The annotation becomes filters or policies that restrict access, so the Ingress's paths must never be served without it.
     Guard,
@@ -220,7 +220,8 @@ pub(super) fn verdict_among(name: &str, value: &str, all: &Annotations<'_>) -> O
     Some(Verdict::Changed(hint.into()))
 }
 
-/// Returns the fix for an invalid value with which ingress-nginx would silently drop the annotation's protection.
+/// Returns advice if an annotation has an invalid value, for which ingress-nginx would silently skip a
+/// protection such as a login.
 pub(super) fn mistake(name: &str, value: &str) -> Option<String> {
     let fix = match name {
         "auth-tls-secret" | "auth-type" | "auth-url" if value.is_empty() => "give it a value",

@@ -16,7 +16,7 @@ pub type Skipped = BTreeMap<String, usize>;
 
 /// The Ingresses of the input, by class.
 pub struct Classes<'a> {
-    /// The classes to convert with their Ingresses, in the order of the command line.
+    /// The IngressClasses to convert, each with its Ingresses, in the order of the command line.
     chosen: Vec<(&'a str, Vec<&'a Ingress>)>,
     others: Vec<(&'a str, ObjectKey)>,
 }
@@ -70,8 +70,8 @@ impl<'a> Classes<'a> {
     }
 }
 
-/// Adds an object that was generated for an IngressClass. An object that is named after a Service or a Secret may already exist
-/// for another class. Nothing refers to such an object, so it can be renamed.
+/// Adds an object that was generated for an IngressClass. Objects that are named after a Service or a Secret may have been
+/// generated for another class too. An equal one is skipped, and a different one is renamed, since nothing refers to its name.
 fn add(result: &mut Conversion, taken: &mut BTreeMap<String, usize>, mut object: Converted, class: &str) {
     let metadata = &object.value["metadata"];
     let name = metadata["name"].as_str().unwrap_or_default().to_owned();

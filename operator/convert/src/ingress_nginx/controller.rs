@@ -300,7 +300,8 @@ fn misspelled(key: &str) -> Option<&'static str> {
     PROTECTIONS.into_iter().find(|known| is_typo_of(&key, known))
 }
 
-/// Returns whether a ConfigMap key is a misspelled default that an Ingress overrides, so that the typo does not affect it.
+/// Returns whether a ConfigMap key is a misspelling of a global default, such as `global-auth-url`, that an Ingress's annotations
+/// override anyway. The typo then does not affect that Ingress.
 pub(super) fn is_overridden(key: &str, annotations: &Annotations<'_>) -> bool {
     let has = |name: &str| annotations.get(name).is_some();
     match misspelled(key) {

@@ -45,7 +45,8 @@ impl Demands {
         }
         let asks = |(name, value): &(&str, &str)| !is_off(value) || catalog::mistake(name, value).is_some();
         for (name, value) in annotations.iter().filter(asks) {
-            // Of the annotations that this loop collects, ingress-nginx reads only `auth-tls-*` on a canary.
+            // A canary uses the main Ingress's settings. Of the annotations that matter here, only its
+            // `auth-tls-*` have an effect.
             if demands.is_canary && !name.starts_with("auth-tls-") {
                 continue;
             }

@@ -112,7 +112,8 @@ impl Hosts<'_, '_> {
                 .filter(|it| !taken.iter().any(|other| paths::is_same(other, it)))
                 .cloned()
                 .collect();
-            // If the prefix `/a/` came first, it gets everything below `/a`, but nginx still gives `/a` itself to this location.
+            // The prefix `/a` is dropped above if `/a/` came first, since both are the same match in an HTTPRoute. But nginx
+            // still gives the path `/a` itself to this location, so add an exact match.
             if let ([], [PathMatch::PathPrefix(path)]) = (&paths[..], &entry.matches[..]) {
                 let exact = PathMatch::Exact(path.clone());
                 paths.extend((!path.ends_with('/') && !taken.contains(&&exact)).then_some(exact));
@@ -133,13 +134,15 @@ impl Hosts<'_, '_> {
         self.add_rules(server, rules);
     }
 
-    /// Returns whether `ssl-passthrough` may bypass a host's locations. In ingress-nginx, it also bypasses their access checks.
+    /// Returns whether `ssl-passthrough` may be applied to a host. Passed-through connections skip all access checks, as they do
+    /// in ingress-nginx, so a host with checks needs `passthrough_skips_guards`.
     fn may_pass_through(&self, server: &Server<'_>) -> bool {
         let is_open = self.is_unprotected(server) && server.clients_of.is_none();
         is_open || self.options.passthrough_skips_guards
     }
 
-    /// Returns whether no location of a host has an access check. Regexes simplified to prefixes could route requests past one.
+    /// Returns whether no location of a host has an access check. Only then is it safe to simplify the host's regular expressions
+    /// to prefixes, which can send a request to another location.
     fn is_unprotected(&self, server: &Server<'_>) -> bool {
         let has_blocks =
             |location: &Location<'_>| location.source.snippet.iter().any(|it| !it.blocks.is_empty());
@@ -180,7 +183,8 @@ impl Hosts<'_, '_> {
         let is_vacant =
             entry.block.is_none() && location.backend.is_none() && options.default_backend.is_none();
         let is_cors = |filter: &Filter| matches!(filter, Filter::Standard(it) if it["type"] == "CORS");
-        // In nginx, the access checks and the headers of the host's first Ingress come before the 404.
+        // For a path that no Ingress has, nginx applies the access checks and headers of the host's first Ingress before it
+        // responds with 404. Doing the same takes a rule.
         let is_exact =
             options.mode.replaces_nginx && !server.host.is_empty() && draft.report.obstacles().is_empty();
         let needs_rule = entry.obstacle.is_some() || entry.is_special() || is_exact;
@@ -232,13 +236,14 @@ impl Hosts<'_, '_> {
         if https.len() == http.len() && https.iter().zip(&http).all(is_same) {
             return self.objects.add_routes(server, &Vec::from_iter(first.into_iter().chain(https)), None);
         }
-        // One rule is enough if all paths get the same redirect. A path that no Ingress has needs no policies.
+        // One cleartext rule is enough if all paths get the same redirect. The catch-all rule for paths that no Ingress has
+        // counts as the same even without the policies of the others.
         let is_alike = |one: &Rule<'_>, other: &Rule<'_>| {
             let is_vacant = other.action.policies.traffic.is_empty() && other.paths == [PathMatch::default()];
             one.action == other.action || (is_vacant && one.action.filters == other.action.filters)
         };
         let takes_all = http.iter().any(|rule| rule.paths == [PathMatch::default()]);
-        // The metrics and log lines of ingress-nginx name the path of each redirect.
+        // Keep a redirect rule for each path if logs and metrics have to name the Ingress path, as those of ingress-nginx do.
         let names_paths = self.options.mode.names_origins && http.len() > 1;
         if takes_all && !names_paths && http.iter().all(|rule| is_alike(&http[0], rule)) {
             http.truncate(1);
@@ -317,7 +322,8 @@ fn report_differences(server: &Server<'_>, options: &Options, has_catch_all: boo
     }
 }
 
-/// Reports the prefixes that ingress-nginx exempts only because it adds a slash to them. In Postern, they stay protected.
+/// Reports a prefix such as `/a` if `no-auth-locations` or `no-tls-redirect-locations` lists `/a/`. ingress-nginx exempts the
+/// paths below `/a`, because it writes their location as `/a/`. In Postern, they stay protected.
 fn report_partial_exemptions(server: &Server<'_>, options: &Options, report: &mut Report) {
     let keys = ["no-auth-locations", "no-tls-redirect-locations"];
     for key in keys.into_iter().filter(|key| options.config_map.contains_key(*key)) {

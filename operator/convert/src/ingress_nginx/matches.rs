@@ -33,7 +33,8 @@ pub(super) struct Entry<'a> {
     pub(super) block: Option<(&'a Block, bool)>,
     /// The path matches. A request has to fulfill one of them.
     pub(super) matches: Vec<PathMatch>,
-    /// Advice for the user if no path match equals the location. The matches are then wider, and their requests get 500.
+    /// Advice for the user if HTTPRoute matches cannot express the location's path. `matches` then covers more paths than the
+    /// location, and all of them respond with 500.
     pub(super) obstacle: Option<String>,
     /// The lower-case prefix that all matching paths have in common.
     pub(super) start: String,
@@ -43,18 +44,19 @@ pub(super) struct Entry<'a> {
     pub(super) adds_slash: bool,
 }
 
-/// Returns a host's locations in the order in which nginx tries them. `simplifies` turns expressions into prefixes if it can.
+/// Returns a host's locations in the order in which nginx tries them. With `simplifies`, regular expressions become
+/// prefix matches where possible.
 pub(super) fn entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
     options: &Options,
     simplifies: bool,
 ) -> Vec<Entry<'a>> {
-    // The redirects of a server precede the body limit and the access checks of its locations, so they need rules of their own.
-    // If such rules cannot be made, filters in the locations' rules are better than 500.
+    // nginx sends the redirects of a `server-snippet` before it applies a location's body limit and access checks, so they need
+    // rules of their own. If that fails, they become filters in the locations' rules, which is better than responding with 500.
     let has_plain_redirects =
         |snippet: &Snippet| !snippet.steps.is_empty() && !snippet.is_script(Level::Server);
-    // Connections that are passed through need the backend of `/`, which a rule that only redirects lacks.
+    // Not with `ssl-passthrough`: it takes its backend from the rule for `/`, and a rule that only redirects has none.
     if options.mode.replaces_nginx
         && server.passthrough_of.is_none()
         && server.snippet().iter().any(has_plain_redirects)
@@ -68,7 +70,8 @@ pub(super) fn entries<'a>(
     ordered_entries(server, fallback, options, simplifies, false)
 }
 
-/// Implements `entries`. With `follows_server`, a server's rewrite directives split locations even if filters could replace them.
+/// Implements `entries`. With `follows_server`, the redirects of a `server-snippet` get entries of their own, even where they
+/// could be filters in the rules of the locations.
 fn ordered_entries<'a>(
     server: &'a Server<'a>,
     fallback: &'a Location<'a>,
@@ -92,7 +95,7 @@ fn ordered_entries<'a>(
     for block in blocks {
         let entry = Entry::of_block(fallback, block, false);
         match block.modifier.as_str() {
-            // On a host with expressions, `/` is an expression too, and gets all requests before a prefix is considered.
+            // A plain prefix block gets no requests here: the host's `/` is a regular expression too, and wins over any prefix.
             "" if server.has_expressions => {}
             "^~" if has_expressions => {
                 let is_below = |other: &Entry<'_>| {
@@ -145,8 +148,9 @@ impl<'a> Entry<'a> {
         self.case.as_ref().is_some_and(|case| case.is_special)
     }
 
-    /// Marks a snippet's expressions that may match percent escapes differently than nginx, so that data planes also decode the
-    /// path. Data planes recognize the expressions of directly served Ingresses by their route.
+    /// Marks the path expressions of snippets whose result may depend on percent-encoding, so that data planes also match
+    /// them against the decoded path, as nginx does. The paths of directly served Ingresses need no mark, since data
+    /// planes recognize their routes.
     fn ask_for_decoding(&mut self) {
         let is_of_snippet = self.block.is_some() || self.is_special();
         for matched in self.matches.iter_mut().filter(|_| is_of_snippet) {
@@ -176,7 +180,7 @@ impl<'a> Entry<'a> {
             let matched = match simplifies {
                 true if server.is_whole(location) => Ok(literal),
                 true => paths::matched(path),
-                // An older prefix location with the same path comes first, but only for the paths below it.
+                // This `Exact` path must not match the paths below it, which an older prefix location with the same path gets.
                 false if server.is_whole(location) => paths::expression(&format!("{path}(?:[^/]|$)")),
                 false if !location.is_exact && server.locations.iter().any(is_split) => {
                     paths::expression(&format!("{path}/"))
@@ -184,7 +188,8 @@ impl<'a> Entry<'a> {
                 false => paths::expression(path),
             };
             vec![matched.unwrap_or_else(|fix| {
-                // An invalid expression could mean any requests. Only an access check justifies taking them from other Ingresses.
+                // It is unknown which requests an invalid regular expression was meant to get. Blocking a wider prefix takes
+                // requests from other Ingresses, so with `ingress.dropIn` only an access check justifies that.
                 let is_shared = server.locations.iter().any(|other| other.source.key != location.source.key);
                 if options.mode.tolerates_like_nginx && is_shared && !location.source.is_guarded() {
                     obstacle = Some(format!(
@@ -236,7 +241,8 @@ impl<'a> Entry<'a> {
     fn of_block(location: &'a Location<'a>, block: &'a Block, is_nested: bool) -> Self {
         let (path, mut obstacle) = (block.path.as_str(), None);
         let matched = match block.modifier.as_str() {
-            // An exact match would also get requests that nginx gives to another location than the enclosing one.
+            // A nested `location =` becomes a regular expression. An exact match always wins, even where nginx would choose
+            // another location than the enclosing one.
             "=" if is_nested => PathMatch::RegularExpression(paths::quoted(&fields::escaped(path))),
             "=" => fields::literal(path, true),
             "~" | "~*" => {
@@ -270,7 +276,8 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Rejects a `^~` location that has a longer prefix below it. `^~` precedes expressions only where no longer prefix matches.
+    /// Marks a `^~` location as unsupported if a longer prefix location is below it. In nginx, `^~` wins over regular expressions
+    /// only for the paths that no longer prefix matches.
     fn unless_covering(mut self, server: &Server<'_>) -> Self {
         let path = self.block.map_or("", |(block, _)| block.path.as_str());
         let blocks = server.snippet().iter().flat_map(|it| &it.blocks);
@@ -318,7 +325,7 @@ fn put_in_order(entries: &mut [Entry<'_>]) {
                 .iter()
                 .filter(|(start, _)| start.starts_with(&entry.start) || entry.start.starts_with(start));
             let wanted = rivals.map(|(_, length)| length + 1).max().unwrap_or_default();
-            // With the flag `x`, spaces are ignored, so they add exactly the missing length.
+            // Pad the expression to the wanted length. In `(?x: )`, spaces are ignored, so they do not change what it matches.
             match wanted.saturating_sub(expression.chars().count()) {
                 0 => {}
                 missing if missing <= PADDING.len() => expression.push_str(PADDING),

@@ -101,10 +101,11 @@ pub fn preference(key: &ObjectKey, ingress: &Ingress) -> impl Ord + use<> {
     (ingress.metadata.creation_timestamp.as_ref().map(|time| time.0), Reverse(key.to_string()))
 }
 
-/// Returns each host with its Ingress, given Ingresses oldest first. A host's first entry decides on client certificates.
+/// Lists the hosts of Ingresses, which are given oldest first, each with its Ingress. For each host, the first listed Ingress
+/// that asks for client certificates supplies the CA.
 ///
-/// ingress-nginx skips a rule with a host and without `http`, so such a rule must not override the others. The rule still counts
-/// if no other asks for certificates, because its author expects the host to be protected.
+/// ingress-nginx skips a rule with a host and without `http`, so such rules come last. They still count if no other Ingress asks
+/// for certificates, because their authors expect the host to be protected.
 pub fn by_right_to_client_ca<'a, T: Clone>(
     ingresses: impl Iterator<Item = (&'a IngressSpec, T)>,
 ) -> impl Iterator<Item = (String, T)> {

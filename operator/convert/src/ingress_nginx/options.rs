@@ -42,8 +42,8 @@ pub enum Target {
         /// Whether the conversion also generates the Gateway.
         is_created: bool,
     },
-    /// The ports 80 and 443 of the Gateway that serves Ingresses directly. The generated objects get names that no stored object
-    /// can have, and no ReferenceGrant is made.
+    /// The existing Gateway that serves Ingresses directly, on its ports 80 and 443. The generated objects stay in memory, under
+    /// names that no object in a cluster can have. No ReferenceGrant is generated.
     Live {
         /// The namespace and name of the Gateway that serves the Ingresses.
         gateway: ObjectKey,
@@ -147,8 +147,8 @@ impl Options {
             || (!self.mode.writes_manifests && self.is_on("use-proxy-protocol", false))
     }
 
-    /// Returns whether an annotation may name a Secret of another namespace. A ReferenceGrant then decides, which only a user
-    /// with RBAC permissions in that namespace can create.
+    /// Returns whether an annotation may name a Secret of another namespace because ingress-nginx's ConfigMap is unknown. Access
+    /// still takes a ReferenceGrant, which only a user with RBAC permissions in that namespace can create.
     pub(super) fn shares_secrets(&self) -> bool {
         !self.knows_config_map
     }

@@ -92,7 +92,7 @@ fn end_of_group(pattern: &str) -> Option<usize> {
 /// Returns an equivalent pattern without its negative lookahead, which Postern's expressions lack. Fails with the reason.
 fn excluding(pattern: &str, flags: &str) -> Result<String, String> {
     let Some((before, excluded, rest)) = lookahead(pattern) else { return Ok(pattern.into()) };
-    // In `/((?!api).*)`, the group belongs to the rest.
+    // In `/((?!api).*)`, the capture group opens before the lookahead. Move its `(` to the part after the lookahead.
     let (before, rest) = match before.strip_suffix('(') {
         Some(before) => (before, format!("({rest}")),
         None => (before, format!("(){rest}")),
@@ -101,7 +101,7 @@ fn excluding(pattern: &str, flags: &str) -> Result<String, String> {
         !has_alternatives(&rest[1..end]) && !rest[end + 1..].starts_with(['?', '*', '+', '{'])
     });
     let excluded = excluded.join("|");
-    // A client could encode a reserved character, which nginx would decode.
+    // Excluded paths may have only unreserved characters. A client could evade others by percent-encoding, which nginx decodes.
     let is_plain = |sign: char| sign.is_ascii_alphanumeric() || r"/-_.~|()[]?*+$\".contains(sign);
     let is_simple = is_on_every_way
         && !has_alternatives(pattern)
@@ -195,7 +195,7 @@ pub fn rewritten(path: &str, target: &str) -> Option<Option<PathModifier>> {
     let below = prefix(path).and_then(|(prefix, group)| Some((prefix, target.strip_suffix(group?)?)));
     let (prefix, replaced) =
         below.filter(|(_, replaced)| replaced.ends_with('/') && !replaced.contains('$'))?;
-    // The replacement keeps its final slash, which nginx also sends for a request to the prefix itself.
+    // The new prefix keeps its final slash: with `/a(/|$)(.*)` and `/b/$2`, nginx rewrites `/a` to `/b/`.
     Some((replaced != prefix).then(|| PathModifier::ReplacePrefixMatch(replaced.into())))
 }
 

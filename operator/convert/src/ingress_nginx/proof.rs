@@ -13,19 +13,20 @@ use postern_config::{
 
 use super::paths;
 
-/// A location whose path is an expression, with the match that stands for it.
+/// An Ingress path that ingress-nginx treats as a regular expression, with the HTTPRoute match that it was converted to.
 pub struct Served<'a> {
     /// The path as the Ingress writes it.
     pub path: &'a str,
-    /// The match that stands for the path.
+    /// The HTTPRoute path match that `path` was converted to.
     pub matched: &'a PathMatch,
     /// The HTTPRoute that has the match. Between two expressions of the same length, the route whose name sorts first wins.
     pub route: ObjectKey,
-    /// A number that is equal for locations which respond in the same way.
+    /// An ID for how the location responds. Two locations have the same ID if they handle requests in the same way.
     pub answer: usize,
 }
 
-/// Describes each routing difference from ingress-nginx, with a sample request. `locations` are in ingress-nginx's order.
+/// Describes the requests that the converted matches send to another location than ingress-nginx does, each with an example.
+/// `locations` must be in the order in which ingress-nginx tries them.
 pub fn differences(host: &str, locations: &[Served<'_>]) -> Vec<String> {
     let answers: Vec<usize> = locations.iter().map(|location| location.answer).collect();
     let nginx = ObjectKey::new("ingress", "nginx");
@@ -69,7 +70,7 @@ fn expression(location: &Served<'_>) -> String {
     prefix.replace('.', r"\.") + &below
 }
 
-/// Pads expressions to the same length, so that the table keeps their order. It would otherwise try the longest first.
+/// Pads regular expressions to the same length, so that a routing table tries them in the given order, not the longest first.
 fn in_order(expressions: Vec<String>) -> Vec<PathMatch> {
     let length = |expression: &String| expression.chars().count();
     let longest = expressions.iter().map(length).max().unwrap_or_default();

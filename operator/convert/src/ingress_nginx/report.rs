@@ -13,7 +13,7 @@ pub struct Finding {
     pub ingress: ObjectKey,
     /// What the finding is about: an annotation, a key of the ConfigMap, a host or a path.
     pub subject: String,
-    /// What the conversion does with the subject.
+    /// Whether the annotation, key, host or path is kept, unneeded, changed or unsupported.
     pub verdict: Verdict,
 }
 

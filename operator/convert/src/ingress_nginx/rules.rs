@@ -113,8 +113,9 @@ impl Actions {
         };
         let redirect = if obstacles.is_empty() { unguarded(to_https) } else { Action::of(to_https) };
         if draft.options.is_on("use-forwarded-headers", false) {
-            // A load balancer may re-encrypt a request that it received in cleartext. Each redirect has one more header match
-            // than the rule that it must precede, since the two may be in different routes.
+            // A load balancer may re-encrypt a cleartext request, so HTTPS rules also redirect on
+            // `X-Forwarded-Proto: http`. Each redirect copies the header matches of one rule and adds that one, so that it
+            // wins even if the rule is in another route.
             let others = https.iter().filter(|action| action.method.is_none());
             let redirects = Vec::from_iter(
                 others.map(|action| Action { headers: action.headers.clone(), ..redirect.clone() }),

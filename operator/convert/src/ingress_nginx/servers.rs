@@ -144,7 +144,8 @@ pub(super) fn servers<'a>(all: &'a [Source<'a>], options: &Options) -> Vec<Serve
         server.has_expressions = own.clone().any(|it| it.uses_regex() || it.target().is_some());
         let starts = own.filter(|it| it.source.annotations.get("app-root").is_some());
         server.start = starts.min_by_key(|it| it.place()).cloned();
-        // Each host has a catch-all location. On a host with regular expressions, it precedes an exact location for `/`.
+        // Drop an exact location for `/` on a host with regular expressions, since the catch-all
+        // location gets its requests first.
         let has_expressions = server.has_expressions;
         server.locations.retain(|it| !(has_expressions && it.is_exact && it.path == "/"));
         // ingress-nginx compares server names exactly, and terminates TLS for a host without a Service for `/`.
@@ -236,7 +237,7 @@ impl<'a> Server<'a> {
 
     /// Adds a location, unless an older Ingress has the same path.
     fn add(&mut self, location: Location<'a>) {
-        // ingress-nginx looks only at the first location with the path.
+        // ingress-nginx looks for a duplicate only in the first location with this path, so it keeps duplicates of later ones.
         let mut same = self.locations.iter().filter(|other| other.path == location.path).skip(1);
         if same.any(|other| other.is_like(&location)) {
             self.repeated.push(location.clone());
@@ -253,8 +254,8 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Adds an exact location for each prefix whose `rewrite-target` equals its path. ingress-nginx rewrites only the paths
-    /// below.
+    /// Adds an exact location `/a` for each prefix `/a` whose `rewrite-target` is also `/a`. ingress-nginx splits such a prefix
+    /// into `/a` and `/a/`, and rewrites only the latter.
     fn add_unrewritten_paths(&mut self) {
         let split =
             self.locations.iter().filter(|prefix| prefix.has_slash_added() && prefix.target().is_some());
@@ -275,8 +276,8 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// Returns whether an `Exact` path matches only itself, although ingress-nginx treats it as an expression. That is so if an
-    /// older prefix location with the same path gets all paths below it first.
+    /// Returns whether an `Exact` path such as `/a` does not get the paths below it, although ingress-nginx treats it as a
+    /// regular expression. That is so if an older prefix location `/a` gets those paths first.
     pub(super) fn is_whole(&self, location: &Location<'_>) -> bool {
         let before = self.locations.iter().take_while(|other| !other.is_like(location));
         let mut same = before.filter(|other| other.path == location.path);
@@ -332,8 +333,8 @@ impl<'a> Location<'a> {
         Self { path: path.into(), is_exact, backend: Some(backend), is_default: false, ..plain }
     }
 
-    /// Returns the location that a host has for the paths that no Ingress has, given the first Ingress that names the host. The
-    /// annotations of that Ingress apply to it, with or without a default backend.
+    /// Returns a host's catch-all location, which gets the paths that no Ingress has. `source` is the first Ingress that names
+    /// the host. Its annotations apply to the location, whether or not it has a default backend.
     pub(super) fn for_all_others(source: &'a Source<'a>) -> Self {
         let backend = source.spec.default_backend.as_ref().and_then(|backend| backend.service.as_ref());
         Self {
@@ -369,7 +370,8 @@ impl<'a> Location<'a> {
         Some((&*self.source.key.namespace, self.backend?))
     }
 
-    /// Returns the `rewrite-target` if it changes anything. ingress-nginx compares it with the path after adding any slash.
+    /// Returns the `rewrite-target`, unless ingress-nginx ignores it for being equal to the location's path. A plain prefix `/a`
+    /// becomes the location `/a/`, so the target `/a` still counts there.
     pub(super) fn target(&self) -> Option<&'a str> {
         let target = self.source.annotations.get("rewrite-target");
         target.filter(|target| *target != self.path || self.has_slash_added())
@@ -438,8 +440,8 @@ fn add_redirects(servers: &mut BTreeMap<String, Server<'_>>) {
     servers.extend(added.into_iter().map(|server| (server.host.clone(), server)));
 }
 
-/// Gives a host without a certificate that of its wildcard host, as ingress-nginx does. If that is the default certificate, its
-/// requests are still redirected to HTTPS.
+/// Gives a host without a certificate the certificate of its wildcard host, as ingress-nginx does. The host's requests are then
+/// redirected to HTTPS, even if the wildcard host has only the default certificate.
 fn share_wildcards(servers: &mut BTreeMap<String, Server<'_>>) {
     let secure = servers.values().filter(|server| server.is_secure());
     let wildcards: BTreeMap<String, _> =

@@ -1,7 +1,8 @@
-//! The shape of a directly served Ingress: the Ingress without its names. Thousands may share one shape and one conversion.
+//! The shape of a directly served Ingress: a copy with placeholders for its namespace, name, hosts, Services and Secrets.
+//! Thousands of Ingresses may have the same shape, which is then converted only once.
 //!
-//! An Ingress has a shape only if the converter cannot branch on the spelling of its names. A conversion that compares a name
-//! with a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
+//! An Ingress has a shape only if its conversion cannot depend on how those names are spelled. Conversion code that compares a
+//! name with a text, or takes it apart, has to be covered by [`examines_names`] or [`mentions`].
 
 use k8s_openapi::api::networking::v1::Ingress;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
@@ -13,10 +14,10 @@ use crate::accepted::is_label;
 
 /// The prefix of each placeholder for a name in an Ingress. Two digits follow.
 const PLACEHOLDER: &str = "placeholder--";
-/// The most names in an Ingress that can be replaced by placeholders.
+/// The most names, such as hosts and Services, that an Ingress may have for them to be replaced by two-digit placeholders.
 const MAX_NAMES: usize = 100;
 
-/// What a name in an Ingress stands for. The converter compares only names of the same role with each other.
+/// What a name in an Ingress names, such as a namespace or a host. The converter never compares names of different roles.
 #[derive(Clone, Copy, Eq, Ord, PartialEq, PartialOrd)]
 enum Role {
     Namespace,
@@ -34,11 +35,12 @@ pub struct Shape {
 }
 
 impl Shape {
-    /// Returns an Ingress that is converted on its own, with placeholders for its names; `None` if the result may depend on them.
+    /// Replaces the names in an Ingress, such as its namespace and hosts, by placeholders. The Ingress must be converted alone,
+    /// without others. Returns `None` if its conversion may depend on the real names.
     pub fn of(given: &Ingress, options: &Options) -> Option<Self> {
         let annotations = given.metadata.annotations.iter().flatten();
         let own = annotations.clone().filter_map(|(name, value)| Some((name.strip_prefix(PREFIX)?, value)));
-        // Only data planes read the variables of log formats.
+        // Skip the log formats: their variables, such as `$host`, are read by data planes and do not affect the conversion.
         let global = options.config_map.iter().filter(|(key, _)| !key.starts_with("log-format"));
         let settings = own.chain(global.map(|(key, value)| (key.as_str(), value))).chain(
             options.default_backend.iter().map(|(service, _)| ("default-backend", &service.namespace)),
@@ -75,7 +77,7 @@ impl Shape {
         Some(Self { ingress, names })
     }
 
-    /// Replaces the placeholders in a name with what they stand for.
+    /// Replaces each placeholder in `text` by the real name from the Ingress, such as its namespace or host.
     pub fn restore(&self, text: &mut String) {
         let mut parts = text.split(PLACEHOLDER);
         let mut restored = String::with_capacity(text.len());
@@ -90,7 +92,8 @@ impl Shape {
     }
 }
 
-/// Returns whether an annotation or a ConfigMap key makes the converter inspect names, as `$host` and `$service_name` do.
+/// Returns whether an annotation or a ConfigMap key makes the conversion depend on an Ingress's real names, as a value with
+/// `$host` or `$service_name` does.
 fn examines_names(key: &str, value: &str) -> bool {
     key.ends_with("snippet")
         || ["from-to-www-redirect", "server-alias"].contains(&key)

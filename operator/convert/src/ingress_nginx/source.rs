@@ -44,7 +44,7 @@ pub(super) struct Source<'a> {
     pub(super) snippet: Result<Snippet, String>,
     /// The Ingress's `server-snippet` with the ConfigMap's, or advice if they cannot be converted.
     pub(super) server_snippet: Result<Snippet, String>,
-    /// The ConfigMap's `server-snippet` alone, for hosts that the Ingress does not name.
+    /// The ConfigMap's `server-snippet` without the Ingress's, for the hosts to which the Ingress's own snippet does not apply.
     pub(super) global_snippet: Result<Snippet, String>,
     /// Whether the Ingress has a creation timestamp, which manifests in files usually lack.
     pub(super) has_age: bool,
@@ -81,7 +81,8 @@ impl<'a> Source<'a> {
         let others = others.filter_map(|(name, value)| {
             let (usual, strict) =
                 others::place(name, value).zip(others::place_among(name, value, &annotations))?;
-            // The access checks of a canary Ingress have no effect.
+            // Another controller's access check can be dropped if the Ingress has the same check for ingress-nginx. That is not
+            // so on a canary, whose own access checks have no effect.
             let is_needless = options.mode.tolerates_like_nginx
                 && !is_canary
                 && others::has_counterpart(name, &annotations);
@@ -89,7 +90,8 @@ impl<'a> Source<'a> {
                 verdicts.push((name.clone(), Verdict::Changed(HAS_COUNTERPART.into())));
                 return Some((&**name, &**value, Place::OtherController));
             }
-            // With its default prefix, ingress-nginx ignores such an annotation and serves the Ingress.
+            // The annotation looks like an access check under a custom `--annotations-prefix`. With its default prefix,
+            // ingress-nginx ignores the annotation and serves the Ingress.
             if usual != strict && !options.mode.knows_controller {
                 verdicts.push((name.clone(), Verdict::Changed(UNKNOWN_PREFIX.into())));
             }
@@ -105,7 +107,7 @@ impl<'a> Source<'a> {
             }
         }
         verdicts.extend(of_admission);
-        // A canary must not be served without an access check that is meant for another controller.
+        // A canary gets no requests if it has an access check for another Ingress controller, which Postern cannot enforce.
         let is_guarded = others.iter().any(|(_, _, place)| *place == Place::OtherGuard);
         let canary = canary.map(|canary| if is_guarded { Canary::default() } else { canary });
         let read = |annotation: &str, key: &str, level| {
@@ -160,7 +162,8 @@ impl<'a> Source<'a> {
         }
     }
 
-    /// Returns whether `other` is a different Ingress, and it is unknown which of the two is older.
+    /// Returns whether `other` is a different Ingress and one of the two has no creation timestamp, so
+    /// that either could be older.
     pub(super) fn is_rival_of(&self, other: &Self) -> bool {
         self.key != other.key && !(self.has_age && other.has_age)
     }
@@ -183,8 +186,8 @@ impl<'a> Source<'a> {
         self.is_guarded() && !is_alike
     }
 
-    /// Returns whether an Ingress with access checks has a `use-regex` that is no boolean. If its paths were meant as
-    /// expressions, their requests would otherwise go to paths without its checks.
+    /// Returns whether an Ingress with access checks has a `use-regex` that is no boolean. If its paths were meant as regular
+    /// expressions, reading them literally would send their requests to other, unprotected paths.
     pub(super) fn has_unclear_expressions(&self) -> bool {
         self.annotations.get("use-regex").is_some_and(is_unclear) && self.is_guarded()
     }
@@ -204,7 +207,8 @@ impl<'a> Source<'a> {
     }
 
     /// Returns the object that `[NAMESPACE/]NAME` in an annotation refers to. Fails with advice if the object is in another
-    /// namespace, unless `may_leave` or the ConfigMap allows that. For directly served Ingresses, ReferenceGrants decide later.
+    /// namespace, unless `may_leave` or ingress-nginx's ConfigMap allows that. A directly served Ingress may name another
+    /// namespace, because translation checks ReferenceGrants later.
     pub(super) fn reference(
         &self,
         text: &str,

@@ -224,7 +224,8 @@ fn wildcard_with_others(list: &super::Node) -> Vec<super::RelativePath> {
     violating_items(list, |_, item| list.as_items().len() > 1 && item.as_text() == Some("*"))
 }
 
-/// Returns the schema of `allowedResponseHeaders`. The Gateway API has its rules in the admission policy `external-auth-headers`.
+/// Returns the schema of `allowedResponseHeaders`. The Gateway API states the same validation rules in its admission
+/// policy `external-auth-headers`.
 fn allowed_response_headers() -> Schema {
     list(header_name())
         .max(64)

@@ -136,9 +136,9 @@ pub(super) enum Shape {
 #[derive(Clone, Copy)]
 pub(super) enum Unique {
     No,
-    /// Items that are equal as a whole.
+    /// Two items are duplicates if they are equal as a whole.
     Item,
-    /// Items that are equal in all of these fields.
+    /// Two items are duplicates if they are equal in all of these fields.
     Keys(&'static [&'static str]),
 }
 

@@ -37,7 +37,8 @@ pub(crate) fn fields(kind: Kind) -> &'static [&'static str] {
     }
 }
 
-/// Makes the fields that must not be empty nullable in the OpenAPI schema of `spec`, so that the API server keeps a null.
+/// Marks the fields that must have a value as nullable in the OpenAPI schema of `spec`. The API server then keeps a null instead
+/// of dropping the field, so that Postern can detect the mistake.
 pub(crate) fn make_nullable(kind: Kind, spec: &mut serde_json::Value) {
     for field in fields(kind) {
         let schema = field.split('.').fold(&mut *spec, |schema, name| {

@@ -32,8 +32,9 @@ fn move_level(spec: &mut Map<String, Value>) -> Option<()> {
     Some(())
 }
 
-/// Renames `dataPlane.logLevel` in a class's `locked` list. A lock on all of `dataPlane` also locks the moved level, but only if
-/// the class `had_level` there. Other classes with that lock leave all of `telemetry` to their Gateways.
+/// Renames `dataPlane.logLevel` to `telemetry.logLevel` in `locked`, the list of fields that a class's Gateways may not set. If
+/// all of `dataPlane` is locked, `telemetry.logLevel` is locked too, but only if the class had set `dataPlane.logLevel`
+/// (`had_level`). Otherwise its Gateways may still set all of `telemetry`.
 fn move_locks(locked: &mut Vec<Value>, had_level: bool) {
     const LEVEL: &str = "telemetry.logLevel";
     for field in locked.iter_mut() {

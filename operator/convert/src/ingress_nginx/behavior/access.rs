@@ -52,7 +52,8 @@ pub(super) fn of_location(draft: &mut Draft<'_>, [location, server]: &[Option<&S
     add(draft, policy);
 }
 
-/// Adds an AccessPolicy unless it is empty. A mere deny list admits all other clients, so it is `additive` and replaces no login.
+/// Adds an AccessPolicy unless it is empty. A policy with only a deny list admits all other clients, so it is marked `additive`,
+/// which keeps it from replacing an inherited policy that requires a login.
 fn add(draft: &mut Draft<'_>, mut policy: Map<String, Value>) {
     if policy.len() == 1 && policy.get("addresses").is_some_and(|list| list.get("allow").is_none()) {
         policy.insert("additive".into(), true.into());
@@ -86,7 +87,8 @@ fn allowed(rules: &[(IpNet, bool)]) -> Result<Vec<IpNet>, String> {
     Ok(found)
 }
 
-/// Reports 401s from outside the authorization service. Only nginx redirects them to the sign-in page, which is its `error_page`.
+/// Reports the 401 responses that no longer lead to the sign-in page. nginx redirects there with `error_page`, which also catches
+/// the 401s of Basic authentication or a backend. Postern redirects only those of the authorization service.
 fn report_sign_in(draft: &mut Draft<'_>, has_password: bool) {
     let name = if draft.peek("auth-url").is_some() { "auth-signin" } else { "global-auth-signin" };
     if has_password {
@@ -142,7 +144,8 @@ fn of_annotations(draft: &mut Draft<'_>) -> Rules {
     rules
 }
 
-/// Reports an address list with an empty entry, which ingress-nginx cannot parse. An empty list is refused, not left open.
+/// Reports an address list with an empty entry, which ingress-nginx cannot parse. If the whole list is empty, the location
+/// responds with 500 instead of admitting everybody.
 fn check_entries(draft: &mut Draft<'_>, name: &'static str) {
     let annotations = &draft.location.source.annotations;
     if !annotations.has(name) {

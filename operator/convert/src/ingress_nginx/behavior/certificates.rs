@@ -49,7 +49,8 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         refusal_status: Some(403),
         ..any
     });
-    // nginx checks certificates first. If the handshake already does, append the policy, so that no policy is renamed.
+    // nginx checks client certificates before anything else, so their policy goes first. If the TLS handshake already does the
+    // whole check, the policy goes last instead, because inserting it would change the numbered names of the others.
     let place = if is_exact || matching.is_some() { 0 } else { draft.policies.access.len() };
     let methods = (mode == "on").then_some(required).into_iter().chain(matching);
     draft.policies.access.splice(place..place, methods.map(policy));
@@ -67,7 +68,8 @@ fn policy(certificate: ClientCertificateSettings) -> Value {
     Value::from_iter([("authentication", settings.expect("the types of the API serialize"))])
 }
 
-/// Reports whether an annotation is supported, if `source` has it. `source` sets the host's client certificate checks.
+/// Reports whether an annotation is supported, if it is set on `source`, the Ingress that configures the
+/// host's client certificates.
 fn judge(draft: &mut Draft<'_>, source: &Source<'_>, name: &'static str, verdict: Verdict) {
     if source.annotations.get(name).is_some() {
         draft.judge_at(Origin { source, name }, verdict);

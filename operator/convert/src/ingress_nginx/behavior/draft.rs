@@ -57,8 +57,9 @@ pub(in crate::ingress_nginx) enum Need {
     External { name: String, host: String, port: u16 },
     /// A ReferenceGrant from a kind in the Ingress's namespace to an object in another namespace.
     Grant { from: Kind, kind: Kind, to: ObjectKey },
-    /// Settings of a BackendPolicy, and the `spec` of a BackendTLSPolicy that replaces their `tls`. Without a port, the target is
-    /// an XBackend. With `has_filter`, the location does not rely on these policies for its protocol and TLS.
+    /// The policies for a Service port, or for an XBackend if `port` is `None`. `settings` go into a BackendPolicy.
+    /// `verification` is the `spec` of a BackendTLSPolicy, which replaces `tls` in `settings`. With `has_filter`, the location
+    /// has its protocol and TLS in a backendRef filter, and does not rely on these policies for them.
     Backend {
         target: ObjectKey,
         port: Option<u16>,

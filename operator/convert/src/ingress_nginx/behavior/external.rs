@@ -140,7 +140,8 @@ fn backend(draft: &mut Draft<'_>, url: &Url<'_>) -> Result<(Value, Vec<Value>), 
     if !OWN_HOST.contains(&url.host) {
         return Ok((urls::backend(draft, Kind::AccessPolicy, url)?, Vec::new()));
     }
-    // The URL names this host, so nginx would call itself. Call the Service behind that location directly, if it only forwards.
+    // The URL names the Ingress's own host, so nginx would call itself. If the location for the URL's path does nothing but
+    // forward requests, call its Service directly.
     let direct = direct_location(draft, url);
     if let Some((location, backend)) = direct.and_then(|it| Some((it, it.backend?))) {
         let known = draft.needs.len();
@@ -167,7 +168,8 @@ fn direct_location<'a>(draft: &Draft<'a>, url: &Url<'_>) -> Option<&'a Location<
     plain_location(draft, url.target).filter(|found| url.port.is_none() && found.path != draft.location.path)
 }
 
-/// Returns the location that a path with its query leads to, if that is certain and the location only forwards requests.
+/// Returns the host's location that gets requests for `target`, a path with an optional query. Returns `None` if that is
+/// uncertain, or if the location does more than forward requests, such as rewriting or checking them.
 pub(super) fn plain_location<'a>(draft: &Draft<'a>, target: &str) -> Option<&'a Location<'a>> {
     let (server, path) = (draft.server, target.split('?').next().unwrap_or_default());
     let is_inert = |it: &Snippet| it.steps.is_empty() && it.addresses.is_empty() && it.blocks.is_empty();
@@ -262,7 +264,8 @@ fn of_snippet(draft: &mut Draft<'_>, name: &'static str, text: &str) -> Result<V
     let snippet = snippet::Reader::new(&draft.options.waived).read(&[text], Level::Location)?;
     let others = snippet.steps.iter().filter(|step| !matches!(step, Step::Set { .. }));
     let exempt: Option<Vec<_>> = others.map(exemptions::of_step).collect();
-    // An exempt request keeps its `Authorization` and `Cookie`, so the client could choose a variable that reads them.
+    // A request that skips the authorization service keeps the client's `Authorization` and `Cookie`. The client could then forge
+    // an `auth_request_set` variable that reads those headers, so such exemptions are not converted.
     let reads_credential =
         draft.of_service.read_headers.iter().any(|name| name == "authorization" || name == "cookie");
     let exempt = exempt.filter(|all| all.is_empty() || !reads_credential);
@@ -315,7 +318,8 @@ fn sign_in(draft: &mut Draft<'_>, reader: Reader) -> Option<String> {
 /// Returns the template for a sign-in page. The same requests are refused without the page, so a failure never blocks a path.
 fn page(draft: &mut Draft<'_>, origin: Origin<'_>, url: &str) -> Option<String> {
     let start = if url.starts_with('/') { "$scheme://$host" } else { "" };
-    // This target is only sent back to the client, so it need not be normalized.
+    // The requested path only goes back to the client in the redirect, so the raw `$request_uri` can
+    // replace the normalized `$uri`.
     let url = draft.variables.fill(&format!("{start}{url}")).replace("$uri$is_args$args", "$request_uri");
     if let Ok(template) = draft.template(&url) {
         return Some(template);

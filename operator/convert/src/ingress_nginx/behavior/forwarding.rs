@@ -8,7 +8,8 @@ use super::headers::entry;
 use super::{Draft, Filter, certificates};
 use crate::ingress_nginx::Options;
 
-/// The headers that backends get only where Postern replaces ingress-nginx, because clients can write them.
+/// Forwarding headers that clients can forge. They are removed from requests, unless Postern serves
+/// Ingresses with `ingress.dropIn`.
 const OF_CLIENTS: [&str; 3] = ["Forwarded", "X-Original-Forwarded-For", "X-Original-Forwarded-Host"];
 
 /// Returns whether the scheme that backends are told comes from `X-Forwarded-Proto`. Data planes keep that header if a trusted
@@ -40,8 +41,9 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     } else {
         copy("X-Forwarded-Host", "host")
     });
-    // A host that demands HTTPS and has no certificate is reached only through a proxy that terminates TLS. Without a ConfigMap
-    // or `ingress.dropIn`, only the Gateway's `trustedProxies` say whether there is such a proxy.
+    // Set the port and scheme of the client's own connection, unless a proxy in front may have terminated TLS. There must be such
+    // a proxy if a host demands HTTPS and has no certificate. Without a ConfigMap or `ingress.dropIn`, only the Gateway's
+    // `trustedProxies` say whether there is one.
     if !reads_scheme(options)
         && (options.mode.replaces_nginx || !options.config_map.is_empty())
         && (draft.to_https.is_none() || draft.server.serves_https(options))
@@ -58,7 +60,8 @@ pub(super) fn entries(draft: &Draft<'_>) -> Vec<Value> {
     entries
 }
 
-/// Returns the entries for `Forwarded` and `X-Original-Forwarded-*`. Data planes already write these with default settings.
+/// Returns the `SetHeaders` entries for `Forwarded` and `X-Original-Forwarded-*`. Data planes already write the latter from the
+/// default source headers, so those need entries only if the ConfigMap names other source headers.
 fn as_sent(options: &Options) -> Vec<Value> {
     // Data planes update `Forwarded` along with the other forwarding headers, unless a filter sets it.
     let mut entries = vec![copy("Forwarded", "forwarded")];

@@ -22,7 +22,8 @@ const AUTHORIZATION: &str = "%{http.request.header.authorization}";
 const OF_CONNECTIONS: [&str; 5] =
     ["connection", "content-length", "keep-alive", "transfer-encoding", "upgrade"];
 
-/// The response headers that Postern may set before a TrafficPolicy removes them.
+/// The response headers that Postern itself may set, for a redirect, a session or a login. Hiding one
+/// removes Postern's value too.
 const OF_PROXIES: [&str; 3] = ["location", "set-cookie", "www-authenticate"];
 
 /// The backend's headers that nginx hides by default, besides `Server` and `X-Accel-Redirect`. Data planes add their own `Date`.
@@ -92,7 +93,8 @@ pub(super) fn of_responses(
         entries.extend(custom_headers(draft));
         entries.extend(cors::apply(draft));
     }
-    // A location inherits `add_header` only if it has none, and ingress-nginx adds one for the cookies of `auth-url`.
+    // In nginx, a location inherits the server's `add_header` directives only if it has none itself. With `auth-url` it always
+    // has one, which ingress-nginx writes for the authorization service's cookies.
     let skips_server = is_of_ingress && external::applies(draft);
     let adding = snippets.iter().skip(usize::from(skips_server)).rev();
     let mut adding = adding.filter_map(|(origin, snippet)| Some((*origin, &(*snippet)?.added_headers)));
@@ -182,7 +184,8 @@ pub(super) fn value(
         Ok(template) => return Some(template),
         Err(fix) => fix,
     };
-    // Outside of snippets, a backend or an authorization service may decide by geolocation or any other variable.
+    // Headers with an unsupported variable are dropped leniently only in ordinary snippets. Elsewhere, a backend or an
+    // authorization service may base access on the header, for example on a `geoip` value.
     let is_lenient = origin.name.ends_with("-snippet") && !origin.name.contains("auth-");
     let only_informs = |variable: &str| {
         (is_lenient || !variable.starts_with("geoip"))
@@ -275,7 +278,8 @@ pub(super) fn of_requests(draft: &mut Draft<'_>, snippet: Option<&Snippet>) {
     let reads_password = |it: &Value| it["value"].as_str().is_some_and(|it| it.contains(AUTHORIZATION));
     draft.reads_password = entries.iter().any(reads_password) && super::access::asks_for_password(draft);
     if draft.reads_password {
-        // Basic authentication keeps `Authorization` for header templates, so remove it here. A later entry can still set it.
+        // Basic authentication is told to keep `Authorization`, because a header template reads it. So this filter has to remove
+        // the password instead. A later entry can still set the header.
         entries.insert(0, entry("Authorization", ""));
     }
     if !entries.is_empty() {

@@ -49,7 +49,7 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
     let name = if draft.peek("limit-allowlist").is_some() { "limit-allowlist" } else { "limit-whitelist" };
     match (draft.get(name).map(networks), unknown_address) {
         (None, _) => {}
-        // If the client's address is unknown, a list that covers the load balancer would exempt every client.
+        // If the Gateway sees only the load balancer's address, an exemption that covers that address would exempt every client.
         (Some(Err(why)), _) | (Some(Ok(_)), Some(why)) => {
             draft.change(name, format!("no client is exempt, because {why}"))
         }

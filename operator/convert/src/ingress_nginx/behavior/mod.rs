@@ -85,7 +85,8 @@ pub(super) fn of_default_backend(draft: &mut Draft<'_>) {
     blocked::apply(draft);
 }
 
-/// Returns the policies of a redirect that nginx sends before choosing a location: the headers of the ConfigMap and the host.
+/// Returns the policies for a redirect that nginx sends before choosing a location. They only set the response headers that the
+/// ConfigMap and the host's `server-snippet` ask for.
 pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     let server = draft.server;
     let snippet = server.snippet().as_ref().ok().filter(|_| server.redirects_to.is_none());
@@ -94,8 +95,8 @@ pub(super) fn of_early_redirect(draft: &mut Draft<'_>) -> Policies {
     draft.policies.clone()
 }
 
-/// Converts nginx's redirect that adds a slash to a path. The redirect comes after the server's rewrite directives, and has the
-/// location's headers, but not its rewrites and access checks.
+/// Converts nginx's redirect from `/a` to a location `/a/`. The redirect comes after the server's rewrite directives. It gets the
+/// location's response headers, but skips the location's rewrites and access checks.
 pub(super) fn of_slash_redirect(draft: &mut Draft<'_>) {
     let mut whole = Draft::new((draft.options, draft.cluster), draft.server, draft.location, false);
     whole.case = draft.case.clone();

@@ -172,7 +172,8 @@ pub(in crate::ingress_nginx) fn to_other_host(host: &str, options: &Options) -> 
 pub(in crate::ingress_nginx) fn app_root(draft: &mut Draft<'_>) -> Option<Filter> {
     let root = draft.parsed("app-root", |root| root.starts_with('/').then_some(root))?;
     let server = draft.server;
-    // The ConfigMap's `server-snippet` comes after the redirect, so only the snippet of an Ingress matters.
+    // In nginx, the `app-root` redirect comes after an Ingress's `server-snippet` but before the ConfigMap's. So only the snippet
+    // of an Ingress runs in another order here.
     if server.has_own_snippet
         && server.snippet().iter().flat_map(|snippet| &snippet.steps).any(may_concern_root)
     {
@@ -204,7 +205,7 @@ fn may_concern_root(step: &Step) -> bool {
     }
 }
 
-/// Returns the filter that redirects to the path of the location being converted, which ends with a slash.
+/// Returns the filter that redirects `/a` to `/a/`, where `/a/` is the path of the location being converted.
 pub(super) fn to_slash(draft: &mut Draft<'_>) -> Filter {
     let mut steps = draft.case.iter().flat_map(|case| &case.steps);
     let with_query =

@@ -153,8 +153,8 @@ fn add<'a>(
                 return;
             }
             Step::Redirect { pattern, target, status } => {
-                // `rewrite-target` uses the location's pattern, so it matches all requests of the rule, as a snippet's branch
-                // does.
+                // Whether the pattern matches every request of the rule. That holds for `rewrite-target`, which uses the
+                // location's own pattern, and in a snippet's branch, whose requests were selected by the pattern.
                 let matches_all = origin.name == "rewrite-target" || is_case;
                 let searched = if matches_all { pattern.clone() } else { DecodedMark::append(pattern) };
                 let filter =
@@ -174,7 +174,8 @@ fn add<'a>(
                 draft.filters.extend(filter.flatten());
             }
             Step::Set { .. } => {}
-            // Only a trial conversion gets here, which checks whether a whole location has no access checks.
+            // Only the trial conversion that looks for access checks gets here, since it does not split
+            // the location into branches.
             _ => draft.judge_at(*origin, Verdict::Unsupported("its outcome depends on the request".into())),
         }
     }
@@ -244,7 +245,7 @@ fn rewrite(
     if !target.starts_with(['/', '$']) {
         return Err("use a target that begins with `/`".into());
     }
-    // nginx replaces the whole path, whatever part of it the pattern matches.
+    // Extend the pattern to the whole path: nginx's `rewrite` replaces the whole path, even if the pattern matches only a part.
     let whole = if matches_all { format!("{pattern}.*") } else { format!("^.*?(?:{pattern}).*") };
     let whole = if reads_path { format!("({whole})") } else { whole };
     let whole = if matches_all || draft.case.is_some() { whole } else { DecodedMark::append(&whole) };

@@ -20,7 +20,8 @@ const COMPRESSED_TYPES: &str = "application/atom+xml application/javascript appl
     application/xhtml+xml application/xml font/opentype image/svg+xml image/x-icon text/css text/javascript text/plain \
     text/x-component";
 
-/// Adds the TrafficPolicy settings. With `is_early`, nginx responds before choosing a location, so it knows no body limit.
+/// Adds the TrafficPolicy settings of a location. `is_early` means that nginx responds before it chooses a location, and so does
+/// not apply the location's body limit.
 pub(super) fn apply(draft: &mut Draft<'_>, is_early: bool) {
     let limit = draft.parsed("proxy-body-size", size).or_else(|| default_limit(draft));
     let is_limited = !(is_early && draft.options.mode.replaces_nginx);

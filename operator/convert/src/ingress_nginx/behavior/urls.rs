@@ -37,7 +37,8 @@ pub(super) fn destination(
         return Ok(service(draft, from, key, port));
     }
     if draft.options.mode.replaces_nginx && pod_of_name(&host).is_some() {
-        // No XBackend may have the cluster's domain. Translation finds the pod in the endpoints of its Service.
+        // The host names one pod. An XBackend's hostname may not end in `.cluster.local`, so that suffix is dropped. Translation
+        // finds the pod in the endpoints of its Service.
         return Ok(external(draft, host.trim_end_matches(".cluster.local").into(), port));
     }
     let host = match host.trim_matches(['[', ']']).parse::<IpAddr>() {

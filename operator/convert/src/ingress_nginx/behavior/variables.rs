@@ -11,7 +11,8 @@ const MAX_VARIABLES: usize = 128;
 /// The most bytes that the values of variables add to a text.
 const MAX_FILLED_BYTES: usize = 16 << 10;
 
-/// Placeholders for unknown values. No such variables exist, so any use is refused with a message that shows this name.
+/// Made-up nginx variables that replace values which the conversion does not know. A text that uses one is reported as
+/// unsupported, and the variable's name in that message tells the user why.
 pub(super) const LOST_PATH: &str = "${uri around a rewrite}";
 const TOO_LONG: &str = "${set, with so long a value}";
 
@@ -124,12 +125,13 @@ pub(super) fn with_captures(text: &str, groups: &[String]) -> String {
     )
 }
 
-/// Replaces captures such as `$1` by unknown variables, so that the text is refused wherever it is used.
+/// Replaces captures such as `$1` by variables that do not exist, so that any later use of the text is reported as unsupported.
 pub(super) fn without_captures(text: &str) -> String {
     rebuilt(text, |part| if let Part::Capture(number) = part { Some(format!("${{{number}}}")) } else { None })
 }
 
-/// Returns an expression for all paths that the target of a rewrite can become. Slashes next to a capture may be merged.
+/// Returns a regular expression for all paths that a rewrite target can produce: `/a/$1.html` gives `/a/.*\.html`. A slash after
+/// the last capture is not required, since it may be merged with another.
 pub(super) fn possible_paths(target: &str) -> String {
     let start = target.split('$').next().unwrap_or_default();
     let end = if let Some(Part::Text(end)) = parts(target).pop() { end } else { "" };

@@ -88,7 +88,7 @@ fn read(keys: &mut Keys<'_>, options: &Options) -> Result<Option<Trust>, String>
     } else {
         vec![all_ipv4]
     };
-    // A load balancer that connects by IPv6 would otherwise be shut out.
+    // Trust IPv6 peers too. Otherwise the PROXY protocol connections of a load balancer that uses IPv6 would be closed.
     if !reads_address && proxies == [all_ipv4] {
         proxies.push(all_ipv6);
     }

@@ -92,7 +92,7 @@ fn of_all_hosts(data: &BTreeMap<String, String>) -> BTreeMap<String, String> {
     all
 }
 
-/// Reads `ssl-protocols`. After a mistake, only the newest version is accepted.
+/// Reads `ssl-protocols`, and returns the TLS version if only one is allowed. A list without a supported version means TLS 1.3.
 fn only_version(keys: &mut Keys<'_>) -> Option<TlsVersion> {
     let list = keys.text(PROTOCOLS)?.to_ascii_lowercase();
     let has = |version: &str| list.split_whitespace().any(|word| word == version);

@@ -28,8 +28,8 @@ struct Wanted {
 }
 
 impl Wanted {
-    /// Fails with the difference if a later location cannot get its protocol and TLS on a shared backend. Only with
-    /// `ingress.dropIn` can a filter undo the TLS of a policy.
+    /// Checks that a location can get its protocol and TLS on a backend whose policy an earlier location has set. The error names
+    /// what differs. A backendRef filter can turn off the policy's TLS only with `ingress.dropIn`.
     fn check(
         &self,
         settings: &Map<String, Value>,
@@ -71,7 +71,8 @@ impl Wanted {
         lost
     }
 
-    /// Gives a Service port's policy the strongest TLS that any location asks for. It is for other routes: locations use filters.
+    /// Gives a Service port's policy the strongest TLS that any location asks for. The policy only affects routes that do not
+    /// come from these locations, since each location sets its own TLS with a backendRef filter.
     fn strengthen(&mut self, settings: &Map<String, Value>, verification: Option<&Value>) {
         if settings.contains_key("tls") && !self.settings.contains_key("tls") {
             self.settings.remove("protocol");

@@ -47,8 +47,8 @@ impl Objects<'_> {
         }
         let mut hosts: Vec<(Annotations, &Server<'_>)> =
             servers.iter().map(|it| (issuance(it), it)).collect();
-        // cert-manager also applies a Gateway's annotations to its ListenerSets, so the Gateway gets the hosts without
-        // annotations.
+        // Hosts without cert-manager annotations come first, so that they go on the Gateway itself. cert-manager would apply a
+        // Gateway's annotations to its ListenerSets too.
         hosts.sort_by_key(|(annotations, _)| !annotations.is_empty());
         for (annotations, server) in hosts {
             if !annotations.is_empty() && server.candidates.len() > 1 {
@@ -87,7 +87,7 @@ impl Objects<'_> {
     pub(super) fn add_sets(&mut self) {
         let Sets { mut all, of_gateways, .. } = std::mem::take(&mut self.sets);
         if let Target::Shared { gateway, is_created: true } = &self.options.target {
-            // A Gateway needs a listener. This one also serves the solvers of ACME challenges.
+            // The shared Gateway needs at least one listener. This one also serves the routes that solve ACME HTTP-01 challenges.
             let mut listener = json!({ "name": "http", "port": 80, "protocol": "HTTP" });
             if all.iter().flat_map(|set| &set.listeners).any(|it| it["name"] == "http") {
                 listener["hostname"] = "gateway.invalid".into();
@@ -190,8 +190,8 @@ impl Objects<'_> {
             https["tls"]["certificateRefs"][0]["namespace"] = secret.namespace.as_str().into();
             self.grant(kind, namespace, Kind::Secret, &secret);
         }
-        // Data planes present the first certificate that is valid for the host. cert-manager would add the host to all of them,
-        // so with cert-manager only one is listed.
+        // List all Secrets that may have the host's certificate, since data planes present the first valid one. With
+        // cert-manager, list only one, because cert-manager would add the host to all of them.
         if let Some(all) =
             https["tls"]["certificateRefs"].as_array_mut().filter(|_| issuance(server).is_empty())
         {

@@ -51,7 +51,8 @@ impl Objects<'_> {
         self.free_name(kind, &ingress.namespace, &name)
     }
 
-    /// Returns a name that is unique for the kind. Ingress `web.a` with host `example` and `web` with `a.example` collide.
+    /// Returns `wanted`, with a number appended if an object of the kind already has that name. Names can collide: Ingress
+    /// `web.a` with the host `example` wants the same name as Ingress `web` with `a.example`.
     pub(super) fn free_name(&mut self, kind: Kind, namespace: &str, wanted: &str) -> ObjectKey {
         let (longest, separator) =
             if !self.options.mode.writes_manifests { (usize::MAX, ':') } else { (MAX_NAME, '-') };

@@ -19,7 +19,7 @@ pub(super) struct Located {
 }
 
 impl Objects<'_> {
-    /// Notes the locations of the host whose routes are added next.
+    /// Records the Ingress and path of each location of a host, for logs and metrics. Call it before adding the host's routes.
     pub(in crate::ingress_nginx) fn locate(&mut self, server: &Server<'_>, entries: &[Entry<'_>]) {
         let options = self.options;
         let located = entries.iter().filter(|_| options.mode.names_origins).map(|entry| Located {
@@ -41,8 +41,8 @@ impl Objects<'_> {
         })
     }
 
-    /// Returns the Ingress path that a rule is logged under. A rule without a location's matches, such as the redirect for a
-    /// missing slash, gets the nearest path of its Ingress.
+    /// Returns the Ingress path that logs and metrics name for a rule. A rule that belongs to no location, such as the redirect
+    /// from `/a` to `/a/`, gets the closest path of its Ingress.
     fn path_of(&self, server: &Server<'_>, rule: &Rule<'_>) -> Option<&IngressPath> {
         let own = || self.located.iter().filter(|located| located.ingress == rule.source.key);
         let has_match = |located: &&Located| rule.paths.iter().any(|path| located.matches.contains(path));

@@ -23,10 +23,11 @@ const MAX_RULES: usize = 16;
 /// The most targets of a policy.
 const MAX_TARGETS: usize = 16;
 
-/// The name suffix of the default backend's policy. No Ingress shares it, so the Ingresses' policies keep their released names.
+/// The name suffix of the TrafficPolicy for ingress-nginx's default backend. That policy is never reused for an Ingress's own
+/// routes, so that their policies keep the names that earlier releases gave them.
 const DEFAULT_BACKEND: &str = "default-backend";
 
-/// The fields of a `spec`. They are copied only for a new object.
+/// The borrowed fields of a `spec`. They are copied only if no existing object with the same `spec` can be reused.
 type Fields<'a> = Vec<(&'a String, &'a Value)>;
 
 impl Objects<'_> {
@@ -139,7 +140,8 @@ impl Objects<'_> {
                 None => routes.push(vec![rule]),
             }
         }
-        // Routes with backends come first, to get the name without a number. Rules with the same matches keep their order.
+        // Routes with backends come first, because only an Ingress's first route gets a name without a number at its end. The
+        // sort is stable, so rules with the same matches keep their order.
         routes.sort_by_key(|route| {
             (route[0].source.key.clone(), route.iter().all(|it| it.action.backends.is_empty()))
         });
@@ -236,8 +238,9 @@ impl Objects<'_> {
 
 /// Returns the kind, the name suffix and the `spec` of each policy.
 ///
-/// A data plane of the previous release refuses a TrafficPolicy with unknown fields, and still serves the route
-/// (design/operator.md). So the body limit of a served Ingress is in a separate policy from the settings that can get new fields.
+/// During an upgrade, a data plane of the previous release refuses a TrafficPolicy with unknown fields, and still
+/// serves the route (design/operator.md). So the body limit of a directly served Ingress gets a policy of its own,
+/// which no new field can disable.
 fn policies<'p>(
     policies: &'p Policies,
     options: &Options,
@@ -263,7 +266,7 @@ fn to_spec(fields: Fields<'_>) -> Value {
     fields.into_iter().map(|(name, value)| (name, value.clone())).collect()
 }
 
-/// Returns all settings that [`policies`] makes its objects from, without copying them.
+/// Returns all settings from which [`policies`] makes objects, without copying them. They form the cache key for validation.
 fn settings(policies: &Policies) -> impl Iterator<Item = (&str, &Value)> {
     let Policies { traffic, default_backend, access, limits } = policies;
     let maps = [traffic, default_backend].into_iter().flat_map(|spec| {
@@ -291,7 +294,7 @@ fn path_parts(path: &PathMatch) -> (&'static str, &str) {
 /// Returns an HTTPRoute rule as JSON. `host` is a header match that all of its matches get.
 fn rule(paths: &[PathMatch], action: &Action, filters: Vec<Value>, host: Option<&Value>) -> Value {
     let mut condition = json!({});
-    // A snippet's condition on the host already includes the wildcard's condition.
+    // Skip the match for a wildcard host if a snippet already tests `Host`, since that condition includes the wildcard.
     let host = host.filter(|_| action.headers.iter().all(|header| header["name"] != "host"));
     if !action.parameters.is_empty() {
         condition["queryParams"] = action.parameters.clone().into();

@@ -35,7 +35,8 @@ pub struct Stream {
 }
 
 impl Stream {
-    /// Returns the reference to the entry's Service, or to the XBackend `x_backend` that was made from `external`.
+    /// Returns the backendRef for this TCP or UDP service: to the XBackend named `x_backend` if there is
+    /// one, or else to the Service.
     pub fn backend(&self, x_backend: Option<String>) -> ObjectReference {
         let Some(name) = x_backend else {
             return ObjectReference {
@@ -116,7 +117,7 @@ impl Objects<'_> {
 
 /// Reads an entry of a TCP or UDP ConfigMap. The error tells the user what to do.
 fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -> Result<Stream, String> {
-    // With leading zeros, two keys could name one port.
+    // Refuse a leading `0` or `+`, or two ConfigMap keys such as `53` and `053` could name the same port.
     let port =
         key.parse::<u16>().ok().filter(|port| ![80, 443].contains(port) && !key.starts_with(['0', '+']));
     let port = port.ok_or("use a port from 1 to 65535 other than 80 and 443")?;
@@ -156,7 +157,8 @@ fn entry(protocol: PortProtocol, key: &str, text: &str, cluster: &dyn Cluster) -
     Ok(Stream { protocol, port, service, target, expects_proxy_header, external })
 }
 
-/// Returns the XBackend for a port of an ExternalName Service. If it names another Service, translation follows that instead.
+/// Returns the XBackend for a port of an ExternalName Service. Returns `None` if the external name is that of another Service in
+/// the cluster, because translation resolves such names itself.
 fn external(service: &ServiceSpec, port: Option<&ServicePort>, number: u16) -> Option<XBackendSpec> {
     let host =
         service.external_name.as_deref().filter(|_| service.type_.as_deref() == Some("ExternalName"))?;

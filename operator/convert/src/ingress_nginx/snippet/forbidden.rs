@@ -12,7 +12,7 @@ pub(in crate::ingress_nginx) fn with_refusals(mut allowed: Snippet, forbidden: &
     }
     let mut blocks = Vec::new();
     for block in &forbidden.blocks {
-        // The block has no backend, so its `allow` rules admit no client to one.
+        // A `location` block keeps its `allow` and `deny` rules: it has no backend, so `allow` cannot expose one.
         let Snippet { addresses, obstacles, .. } = block.snippet.clone();
         let snippet =
             Snippet { steps: refusals(&block.snippet)?, addresses, obstacles, ..Snippet::default() };

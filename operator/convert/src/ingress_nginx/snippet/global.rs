@@ -1,4 +1,5 @@
-//! Judges the settings whose value decides whether they refuse requests: global snippets, ModSecurity and `limit-rate`.
+//! Decides whether the settings that may or may not refuse requests, depending on their value, are supported: the ConfigMap's
+//! snippets, ModSecurity and `limit-rate`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,14 +72,14 @@ fn of_firewall(annotations: &Annotations<'_>, options: &Options) -> Option<Verdi
     let is_global = !means_no(setting(data, "enable-modsecurity"));
     let own = annotations.get("enable-modsecurity");
     let is_off = own.and_then(boolean) == Some(false);
-    // A file that is mounted into ingress-nginx's pods may turn blocking on.
+    // ModSecurity may block requests if ingress-nginx's pods have, or could have, their own ModSecurity files.
     if !is_off
         && (!options.mode.knows_controller || options.has_modsecurity_files && (is_global || own.is_some()))
     {
         return None;
     }
     let global_rules = if is_global { setting(data, "modsecurity-snippet") } else { "" };
-    // Blocking rules count even if nothing here turns ModSecurity on: the ConfigMap may not be known.
+    // Blocking rules count even if ModSecurity is not known to be on, since a ConfigMap that was not given could turn it on.
     if !is_off
         && [global_rules, annotations.get("modsecurity-snippet").unwrap_or_default()]
             .into_iter()
@@ -132,7 +133,7 @@ pub(in crate::ingress_nginx) fn inherit(mut server: Snippet, options: &Options) 
     let read = |text: &str| Reader::new(&options.waived).read_convertible(&[text], Level::Http).ok();
     let Some(http) = options.setting("http-snippet").and_then(read) else { return Ok(server) };
     if server.addresses.is_empty() && !http.addresses.is_empty() {
-        // ingress-nginx writes `block-cidrs` at the same level, after the snippet.
+        // ingress-nginx writes `block-cidrs` into the `http` block after the snippet, so servers inherit those `deny` rules too.
         let blocked = networks(options.setting("block-cidrs").unwrap_or_default())?;
         server.addresses =
             http.addresses.into_iter().chain(blocked.into_iter().map(|network| (network, false))).collect();

@@ -91,7 +91,8 @@ pub(super) struct Snippet {
     pub(super) changes: Vec<String>,
     /// Advice about misspelled directives that would refuse no request. They block only the Ingress that has them.
     pub(super) typos: Vec<String>,
-    /// The unsupported directives that may restrict access. Only a `location` block keeps any, and only its paths fail closed.
+    /// The unsupported directives that may restrict access. In a usable snippet, only `location` blocks have any, and only the
+    /// paths of those blocks fail closed.
     pub(super) obstacles: Vec<String>,
 }
 

@@ -47,7 +47,8 @@ impl<'a> Reader<'a> {
         snippet.fix().map_or(Ok(snippet), Err)
     }
 
-    /// Like `read`, but fails only for invalid syntax. Each text is parsed alone, so it cannot swallow the next one's start.
+    /// Like `read`, but does not fail for unsupported directives. Each text is parsed alone, so that an unfinished directive at
+    /// its end cannot swallow the start of the next text.
     pub(in crate::ingress_nginx) fn read_convertible(
         self,
         texts: &[&str],
@@ -88,7 +89,8 @@ impl<'a> Reader<'a> {
     }
 
     fn leave_out(self, snippet: &mut Snippet, name: &str, arguments: &[&str], has_block: bool, level: Level) {
-        // After a forgotten semicolon, a block may be the next directive's. A declaration may replace an ingress-nginx variable.
+        // A directive with a block is dropped only if it is a declaration such as `map`: after a forgotten semicolon, the block
+        // may belong to the next directive. The declaration must not redefine a variable of ingress-nginx either.
         let declared = arguments.last().filter(|last| last.starts_with('$'));
         let is_sound = !has_block
             || (catalog::is_declaration(name)
@@ -189,7 +191,8 @@ impl<'a> Reader<'a> {
                     && inherits_nothing
                     && nested.iter().all(is_below)
                 {
-                    // A nested block takes the outer location's modifier, which decides whether nginx tries regular expressions.
+                    // Move nested blocks up to the server. They take the outer location's modifier, since `^~` there decides
+                    // whether nginx tries regular expressions.
                     let lifted = |block: Block| {
                         if block.modifier == "=" {
                             block
@@ -233,7 +236,8 @@ fn restricts_tls(name: &str, arguments: &[&str]) -> bool {
     }
 }
 
-/// Records a `server` block of an `http-snippet`. On the ports of Ingresses, it precedes their servers of the same name.
+/// Records a `server` block of an `http-snippet`. If it listens on an HTTP or HTTPS port of ingress-nginx, it takes the requests
+/// for its `server_name`s away from Ingresses.
 fn separate_server(snippet: &mut Snippet, block: &[Directive]) {
     let all = |name: &'static str| block.iter().filter(move |directive| directive.name == name);
     let addresses = all("listen").filter_map(|listen| listen.arguments.first());

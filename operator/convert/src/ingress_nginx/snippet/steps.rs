@@ -19,7 +19,8 @@ pub(in crate::ingress_nginx) enum Step {
     Rewrite { pattern: String, target: String, flag: Flag },
     /// `set`: gives an nginx variable a value.
     Set { name: String, value: String },
-    /// `if`: runs a block's rewrite directives if a condition holds. A location's last matching block also applies its others.
+    /// `if`: runs a block's rewrite directives if a condition holds. The block's other directives, such as `add_header`, apply
+    /// only if it is the last matching `if` of a location.
     If { condition: Condition, body: Box<Snippet> },
     /// `break`: skips all later rewrite directives.
     Break,

@@ -19,7 +19,7 @@ pub(in crate::ingress_nginx::behavior) fn settings(
     key: &str,
     lifetimes: Option<&str>,
 ) -> Option<Value> {
-    // Replace `$remote_user` by the `Authorization` header that it is read from, which is always part of the key.
+    // nginx reads `$remote_user` from the `Authorization` header, so use that. Postern's cache key always has that header anyway.
     let key = draft
         .template(&key.replace("$remote_user", "$http_authorization"))
         .map_err(|fix| draft.change(name, format!("the responses of the service are not cached: {fix}")))

@@ -76,7 +76,8 @@ pub(in crate::ingress_nginx) fn mark_shared_ports(
         if is_uniform && !(may_verify && all[0].0.has_tls && all.len() > 1) {
             continue;
         }
-        // With `ingress.dropIn`, a later Ingress can change the TLS of the port, so the first Ingress also needs a filter.
+        // With `ingress.dropIn`, a later Ingress can change the TLS in the port's policy. So even the first Ingress is marked,
+        // and gets a backendRef filter with its own settings.
         let others = all.iter().filter(|(protocol, _)| separates_backends || *protocol != all[0].0);
         others.for_each(|(_, source)| source.shares_port.set(true));
     }
@@ -117,11 +118,12 @@ impl Connection {
             session_persistence: (!has_sessions).then_some(false),
             ..self.of_filter.clone()
         };
-        // An Ingress that Postern serves directly must not configure the Services of other namespaces.
+        // An Ingress that Postern serves directly must not create policies for the Services of other namespaces.
         let is_foreign =
             !draft.options.mode.configures_foreign_services && target.namespace != draft.namespace();
         let has_secret = filter.tls.as_ref().is_some_and(|tls| tls.secret_ref.is_some());
-        // Other Ingresses that use the Service behind an ExternalName may be converted separately, so it counts as shared.
+        // A Service that is reached through an ExternalName counts as shared with other Ingresses. They may be converted
+        // separately, so it is not known here whether any use it.
         let is_indirect =
             draft.options.mode.replaces_nginx && port.is_some() && !source.names_backend(&target);
         let shares_port =
@@ -164,7 +166,7 @@ fn declared_http2(cluster: &dyn Cluster, service: &ObjectKey, port: u16) -> Opti
     found.app_protocol.filter(|name| ["grpc", "h2c", "kubernetes.io/h2c"].contains(&name.as_str()))
 }
 
-/// Returns `tls` of a BackendPolicy.
+/// Returns the `tls` field of a BackendPolicy that encrypts connections without verifying the backend's certificate.
 fn unverified(tls: &BackendFilterTls) -> Value {
     let hostname = tls.hostname.as_deref().map(|name| ("hostname", name));
     Value::from_iter([("verify", "None")].into_iter().chain(hostname))
@@ -237,7 +239,7 @@ fn algorithm(draft: &mut Draft<'_>) -> Option<&'static str> {
         "load-balance",
         "pods are preferred for having few requests in flight, not for their latency",
     );
-    // `LeastRequest` is the default, so it is written only in the mode that mimics ingress-nginx (`ingress.dropIn`).
+    // `LeastRequest` is Postern's default algorithm, so it is written out only with `ingress.dropIn`.
     draft.options.mode.copies_details.then_some("LeastRequest")
 }
 

@@ -20,7 +20,8 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
     if codes.is_empty() {
         return None;
     }
-    // ingress-nginx's default backend serves the pages for the ConfigMap's codes, and for paths that no Ingress has.
+    // The Ingress's own `default-backend` serves the error pages only if the Ingress sets `custom-http-errors` and this path has
+    // a backend. Otherwise ingress-nginx's default backend serves them.
     let own = own_service(draft).filter(|_| has_own_codes && draft.location.backend.is_some());
     let Some((service, port)) = own.or_else(|| draft.options.default_backend.clone()) else {
         let what = "error responses are not replaced, because the Service with the pages is not known: name it in the \

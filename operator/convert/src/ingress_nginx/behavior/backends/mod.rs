@@ -69,7 +69,8 @@ pub(super) fn apply(draft: &mut Draft<'_>) {
         Vec::from_iter(weighted)
     };
     for (header, is_canary) in canary.iter().flat_map(|(wanted, _)| &wanted.conditions) {
-        // Data planes refuse the requests of a rule that matches on a header which only the authorization service may set.
+        // A canary cannot be chosen by a header that only the authorization service may set: data planes would refuse the
+        // requests of a rule that matches on it.
         let name = crate::json::text(&header["name"]);
         if let Some((source, _)) = location.canary.filter(|_| external::withholds(draft, name)) {
             let what = format!(
@@ -124,7 +125,8 @@ fn canary<'a>(
     Some((wanted, connection.reference(draft, source, found.ok()?, !is_legacy)))
 }
 
-/// Returns the backendRef for `default-backend`, which gets the requests while the Service has no endpoint.
+/// Returns the backendRef for the annotation `default-backend`. It gets the requests while the path's
+/// own Service has no endpoint.
 fn stand_in(draft: &mut Draft<'_>, connection: &Connection) -> Option<Value> {
     let (key, port) = error_pages::own_service(draft)?;
     let (backend, source) = (services::numbered(&key.name, port), draft.location.source);
@@ -133,7 +135,8 @@ fn stand_in(draft: &mut Draft<'_>, connection: &Connection) -> Option<Value> {
         .map_err(|fix| draft.change("default-backend", format!("it is not used: {fix}")))
         .ok()?
         .reference;
-    // Use a filter, because this Service gets requests for error pages in cleartext. No session may stick to it.
+    // The path's protocol and TLS go into a backendRef filter and not a policy, because the same Service gets the requests for
+    // error pages in cleartext. Sessions must not stick to this fallback.
     let session_persistence = draft.session.is_some().then_some(false);
     add_backend_filter(
         draft,
@@ -146,13 +149,13 @@ fn stand_in(draft: &mut Draft<'_>, connection: &Connection) -> Option<Value> {
     Some(reference)
 }
 
-/// Removes `X-Accel-Redirect`, whose value is often a signed or an internal URL. A proxy in front of an existing Gateway may rely
-/// on the other `X-Accel-*` headers.
+/// Removes `X-Accel-Redirect` from responses, since its value is often a signed or an internal URL. The other `X-Accel-*` headers
+/// are removed only with `ingress.dropIn`, because a proxy in front of an existing Gateway may rely on them.
 fn hide_control_headers(draft: &mut Draft<'_>) {
     if !draft.options.has_defaults {
         return;
     }
-    // For an Ingress that Postern serves directly, the TrafficPolicy removes all `X-Accel-*` headers but `X-Accel-Redirect`.
+    // For a directly served Ingress with `ingress.dropIn`, the TrafficPolicy already removes all but `X-Accel-Redirect`.
     let hidden = if draft.options.mode.copies_details && draft.options.mode.writes_manifests {
         &FOR_NGINX[..]
     } else {
@@ -176,7 +179,8 @@ fn add_backend_filter(draft: &mut Draft<'_>, reference: &mut Value, settings: &B
     }
 }
 
-/// Adds an HTTPFilter to a backendRef. The name is a hash of the content, because pooled connections are kept under that name.
+/// Adds an HTTPFilter to a backendRef. The filter's name has a hash of its `spec`, because data planes pool connections by that
+/// name, and different settings must not share a pool.
 fn add_filter(draft: &mut Draft<'_>, reference: &mut Value, suffix: &str, spec: Value) {
     let digest = String::from(Digest::of(spec.to_string().as_bytes()));
     let name = own_name(draft.options, &draft.location.source.key, &format!("{suffix}-{}", &digest[..10]));
@@ -213,7 +217,7 @@ fn mirror(draft: &mut Draft<'_>) {
     if draft.get("mirror-request-body") == Some("off") {
         draft.change("mirror-request-body", "mirrored requests have the body");
     }
-    // The filter comes first, because nginx mirrors the path that the client sent.
+    // The mirror filter goes before any rewrite, because nginx mirrors the path that the client sent.
     let filter = json!({ "type": "RequestMirror", "requestMirror": { "backendRef": backend } });
     draft.filters.insert(0, Filter::Standard(filter));
 }

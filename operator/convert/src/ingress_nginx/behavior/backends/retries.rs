@@ -10,7 +10,8 @@ use super::to_value;
 use crate::ingress_nginx::behavior::Draft;
 use crate::ingress_nginx::{Options, Target};
 
-/// Returns whether routes get ingress-nginx's default retries, which would replace any `retry` inherited from their Gateway.
+/// Returns whether routes get ingress-nginx's default retries. They do not if the Gateway has or may have its own `retry`, which
+/// the routes' retries would replace.
 fn has_default(options: &Options) -> bool {
     let is_unknown = matches!(options.target, Target::Shared { is_created: false, .. });
     options.has_defaults && !options.inherits_retry && !is_unknown
@@ -22,7 +23,8 @@ pub(in crate::ingress_nginx::behavior) fn settings(draft: &mut Draft<'_>) -> Opt
         draft.peek("backend-protocol").is_some_and(|name| name.to_ascii_uppercase().starts_with("GRPC"));
     let is_off = draft.peek("proxy-next-upstream") == Some("off")
         || draft.peek("proxy-next-upstream-tries") == Some("1");
-    // `proxy-next-upstream` does not apply to `grpc_pass`. But if it turns retries off, calls must not inherit the Gateway's.
+    // `proxy-next-upstream` does not apply to gRPC in nginx. But if it turns retries off, gRPC calls still need a `retry`
+    // setting, so that they do not inherit the Gateway's retries.
     if is_grpc && !is_off {
         return None;
     }

@@ -61,7 +61,8 @@ pub(in crate::ingress_nginx::behavior) fn destination(
     }
 }
 
-/// Returns a destination without endpoints for a named port that is not found. Only a directly served Ingress finds it later.
+/// Handles a backend whose named port is not found. A directly served Ingress gets a destination without endpoints, and is
+/// converted again when the Service changes. A conversion to manifests fails, because it needs the port's number now.
 fn without_port(draft: &mut Draft<'_>, key: ObjectKey) -> Result<Destination, String> {
     let fix = format!("the port does not exist: use one of the ports of Service {}", key.name);
     let port = match (draft.cluster.service(&key), draft.options.mode.writes_manifests) {
@@ -93,7 +94,8 @@ pub(super) fn follow(
     let mut spec = cluster.service(&key);
     let port = number(spec.as_ref(), backend.port.as_ref()?)?;
     for _ in 0..MAX_LINKS {
-        // An ExternalName Service in another namespace needs a ReferenceGrant itself, so it is left to translation to follow.
+        // Follow only the ExternalName Services of the Ingress's namespace. Any other needs a ReferenceGrant,
+        // so translation follows it.
         let alias = spec.as_ref().filter(|_| key.namespace == source.key.namespace);
         let Some(host) = alias.and_then(external_name).map(str::to_ascii_lowercase) else { break };
         // Resolve short names as a pod's DNS search domains would. They do not apply to a name with a final dot.

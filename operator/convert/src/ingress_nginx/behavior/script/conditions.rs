@@ -9,14 +9,17 @@ use crate::ingress_nginx::behavior::variables;
 use crate::ingress_nginx::paths;
 use crate::ingress_nginx::snippet::{Condition, Snippet, Step, Test};
 
-/// Subsets of requests, each with whether the condition holds. The last entry has all remaining requests. An error is a reason.
+/// Requests split into subsets by an nginx condition, each with whether the condition holds. The last subset has all remaining
+/// requests. The error says why the requests cannot be split.
 type Forks<'a> = Result<Vec<(Way<'a>, bool)>, String>;
 
-/// The maximum lengths of regular expressions in matches. The limit for paths leaves room for the text that orders them.
+/// The maximum lengths of regular expressions in HTTPRoute matches. The limit for paths leaves room for the padding that is added
+/// later to put expressions in nginx's order.
 const LONGEST_PATH: usize = 700;
 pub(super) const LONGEST_HEADER: usize = 4096;
 const LONGEST_PARAMETER: usize = 1024;
-/// The most header and query conditions that snippets add to a match. Of its 16, canaries, proxies and wildcard hosts need some.
+/// The most header and query conditions that snippets add to an HTTPRoute match. A match may have 16 headers, and the rest are
+/// needed for canaries, `X-Forwarded-Proto` and wildcard hosts.
 const VALUES_OF_CASE: usize = 12;
 
 const TOO_COMPLEX: &str = "its expression cannot be combined with the path or with an earlier condition";
@@ -44,7 +47,8 @@ impl<'a> Walk<'a, '_> {
         if pattern.is_some_and(|pattern| pattern.contains("(?x") || pattern.contains("(?ix")) {
             return Err("its expression has the flag `x`".into());
         }
-        // A percent-encoded character could pass the check, because the pattern allows the characters of its escape.
+        // nginx tests the decoded path, and Postern the encoded one. If the pattern allows `%`, a forbidden character could pass
+        // the check in its percent-encoded form.
         let may_allow_escape = ["%", "[^", r"\S", r"\W", r"\D"]
             .iter()
             .any(|sign| pattern.is_some_and(|text| text.replace("[^/]", "").contains(sign)));
@@ -172,7 +176,8 @@ impl<'a> Walk<'a, '_> {
         }
         let unnamed = self.combiner.subtract("[A-Z_-]+", &HTTP_METHODS.join("|")).ok_or(TOO_COMPLEX)?;
         let has_unnamed = self.combiner.intersect(&unnamed, whole) != Overlap::Nothing;
-        // A policy that denies GET also denies HEAD.
+        // A policy cannot deny GET without HEAD, or list methods that have no name in an HTTPRoute. In those cases, the remaining
+        // methods get their own rules, and all others get 405.
         if self.has_refusal && (has_unnamed || (matching.contains(&"GET") && others.contains(&"HEAD"))) {
             forks.extend(rest);
             way.change("methods that an HTTPRoute cannot name, such as PROPFIND, get 405");
@@ -214,7 +219,8 @@ impl<'a> Walk<'a, '_> {
         Ok(forks)
     }
 
-    /// Splits requests by a header or query parameter. nginx treats a missing value as empty, but a match needs it present.
+    /// Splits requests by a condition on a header or query parameter. nginx treats a missing value as empty, while an HTTPRoute
+    /// match requires the value to be present. So a condition that holds for the empty value needs an extra split.
     fn on_value(&mut self, way: Way<'a>, subject: Subject<'_>, whole: &str) -> Forks<'a> {
         if !self.holds(whole, "")? {
             return self.narrow(way, subject, whole);
@@ -230,7 +236,8 @@ impl<'a> Walk<'a, '_> {
 
     /// Splits requests by a cookie. nginx reads the first cookie of a name, case-insensitively, and also after a comma.
     fn on_cookie(&mut self, mut way: Way<'a>, name: &str, whole: &str) -> Forks<'a> {
-        // If the name appears without `=`, nginx skips the next cookie.
+        // If the cookie's name appears without `=`, nginx skips the next cookie. Deny such requests if access
+        // may depend on the result.
         let bare =
             ("cookie".to_owned(), visible(&format!("(?:.*[;,])? *(?i:{}) *[;,].*", paths::quoted(name))));
         if self.has_refusal && !way.case.denied_headers.contains(&bare) {

@@ -10,7 +10,8 @@ use crate::ingress_nginx::behavior::{Draft, variables};
 use crate::ingress_nginx::paths;
 use crate::ingress_nginx::snippet::{Step, Test};
 
-/// Returns the requests that an `if` directive admits; `None` if it does anything else, or if an exemption would admit more.
+/// Converts an `if` that only returns a 2xx status into an AccessPolicy exemption. Returns `None` if the `if` does anything else,
+/// or if the exemption would admit more requests than nginx does.
 pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<ExemptionSettings> {
     let Step::If { condition, body } = step else { return None };
     if condition.is_negated || !matches!(body.steps[..], [Step::Return { status: 200..300, .. }]) {
@@ -48,7 +49,8 @@ pub(in crate::ingress_nginx::behavior) fn of_step(step: &Step) -> Option<Exempti
     Some(exemption)
 }
 
-/// Adds an `auth-snippet`'s exemptions to the policy with `external`. They skip its other checks only with `satisfy: any`.
+/// Adds an `auth-snippet`'s exemptions to the AccessPolicy that calls the authorization service. Exempt requests must still pass
+/// the policy's other checks unless `satisfy` is `any`, so the policy may be split in two.
 pub(in crate::ingress_nginx::behavior) fn apply(draft: &mut Draft<'_>) {
     if draft.of_service.exemptions.is_empty() {
         return;

@@ -28,7 +28,8 @@ fn has_only(signs: &str, text: &str) -> bool {
         && text.chars().all(|sign| sign.is_ascii_alphanumeric() || signs.contains(sign))
 }
 
-/// Returns whether an `if` only responds with success to one path, as for a health check. Evading such an `if` gains nothing.
+/// Returns whether an `if` only responds with success to one path, as for a health check. It is no access check, so a client
+/// gains nothing by spelling the path differently.
 fn is_fixed_page(condition: &Condition, body: &Snippet) -> bool {
     let is_of_path = |path: &str| has_only(PLAIN, path) && path.split('/').all(|segment| segment != ".");
     matches!(&body.steps[..], [Step::Return { status: 200..300, .. }])
@@ -46,10 +47,10 @@ impl<'a> Walk<'a, '_> {
     ) -> Result<(), String> {
         let other = if let Test::Equals(text) = &condition.test { text.as_str() } else { "" };
         let both = way.case.variables.fill(&format!("{} {other}", condition.subject)).to_ascii_lowercase();
-        // Only the last matching `if` changes headers, so even an empty block can undo an earlier one.
+        // nginx applies the header directives of the last matching `if` only, so even an empty block can undo an earlier one's.
         let may_guard = !body.steps.is_empty()
             || way.case.branch.into_iter().chain([body]).any(|block| !block.input_headers.is_empty());
-        // If the block responds, no harm comes from a condition that holds for more requests than in nginx.
+        // If the `if` block sends a response itself, it is safe for its condition to match more requests than in nginx.
         let responds = match body.steps.first() {
             Some(Step::Redirect { pattern, .. }) => {
                 ["^", "^(.*)", "^(.*)$", "^/(.*)", "^/(.*)$"].contains(&pattern.as_str())
@@ -77,7 +78,8 @@ impl<'a> Walk<'a, '_> {
                         matches!(condition.test, Test::Matches(_)) && text.replace(r"\.", "").contains('.');
                     way.case.denies_line_feeds |=
                         self.has_refusal && has_wildcard && (condition.is_negated || !responds);
-                    // Data planes refuse the other spellings of a path whose rule responds with an error.
+                    // If a path's rule responds with an error, data planes also refuse its percent-encoded spellings,
+                    // so encoding evades nothing.
                     let is_error = matches!(body.steps.first(), Some(Step::Return { status: 400.., .. }));
                     if is_error || !text.replace("(?:", "").contains([':', '@', '=', '&', ';']) {
                         continue;
@@ -113,7 +115,8 @@ impl<'a> Walk<'a, '_> {
         Ok(())
     }
 
-    /// Returns whether an `if` only redirects the paths with a fixed prefix, and is not a redirect to HTTPS on this host.
+    /// Returns whether an `if` only redirects the paths below a fixed prefix, as for moved pages. A redirect to HTTPS on the
+    /// same host does not count.
     fn is_move(&mut self, condition: &Condition, body: &Snippet) -> bool {
         let [Step::Return { status: 300..400, text: target } | Step::Redirect { target, .. }] =
             &body.steps[..]

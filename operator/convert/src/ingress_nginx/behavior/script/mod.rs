@@ -40,13 +40,14 @@ pub(in crate::ingress_nginx) struct Requests {
 #[derive(Clone, Default)]
 pub(in crate::ingress_nginx) struct Case<'a> {
     pub(in crate::ingress_nginx) requests: Requests,
-    /// Whether snippets handle this subset of requests differently from the location's remaining requests.
+    /// Whether snippets, for example by an `if`, handle these requests differently from the rest of their nginx location.
     pub(in crate::ingress_nginx) is_special: bool,
     /// The rewrites that apply, and then the response if there is one.
     pub(super) steps: Vec<(Origin<'a>, Step)>,
     /// The regular expression for the path whose captures the response can use, instead of the location's expression.
     pub(super) pattern: Option<String>,
-    /// Whether the rewrites and redirects of annotations, which come after the snippet, are skipped.
+    /// Whether the snippet has ended nginx's rewrite directives, as `break` does. That skips `rewrite-target` and the redirect
+    /// annotations, which come after the snippet.
     pub(super) is_ended: bool,
     /// Whether the response comes before nginx has chosen a location.
     pub(super) is_early: bool,
@@ -54,9 +55,11 @@ pub(in crate::ingress_nginx) struct Case<'a> {
     variables: Variables,
     /// The last `if` of the location that holds.
     pub(super) branch: Option<&'a Snippet>,
-    /// The methods that earlier snippet branches may refuse. nginx rejects them in lower case, but a backend might accept that.
+    /// The HTTP methods that earlier snippet branches may refuse. This branch denies their other spellings, such as `delete`:
+    /// nginx rejects lower-case methods, but a backend might accept them.
     denied_methods: Vec<&'static str>,
-    /// The header patterns that earlier snippet branches may refuse. A client could hide such a header with `_` or `Connection`.
+    /// The header names and value patterns that earlier snippet branches may refuse. This branch denies them too, since a client
+    /// could evade a route match by writing `_` for `-` in the name, or by listing the header in `Connection`.
     denied_headers: Vec<(String, String)>,
     /// Whether paths with `%0A` are refused. `.` matches the encoded line feed in Postern, but not the decoded one in nginx.
     denies_line_feeds: bool,
@@ -85,7 +88,8 @@ impl Requests {
             let methods =
                 self.methods.iter().filter(|method| action.method.is_none_or(|own| own == **method));
             for method in methods.copied().map(Some).chain(self.methods.is_empty().then_some(action.method)) {
-                // If all rules name a method, the preflight rule no longer wins by its method, so drop those it covers.
+                // The CORS preflight rule normally wins because only it names a method. If the branch gives all rules a method,
+                // that no longer works, so drop each rule whose requests an earlier rule already matches.
                 let takes_it = |earlier: &Action| {
                     earlier.method == method
                         && earlier.headers.iter().all(|header| action.headers.contains(header))
@@ -98,7 +102,8 @@ impl Requests {
         limited
     }
 
-    /// Adds a snippet branch's conditions to a rule, except an `X-Forwarded-Proto` that earlier rules match, to avoid a tie.
+    /// Adds a snippet branch's conditions to a rule. An earlier rule already matches the `X-Forwarded-Proto` value `scheme`, so
+    /// that value is excluded from the branch's condition on this header. Otherwise the two rules would tie.
     fn without_scheme(&self, action: Action, scheme: &str) -> Option<Action> {
         let (mut rest, mut combiner) = (self.clone(), RegexCombiner::default());
         let Some(wanted) = rest.headers.get_mut("x-forwarded-proto") else { return self.with_values(action) };
@@ -128,7 +133,8 @@ impl Requests {
                 let own =
                     if own["type"] == "RegularExpression" { value.to_owned() } else { paths::quoted(value) };
                 match RegexCombiner::default().intersect(&wanted, &own) {
-                    // Dropping this rule is safe, because the later rules have all access checks of the location.
+                    // `Unknown` also drops the rule. That is safe, because the later rules have all
+                    // access checks of the location.
                     Overlap::Nothing | Overlap::Unknown => return None,
                     Overlap::Everything => {}
                     Overlap::Part(both) => {

@@ -23,7 +23,7 @@ const REPLACED: &str = "host proxy x-forwarded-for x-forwarded-host x-forwarded-
 /// The snippets that apply to a request, the outermost first.
 pub(in crate::ingress_nginx::behavior) type Levels<'a> = [(Origin<'a>, Option<&'a Snippet>)];
 
-/// The settings that snippets add for the authorization service.
+/// What snippets configure about a location's authorization service (`auth-url`), such as `auth_request_set` variables.
 #[derive(Default)]
 pub(in crate::ingress_nginx::behavior) struct OfService<'a> {
     /// The variables of `auth_request_set`.
@@ -45,7 +45,7 @@ impl OfService<'_> {
         variables::replaced(text, |name| {
             Some(variables::replaced(known.get(name)?, |inner| {
                 match inner.strip_prefix("upstream_http_")? {
-                    // The client gets the authorization service's cookies anyway.
+                    // The variable can be empty, because Postern passes the service's `Set-Cookie` to the client anyway.
                     "set_cookie" => Some(String::new()),
                     header => {
                         let name = header.replace('_', "-");
@@ -98,7 +98,8 @@ impl<'a> Scope<'a> {
         for (index, (_, snippet)) in all.iter().enumerate() {
             for (name, value) in snippet.iter().flat_map(|snippet| &snippet.auth_variables) {
                 draft.variables.declare(name);
-                // The server's `auth_request_set` is not inherited, because ingress-nginx writes one into the location.
+                // Skip the server's snippet (index 0). nginx inherits `auth_request_set` only into a location that has none, and
+                // ingress-nginx always writes one there.
                 if has_service && index > 0 {
                     draft.of_service.variables.set(name, draft.variables.fill(value));
                 }
@@ -169,7 +170,8 @@ impl<'a> Scope<'a> {
         let own = self.filled.iter().flat_map(|(_, snippet)| &snippet.request_headers);
         let (read, mut request_headers) = (draft.of_service.read_headers.clone(), Vec::new());
         for name in &read {
-            // A policy removes these headers from a client's request only if the authorization service has allowed the request.
+            // A client's `Authorization` and `Cookie` are removed only if the authorization service allows the request. With
+            // `satisfy: any`, another check can admit the request, and the variable would get the client's own value.
             let is_credential = ["authorization", "cookie"].contains(&name.as_str());
             if is_credential && draft.peek("satisfy") == Some("any") {
                 let fix = format!(
@@ -271,7 +273,7 @@ fn add_filter(draft: &mut Draft<'_>, settings: &SetHeadersSettings) {
     }
 }
 
-/// Adds the filter for `more_set_input_headers` in a location that has no annotations.
+/// Adds the filter for `more_set_input_headers` in a location to which no Ingress's annotations apply.
 pub(in crate::ingress_nginx::behavior) fn add_input_headers(draft: &mut Draft<'_>) {
     let headers = draft.of_service.input_headers.clone();
     let request = headers
@@ -281,7 +283,8 @@ pub(in crate::ingress_nginx::behavior) fn add_input_headers(draft: &mut Draft<'_
     add_filter(draft, &SetHeadersSettings { request, response: Vec::new() });
 }
 
-/// Makes a location fail closed if a client's header would skip the login or choose a canary, although nginx replaces it first.
+/// Makes a location fail closed if `more_set_input_headers` changes a header that an `auth-snippet` exemption or a canary reads.
+/// nginx reads the changed value, but Postern would read the client's, which could skip the login or choose the canary.
 pub(in crate::ingress_nginx::behavior) fn check_input_headers(draft: &mut Draft<'_>) {
     for (origin, Header { name, .. }) in draft.of_service.input_headers.clone() {
         let exempting = draft.of_service.exemptions.iter().flat_map(|exemption| &exemption.headers);

@@ -15,7 +15,8 @@ pub(in crate::ingress_nginx::behavior) fn apply<'a>(draft: &mut Draft<'a>, scope
     let Some((origin, texts)) = scope.innermost(|snippet| snippet.substitution.texts.as_deref()) else {
         return;
     };
-    // `sub_filter` refuses no request, so an unsupported one blocks only the Ingress that has it.
+    // `sub_filter` is no access check. So if it cannot be converted, only the Ingress that has it fails, and
+    // not the others on its host.
     let is_foreign =
         origin.source.annotations.has(origin.name) && origin.source.key != draft.location.source.key;
     let verdict = match filter(draft, scope, texts) {

@@ -46,7 +46,8 @@ pub(super) enum Path {
 #[derive(Clone)]
 pub(super) enum Captures {
     OfLocation,
-    /// The groups of an expression for the requested path. With `has_query`, nginx has searched the query, too.
+    /// The capture groups of `pattern`, matched against the requested path. With `has_query`, nginx matches
+    /// it against the query too.
     OfPath {
         pattern: String,
         has_query: bool,
@@ -77,7 +78,8 @@ pub(super) struct Way<'a> {
     is_done: bool,
 }
 
-/// Returns whether snippets may split a host's locations into branches. Only regular expression matches can order those.
+/// Returns whether snippets may split a host's locations into branches, as an `if` does. The host's paths must then become
+/// regular expressions, because only those can be put in nginx's order.
 pub(in crate::ingress_nginx) fn may_divide(server: &Server<'_>) -> bool {
     let forks = |snippet: &Snippet| snippet.steps.iter().any(|step| !matches!(step, Step::Set { .. }));
     let of_server = server.snippet().iter().any(|snippet| {
@@ -208,7 +210,8 @@ impl<'a> Walk<'a, '_> {
         }
         let count = done.len();
         let entry = |(index, mut way): (usize, Way<'a>)| {
-            // An exact match would precede the location's other branches.
+            // Only the last branch keeps the location's own path match, and not even that one if the match is exact: an exact
+            // match would win over the regular expressions of the earlier branches.
             let keeps_match = index + 1 == count && (count == 1 || !matches!(matched, PathMatch::Exact(_)));
             way.case.is_special |= index + 1 < count || way.place != place;
             Entry {
@@ -251,7 +254,8 @@ impl<'a> Walk<'a, '_> {
                 };
                 return forks.into_iter().map(take).collect();
             }
-            // Repeating the same `rewrite` could only produce paths that its first run can, so it reaches no other access check.
+            // The same `rewrite` has just run. A second run yields no path that the first could not, so skipping
+            // it evades no access check.
             Err(_) if way.case.steps.last().is_some_and(|(_, last)| last == step) => {
                 way.change("a `rewrite` is applied once, even if its result matches it again");
             }
@@ -270,7 +274,8 @@ impl<'a> Walk<'a, '_> {
         let entries = self.entries;
         let entry = &entries[way.place];
         if way.is_in_location && way.has_moved && !way.case.is_ended && entry.block.is_none() {
-            // The rewrite or redirect of the annotations comes next, and keeps the request in this location if it applies.
+            // After the snippet, nginx runs the redirect annotations and `rewrite-target`. If one of them applies, the request
+            // stays in this location although the snippet has changed its path.
             if fixed_redirect(&entry.location.source.annotations).is_some() {
                 way.has_moved = false;
             } else if entry.location.target().is_some() {
@@ -299,7 +304,8 @@ impl<'a> Walk<'a, '_> {
             _ => Origin { source: entry.location.source, name: "configuration-snippet" },
         };
         (way.is_in_location, way.case.is_ended, way.case.branch) = (true, false, None);
-        // Directives that are not understood may come before any rewrite directive.
+        // Do not simulate a snippet with unsupported directives, since nginx might apply those before any
+        // of its rewrite directives.
         let is_clear = |snippet: &&Snippet| {
             entry.obstacle.is_none()
                 && (snippet.fix().is_none()
@@ -385,7 +391,8 @@ impl<'a> Way<'a> {
                 self.case.branch = self.is_in_location.then_some(&**body);
             }
             Step::Set { name, value } => {
-                // Later expressions and rewrites change the captures, while the variable keeps its value.
+                // A remaining `$1` is marked as unknown. nginx stores its current value, but later regular
+                // expressions change what `$1` means.
                 let value = variables::without_captures(&self.resolve(value));
                 self.case.variables.set(name, value);
             }
@@ -414,7 +421,8 @@ impl<'a> Way<'a> {
     }
 
     fn rewrite(&mut self, pattern: &str, target: &str, flag: Flag) {
-        // The filter sees the result of earlier rewrites, so it can use captures that are not known here.
+        // Unless the path is known, `$1` stays in the target. The generated filter fills it in from the
+        // path after earlier rewrites.
         let target = if matches!(self.path, Path::Fixed(_)) {
             self.resolve(target)
         } else {
@@ -439,7 +447,8 @@ impl<'a> Way<'a> {
         }
     }
 
-    /// Skips the remaining rewrite directives. After those of a server, nginx looks for a location in any case.
+    /// Skips the remaining rewrite directives, as `break` and `last` do. In a `server` block, nginx then searches for a
+    /// location with either flag.
     fn stop(&mut self, flag: Flag) {
         self.left = [&[], &[]];
         self.case.is_ended = true;
