@@ -72,14 +72,15 @@ impl Addresses {
         })
     }
 
-    /// Assigns addresses to these ports, keeps earlier assignments, and returns the conflicts. `requested` has the addresses that
-    /// Gateways ask for in production. The ports of other Gateways then get no address, unless they have a `--bind`.
+    /// Assigns addresses to the `wanted` ports, and returns the conflicts. Outside production, a port keeps its earlier address.
+    /// In production, `requested` has the address that each Gateway asks for, and the ports of a Gateway that is not in it get no
+    /// address unless they have a `--bind`.
     pub fn assign(
         &mut self,
         wanted: &BTreeSet<(ObjectKey, Port)>,
         requested: &BTreeMap<ObjectKey, IpAddr>,
     ) -> Vec<PortConflict> {
-        // In production, no assignment depends on an earlier one.
+        // In production, all ports are assigned afresh, so that their addresses do not depend on earlier reloads.
         self.assigned.retain(|key, _| wanted.contains(key) && !self.is_production);
         let mut conflicts = Vec::new();
         for key in wanted {

@@ -50,7 +50,8 @@ impl SelfSigned {
     }
 }
 
-/// Returns for each Secret whether a listener without a hostname uses it. In other Secrets, `localhost` would cause overlaps.
+/// Returns for each Secret whether its certificate should cover `localhost`, which it does if a listener without a hostname uses
+/// it. If all certificates had that name, the listeners of one port would be reported as having overlapping certificates.
 fn serves_localhost(snapshot: &Snapshot) -> BTreeMap<ObjectKey, bool> {
     let mut secrets = BTreeMap::new();
     for (_, parent, listener) in listeners(snapshot) {

@@ -26,11 +26,13 @@ use super::state_folder::sessions::SessionKeys;
 
 /// How long open requests may take when a Gateway is removed or `serve` stops, unless `drainSeconds` applies.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(20);
-/// How long connections stay after `serve` has closed its ports. The next process cannot start before this one has ended.
+/// How long connections may stay open after `serve` has closed its ports. It is short, because a restarted `serve` cannot start
+/// before the old process has ended.
 const CLOSING_TIMEOUT: Duration = Duration::from_secs(1);
 /// How often a shutdown checks whether the last requests have ended.
 const IDLE_INTERVAL: Duration = Duration::from_millis(10);
-/// Requests shorter than this need not keep the ports open during a shutdown: they can finish after the ports have closed.
+/// A shutdown closes the ports once the open requests have all ended within this time. Requests that are so short can finish
+/// after the ports have closed.
 const QUICK: Duration = Duration::from_millis(500);
 /// The extra time at shutdown for the last log lines and spans.
 const LAST_RECORDS: Duration = Duration::from_millis(400);
@@ -85,7 +87,7 @@ pub struct AppliedPlans {
     pub without_address: usize,
     /// Warnings about the additional addresses that Gateways request and do not get.
     pub unserved: Vec<Notice>,
-    /// Whether each listener port is open, or only waits for a drain.
+    /// Whether all listener ports are open, apart from those that only wait for a draining socket to release their address.
     pub is_ready: bool,
 }
 
@@ -161,13 +163,15 @@ impl DataPlanes {
                 self.planes.insert(gateway.clone(), next);
             }
             let plane = &self.planes[gateway].plane;
-            // This offset overflows every port number, so a port without an assigned address stays closed.
+            // `offset` is added to each port that has no assigned address. `u16::MAX` overflows every port number, so those ports
+            // stay closed.
             let overrides = self.addresses.for_gateway(gateway);
             plane.rebind(Binds { overrides, offset: u16::MAX, ..Binds::default() }).await;
             applied.insert(gateway.clone(), plane.apply(self.config(gateway, plan)).await);
         }
         let (mut without_http3, mut is_ready) = (BTreeMap::new(), true);
-        // The sockets are listed before the last attempt, so that one which blocks that attempt cannot close unnoticed.
+        // The draining sockets are listed before the second attempt below. Otherwise one could block a port and then close before
+        // it is listed, and no reload would open that port.
         let sockets = self.draining_sockets().await;
         // A second attempt: an address that moves between Gateways may have become free only after its new Gateway tried it.
         for (gateway, plan) in plans {
@@ -253,7 +257,8 @@ impl DataPlanes {
         sockets
     }
 
-    /// Returns the failed ports that one of `sockets` blocks, explains that in their messages, and reloads once it closes.
+    /// Returns the ports that failed to open because one of the draining `sockets` still has their address. Puts that reason into
+    /// their error messages, and triggers a reload when such a socket closes.
     fn retry_after_drains(
         &self,
         gateway: &ObjectKey,
@@ -299,8 +304,9 @@ impl DataPlanes {
         all
     }
 
-    /// Returns a future that waits until no slow request is open. The ports stay open meanwhile, because no other replica takes
-    /// new clients. The wait ends early enough for the requests that arrive meanwhile to finish.
+    /// Returns a future that waits, during a shutdown, until no slow request is open. The ports stay open meanwhile, because
+    /// `serve` has no other replica to take new clients. The wait ends before the drain deadline, so that late requests can still
+    /// finish.
     pub fn await_slow_requests(&mut self) -> impl Future<Output = ()> + use<> {
         let now = Instant::now();
         self.retired
@@ -308,11 +314,13 @@ impl DataPlanes {
         let closing = |end: &Instant| now + open_time(end.saturating_duration_since(now));
         let all = Vec::from_iter(self.retired.iter().map(|(open, end)| (Arc::clone(open), closing(end))));
         for (open, end) in &all {
-            // A silent connection is detected only after a delay, which has to end before the ports close.
+            // The shutdown does not wait for a forwarded connection that has been silent for a while. That period has to be
+            // shorter than the time for which the ports stay open.
             open.ignore_silent(end.saturating_duration_since(now).max(CLOSING_TIMEOUT) * 3 / 4);
         }
         async move {
-            // A busy server is never without requests, and slow ones may begin while we wait for others.
+            // A busy server is never without requests, so each round waits only for those that are open when it begins. Slow
+            // requests may start during a long round, so the loop ends only after a short one.
             loop {
                 let began = Instant::now();
                 let waits =
@@ -435,7 +443,8 @@ impl Write for Tap {
     }
 }
 
-/// Returns how long the ports may stay open during a drain. New clients are refused in the remainder, so that is capped.
+/// Returns how long the ports may stay open during a drain of this length. New clients are refused for the rest of the drain,
+/// which is its second half, but at most half of `DRAIN_TIMEOUT`.
 fn open_time(drain: Duration) -> Duration {
     drain.saturating_sub(drain.min(DRAIN_TIMEOUT) / 2)
 }

@@ -133,14 +133,16 @@ impl ServiceEndpoints {
             let is_replaced = |port: &EndpointPort| ports.iter().any(|p| same_name(&p.name, &port.name));
             Arc::make_mut(slice).ports.iter_mut().for_each(|ports| ports.retain(|port| !is_replaced(port)));
         }
-        // Without an address there is an empty slice, so that no echo backend responds in place of the user's own.
+        // If there is no address, an empty slice is added. Without any slice, `--dev` would start an echo backend for the
+        // Service, which would respond in place of the user's backend.
         for index in 0..self.addresses.len().max(1) {
             let (key, slice) = self.slice(index, self.addresses.get(index).copied(), &ports);
             objects.endpoint_slices.insert(key, Arc::new(slice));
         }
     }
 
-    /// Removes TLS for the replaced ports, whose new addresses speak cleartext. TLS policies keep only the `others` as targets.
+    /// Turns off TLS for the Service ports whose endpoints are overridden, as by `--backend`, since the new addresses speak
+    /// cleartext. `others` names the Service's remaining ports: a TLS policy for the Service is changed to target only those.
     fn remove_tls(&self, objects: &mut ObjectSet, others: &[String]) {
         let of_pods = objects
             .x_backends
@@ -173,7 +175,8 @@ impl ServiceEndpoints {
             let targets = &mut Arc::make_mut(&mut objects.backend_tls_policies[key]).spec.target_refs;
             *targets = targets.iter().flat_map(remaining).collect();
         }
-        // The other settings of a BackendPolicy keep their targets, so its `tls` moves to a separate policy.
+        // A BackendPolicy must lose only its `tls` on the overridden ports, and keep its other settings there. So `tls` moves
+        // into a copy of the policy that has only the remaining targets.
         for (key, policy) in
             objects.backend_policies.clone().iter().filter(|(key, _)| key.namespace == *namespace)
         {

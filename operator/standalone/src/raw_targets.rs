@@ -33,7 +33,8 @@ impl RequestLine {
         Some(String::from_utf8_lossy(target).into_owned())
     }
 
-    /// Records the next line. Call it only after the whole body of an HTTP/1 request, and before its response.
+    /// Starts to record the connection's next request line. Call it only after the whole body of an HTTP/1 request has been read,
+    /// and before the response is sent.
     pub fn expect_next(&self) {
         self.bytes().clear();
     }

@@ -97,7 +97,8 @@ impl Reach {
         Self { requests, source_ranges, has_invalid_ranges }
     }
 
-    /// Returns an error if the Gateway's source ranges apply and cannot be read.
+    /// Returns an error if the annotation with the Gateway's source ranges is invalid, unless `serve` ignores source ranges
+    /// anyway.
     pub fn invalid_ranges(&self, gateway: &ObjectKey) -> Option<Notice> {
         (self.has_invalid_ranges && !self.source_ranges.is_empty()).then(|| {
             Notice::error(format!(

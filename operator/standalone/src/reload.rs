@@ -59,14 +59,14 @@ pub struct Reloader {
     statuses: Statuses,
     /// The response bodies that stay in use if their ConfigMaps leave the files.
     last_good: LastGood,
-    /// The configurations that are served, to find the protection that the next reload loses.
+    /// The configurations that are served. The next reload compares its own with them, and prints which protection was lost.
     plans: SharedMap<ObjectKey, Plan>,
     /// The translator, with the objects that it has seen last. To save memory, both are kept between reloads only if there are
     /// Ingresses, whose conversion takes long.
     translator: Translator,
     objects: ObjectSet,
-    /// What the last reload has observed, so that statuses are not recomputed twice. Configurations must not depend on earlier
-    /// files, so no Gateway has a workload here.
+    /// What the data planes reported at the last reload. The next reload starts from it, so that unchanged statuses need not be
+    /// recomputed. `has_workload` is false for all Gateways here, because it would make configurations depend on earlier files.
     observed: Observed,
     /// With `--state`: the objects that are served and not saved yet.
     unsaved: Option<Loaded>,
@@ -120,7 +120,7 @@ struct Prepared {
 
 /// What is served, for a page that shows it.
 pub struct Served {
-    /// The objects with the endpoints and Secrets that `--backend` and `--dev` add, and their translation.
+    /// The served objects and their translation. They include the endpoints and Secrets that `--backend` and `--dev` add.
     pub input: Input,
     /// The messages that are not conditions of objects.
     pub lines: Vec<Notice>,
@@ -216,7 +216,7 @@ impl Reloader {
         }
         self.print_changes(listeners(&translation, &served), [lines.clone(), problems].concat());
         self.print_losses(plans);
-        // No backend has unknown endpoints: in `serve`, a Service without an EndpointSlice has none.
+        // `unknown_endpoints` stays empty: in `serve`, a Service without an EndpointSlice really has no endpoints.
         let input = Input {
             snapshot,
             origins,

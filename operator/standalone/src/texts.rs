@@ -130,7 +130,7 @@ pub fn has_content(text: &str) -> bool {
         .any(|line| !"---".starts_with(line) && line != "null" && !line.starts_with('#'))
 }
 
-/// Returns whether a text that is not emptied has fewer lines than its last version, and another end.
+/// Returns whether a text looks cut off: it has fewer lines than its `last` version and ends differently, but is not emptied.
 pub fn has_lost_end(text: &str, last: &str) -> bool {
     has_fewer_lines(text, last) && !is_emptied(text, last) && !has_end_of(text, last)
 }

@@ -136,7 +136,8 @@ impl ClassSettings {
         }
     }
 
-    /// Returns the default of `annotations-risk-level`, if it is known to forbid anything.
+    /// Returns the default of ingress-nginx's `annotations-risk-level`: the configured one, or else `High` from version 1.12 on.
+    /// `None` for an unknown version, and for older ones, whose default allows all annotations.
     pub fn default_risk_level(&self) -> Option<String> {
         let is_strict = self.version >= Some(NginxVersion::new(1, 12));
         self.risk_level.clone().or_else(|| is_strict.then(|| "High".into()))

@@ -30,7 +30,8 @@ impl Notes {
         before.0.changes(&self.0).filter(|change| change.old.is_none()).map(|change| change.key)
     }
 
-    /// Replaces the remarks in `kept` with the `new` ones, and stores those in `kept` for the next call.
+    /// Replaces the notes of one source in this set. `kept` has that source's previous notes, and gets the `new` ones for the
+    /// next call.
     pub(crate) fn replace(&mut self, kept: &mut Vec<Note>, new: Vec<Note>) {
         if *kept != new {
             self.count(&*kept, -1);

@@ -118,8 +118,8 @@ fn of_glob(text: &str) -> String {
     Vec::from_iter(text.split('*').map(regex_syntax::escape)).join(ANY)
 }
 
-/// Returns an expression in which each `/*` that ends a segment or an alternative stands for any text. A final `$` says that
-/// slashes are meant.
+/// Returns a regular expression in which `/*` also matches any text, as in the glob `/api/*`, wherever it ends a path segment or
+/// an alternative. An expression that ends in `$` is unchanged, since its `/*` is taken to mean trailing slashes.
 fn with_wildcards(expression: &str) -> String {
     if expression.ends_with('$') {
         return expression.into();
@@ -137,7 +137,7 @@ fn with_wildcards(expression: &str) -> String {
 fn with_final_wildcard(expression: &str) -> Option<String> {
     let word = expression.strip_suffix('*')?;
     let mut letters = word.char_indices().rev().take_while(|(_, sign)| sign.is_alphanumeric());
-    // A single letter may be a class such as `\d`.
+    // Two letters have to precede the `*`, because a single one may be part of a class, as in `\d*`.
     let ((at, last), _) = letters.next().zip(letters.next())?;
     Some(format!("{}(?:{last}{ANY})?", &word[..at]))
 }
@@ -238,8 +238,8 @@ pub(crate) fn settle_limits(policy: &mut RateLimitPolicy) -> Vec<Risk> {
 struct Widened(Vec<Risk>);
 
 impl Widened {
-    /// Returns whether a pattern that denies or limits matches less than it seems to, and so has to be widened. Records a
-    /// warning.
+    /// Returns whether a pattern that denies or limits requests matches less than it seems to, and so has to be widened to its
+    /// likely meaning. If so, also records a warning.
     fn check(&mut self, field: &str, pattern: Pattern<'_>) -> bool {
         let Some(Surprise { predicate, hint }) = pattern.check(Purpose::Restrict) else { return false };
         if self.0.len() < FEW {

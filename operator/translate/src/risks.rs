@@ -24,9 +24,10 @@ macro_rules! listed_kinds {
 }
 
 listed_kinds! {
-    /// The kinds of risks. A risk that could admit a request is either repaired or makes its target refuse requests, unless the
-    /// user has asked for it, or the Gateway API or compatibility with ingress-nginx requires it.
-    /// `operator/cli/tests/cli/access/verdicts` says which applies to each.
+    /// The kinds of risks. Where a risk could let an unwanted request through, Postern either applies what the author likely
+    /// meant or refuses the requests. The exceptions are risks that the user has asked for, and those that the Gateway API or
+    /// compatibility with ingress-nginx requires. The tests in `operator/cli/tests/cli/access/verdicts` say which holds for each
+    /// kind.
     RiskKind {
         /// A rule takes the requests of a protected rule, or reaches its backend.
         Bypass,
@@ -42,7 +43,7 @@ listed_kinds! {
         NarrowPattern,
         /// A condition that denies or limits would match less than it seems to, so it is widened to cover its likely meaning.
         WidenedPattern,
-        /// An allowed suffix of email addresses lacks its separator, and so stands for that domain.
+        /// An allowed suffix of email addresses lacks its `@`, as in `example.com`, and is read as that domain.
         EmailSuffix,
         /// A rule names a method that is not standard.
         UnknownMethod,
@@ -50,9 +51,11 @@ listed_kinds! {
         AddressHeader,
         /// A gRPC authorization service that may set any header lets requests pass while it is down.
         OptionalGrpcService,
-        /// A policy or a setting sees the address of a node or a proxy instead of the client's, as the parameters ask.
+        /// A policy or a setting sees the address of a node or a proxy instead of the client's. Unlike `HiddenAddress`, this is
+        /// only a warning, as when the parameters explicitly ask for such a setup.
         ForeignAddress,
-        /// A policy refuses clients by address at a Gateway whose Service hides their addresses by default, and so is invalid.
+        /// A policy refuses clients by address, but a default setting of the Gateway hides their addresses. The policy is invalid
+        /// there.
         HiddenAddress,
         /// An exemption or a trusted network depends on a hidden client address, and so applies to nobody.
         HiddenExemption,
@@ -60,7 +63,7 @@ listed_kinds! {
         SkippedChecks,
         /// A policy with checks that need HTTP names a TCP, TLS or UDP listener, and so is invalid there.
         NoRequests,
-        /// A policy without a check replaces a policy on other listeners only.
+        /// A policy without a check is meant to cancel an inherited one, but on some of its listeners there is none to cancel.
         NothingReplaced,
         /// A policy has rules on claims that no policy verifies.
         NoIdentity,
@@ -153,7 +156,7 @@ impl Risks {
         before.0.changed_keys(&self.0).map(Arc::as_ref)
     }
 
-    /// Adds risks where `more` is 1, and takes them back where it is -1.
+    /// Adds the risks if `more` is 1. If it is -1, undoes one earlier addition of each.
     pub(crate) fn count<'a>(&mut self, risks: impl IntoIterator<Item = &'a Arc<ObjectRisk>>, more: i32) {
         for risk in risks {
             let count = self.0.get(risk).unwrap_or(&0) + more;

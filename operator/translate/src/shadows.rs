@@ -65,13 +65,14 @@ impl Shadows {
         self.note_changes(&translation.plans);
         let due = std::mem::take(&mut self.pending);
         let mut members = members(&due, &translation.plans);
-        // The oldest and the newest pending hostname are always analyzed, so neither a backlog nor a stream of edits blocks the
-        // other.
+        // The hostnames that have waited longest and shortest come first, and are analyzed even if time is up. So a backlog does
+        // not delay the latest edit, and a stream of edits does not stall the backlog.
         let mut ordered = Vec::from_iter(&due);
         ordered.sort_by_key(|(_, round)| Reverse(**round));
         ordered.rotate_right(due.len().min(1));
         let mut sure_turns = 0..2;
-        // Routes often share many listeners, and a set of routes without a conflict on one listener has none on the others.
+        // The same routes are often attached to many listeners. If none shadows another on one listener, the analysis is skipped
+        // for the rest.
         let mut without_losses = BTreeSet::new();
         for (group @ (gateway, listener, hosts), round) in ordered {
             let members = members.remove(&(gateway, listener, hosts.as_ref())).unwrap_or_default();
@@ -99,7 +100,8 @@ impl Shadows {
         self.pending.is_empty()
     }
 
-    /// Returns whether every hostname of the first translation has been analyzed.
+    /// Returns whether all hostnames that the first call of `follow` found have been analyzed. Later changes may still be
+    /// pending.
     pub fn has_seen_all(&self) -> bool {
         self.pending.values().all(|round| *round > 1)
     }
@@ -150,7 +152,8 @@ impl Shadows {
         messages.into_iter().map(|(name, parents)| (name.clone(), Arc::new(parents))).collect()
     }
 
-    /// Names the matches that are shadowed on all listeners of a parent. A redirect on the cleartext listener alone is no conflict.
+    /// Returns the message about the matches of a route that are shadowed on all listeners of a parent. A match that is shadowed
+    /// on only some is not reported, as when a redirect to HTTPS takes its requests on the HTTP listener.
     fn message(&self, gateway: &ObjectKey, name: &RouteName, parent: &ParentReference) -> Option<String> {
         let config = &self.plans.get(gateway)?.config;
         let served = seats(config, name, config.routes.get(name)?).filter(|seat| {

@@ -15,7 +15,7 @@ pub use crate::ingress_settings::{Annotations, ClassSettings, NginxVersion};
 /// Postern's default controller name.
 pub const CONTROLLER_NAME: &str = "postern.dev/gateway-controller";
 
-/// Why an object outside of [`Settings::namespaces`] is not there, and what to do.
+/// The message about an object outside of [`Settings::namespaces`], in two parts: why it is not found, and what to do.
 pub(crate) const UNWATCHED: (&str, &str) = (
     "is in a namespace that the operator does not watch",
     ": ask the Postern administrator to add the namespace to the chart value `watchNamespaces`",
@@ -34,7 +34,8 @@ pub struct Snapshot {
     pub observed: Observed,
     /// Why the Service that finds the pods of an XBackend cannot be made, by XBackend.
     pub obstacles: BTreeMap<ObjectKey, String>,
-    /// The last usable response bodies, for ConfigMap keys that are gone: see [`LastGood`](crate::LastGood).
+    /// The last usable content of the ConfigMap keys that hold response bodies, which is served if a key is gone: see
+    /// [`LastGood`](crate::LastGood).
     pub last_good: LastContents,
 }
 
@@ -365,15 +366,17 @@ pub struct ObservedGateway {
     pub pod_failure: Option<String>,
     /// Why the load balancer does not serve all of the Gateway's ports.
     pub load_balancer_failure: Option<String>,
-    /// The addresses at which the Gateway is reachable regardless of its `spec.addresses`.
+    /// The Gateway's default addresses, such as those of its load balancer. It has them whatever its `spec.addresses` request.
     pub addresses: Vec<GatewayStatusAddress>,
-    /// The outcome of the Gateway's `spec.addresses`; `None` without a cluster that assigns addresses.
+    /// What the cluster has made of the requests in the Gateway's `spec.addresses`; `None` without a cluster that assigns
+    /// addresses.
     pub requested: Option<RequestedAddresses>,
     /// The generation of the Gateway that every ready data plane has acknowledged.
     pub acknowledged_generation: Option<i64>,
     /// The acknowledged generations of the Gateway's ListenerSets.
     pub acknowledged_listener_sets: Arc<BTreeMap<ObjectKey, i64>>,
-    /// The acknowledged generations of the Gateway's policies; `None` if data planes get every change at once.
+    /// The generation of each of the Gateway's policies that its data planes have acknowledged. `None` if there is nothing to
+    /// wait for, as in `postern serve`, where data planes get every change at once.
     pub acknowledged_policies: Option<PolicyGenerations>,
     /// The message that names the ready pods that are disconnected or stuck at an old configuration.
     pub lagging_pods: Option<String>,

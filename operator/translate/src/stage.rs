@@ -21,8 +21,8 @@ pub(crate) trait Stage: Any + Debug + Default + Send {
     /// Brings the results up to date, and writes the stage's part of `context.translation`.
     fn run(&mut self, context: &mut Context<'_>) -> Self::Changed;
 
-    /// Returns whether the changes invalidate anything that the last run read through `Inputs`. The results of earlier stages do
-    /// not count, because those stages are asked too.
+    /// Returns whether `changes` invalidate anything that this stage read through `Inputs` in its last run. A stage that depends
+    /// only on the results of earlier stages returns `false`, because those stages are asked too.
     fn is_affected(&self, inputs: &Inputs<'_>, changes: &Changes) -> bool;
 }
 
@@ -41,7 +41,7 @@ pub(crate) trait OfObject: Any + Debug + Send {
 }
 
 impl<V: OfObject> Stage for Memo<ObjectKey, V> {
-    /// The objects that were added, removed or translated again.
+    /// The names of the objects that this run has added, removed or translated again.
     type Changed = Vec<ObjectKey>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Vec<ObjectKey> {
@@ -70,8 +70,9 @@ pub(crate) struct Context<'a> {
     pub(crate) observed: &'a Observed,
     /// Why the Services of some XBackends cannot be created. Reading this field records no dependency.
     pub(crate) obstacles: &'a BTreeMap<ObjectKey, String>,
-    /// The output. It starts empty except for the notes, the risks, the statuses of policies and XBackends and the generations of
-    /// policies, which are those of the previous translation: a stage removes the entries of the results that it drops.
+    /// The output, which the stages fill in. It starts empty, except for the parts that are carried over from the previous
+    /// translation: the notes, the risks, the statuses of policies and XBackends, and the generations of policies. A stage that
+    /// drops a cached result has to remove that result's entries from those parts.
     pub(crate) translation: Translation,
     /// The stages that have run, each with its `Changed`.
     earlier: Vec<(&'a dyn Any, Rc<dyn Any>)>,

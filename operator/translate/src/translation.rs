@@ -60,7 +60,8 @@ pub struct Plan {
     pub client_trust: ClientTrust,
     /// Why the Gateway does not see the addresses of clients; empty if it does, as far as is known.
     pub hidden_clients: Arc<[HiddenClients]>,
-    /// The Gateway's parameters, merged with those of its class and of ingress-nginx's ConfigMap, for comparing versions.
+    /// The Gateway's parameters, merged with those of its class and of ingress-nginx's ConfigMap. They are kept so that two
+    /// versions of the manifests can be compared.
     pub parameters: Arc<PosternParametersSpec>,
 }
 
@@ -75,8 +76,9 @@ pub struct Statuses {
     pub listener_sets: SharedMap<ObjectKey, Arc<ListenerSetStatus>>,
     /// The statuses of the routes that name one of our Gateways or ListenerSets, with only the entries of those parents.
     pub routes: SharedMap<RouteName, Arc<RouteStatus>>,
-    /// The statuses of the policies and XBackends with an effect at a Gateway that is ours, by kind and name; only the entries of
-    /// those Gateways. A policy of our own kinds without any target has one entry, which names the policy itself.
+    /// The statuses of the policies and XBackends that affect one of our Gateways, by kind and name. Each has only the entries
+    /// for our Gateways. One of Postern's own policies that has no target gets a single entry, with the policy itself as its
+    /// ancestor.
     pub descendants: SharedMap<ObjectRef, Arc<PolicyStatus>>,
     /// The statuses and warnings of Ingresses. Ingresses that are not ours get no address from us.
     pub ingresses: SharedMap<ObjectKey, Arc<IngressOutcome>>,
@@ -106,16 +108,17 @@ pub struct Warning {
 /// The component that has found the cause of a [`Warning`].
 #[derive(Clone, Copy, Debug, Eq, Ord, PartialEq, PartialOrd)]
 pub(crate) enum WarningOrigin {
-    /// The converter of Ingresses. The warning repeats its finding about the Ingress or the ConfigMap.
+    /// The converter from Ingresses to routes and policies. The warning repeats what it reports about the Ingress or about
+    /// ingress-nginx's ConfigMap.
     Converter,
-    /// The translation of the Ingress, or of what it is converted into.
+    /// The translation of the Ingress, or of the routes and policies that were made from it.
     Translation,
-    /// The search for valid settings that protect less than they seem to.
+    /// The checks for risks, which are valid settings that protect less than they seem to.
     Risks,
 }
 
 impl WarningOrigin {
-    /// Returns a warning of this origin.
+    /// Returns a warning that has `self` as its origin.
     pub(crate) fn warns(self, reason: &str, message: String) -> Warning {
         Warning { reason: reason.into(), message, origin: self }
     }

@@ -68,7 +68,8 @@ impl OrderError {
         match self {
             Self::Validation { hosts, .. } => Some(hosts & ordered),
             Self::Acme(error) if is_problem(error, "rejectedIdentifier") => {
-                // Subproblems are optional, and some CAs only quote the host, so the whole text is searched, with subproblems.
+                // The CA need not list the refused hosts as subproblems (RFC 8555), and some CAs only quote them in the message.
+                // So every quoted word of the error, including its subproblems, is compared with the ordered hosts.
                 Some(&describe(error).split('"').map(str::to_owned).collect::<Hosts>() & ordered)
             }
             _ => None,

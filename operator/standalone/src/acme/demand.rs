@@ -20,9 +20,9 @@ pub(super) struct Demand {
     pub(super) ports: BTreeSet<(ObjectKey, Port)>,
 }
 
-/// Returns the hosts and ports on which each of the `missing` Secrets would be served, given the hosts that manifests name for
-/// them and a translation with placeholder certificates. So a route that is not attached, an Ingress of another class or a
-/// reference without a ReferenceGrant causes no order.
+/// Returns the hosts and ports on which each missing Secret would be served. `missing` has the hosts that the manifests name for
+/// each Secret, and `expected` is a translation with placeholder certificates in those Secrets. Only what `expected` serves
+/// counts, so an unattached route, an Ingress of another class or a reference without a ReferenceGrant orders no certificate.
 pub(super) fn of(
     missing: &BTreeMap<ObjectKey, Hosts>,
     expected: &Translation,

@@ -109,7 +109,8 @@ impl Certificates {
                 None => {}
             }
         }
-        // A clock that is far ahead must delete nothing, so the time is capped at the latest `not_before` that a CA has issued.
+        // A clock that is wrongly far ahead must not make valid certificates look expired and get them deleted. So the current
+        // time counts as no later than the newest `not_before` that a CA has issued.
         let confirmed = all.by_file.values().map(|issued| issued.not_before).max().unwrap_or(0).min(now);
         for (name, _) in all.by_file.extract_if(.., |_, issued| issued.not_after + RETENTION < confirmed) {
             folder.remove(&name);
@@ -150,7 +151,8 @@ impl Certificates {
     pub(super) fn fallback(&self, hosts: &Hosts, refused: &Hosts, now: Seconds) -> Option<Hosts> {
         let part = match self.best(hosts, now) {
             Some(served) if refused.is_empty() => hosts & &served.stored.hosts,
-            // A certificate with the new hosts would replace the served one, which a refused host still needs.
+            // The served certificate is still valid, and covers a host that the CA now refuses. A certificate for the other hosts
+            // would replace it and leave that host without one, so the host is dropped only once the renewal is due.
             Some(served) if now < served.not_after && !served.stored.hosts.is_disjoint(refused) => {
                 let covered = hosts & &served.stored.hosts;
                 let is_due = renewal(served.stored.obtained_at..served.not_after, None) <= now;

@@ -18,8 +18,8 @@ use crate::state_folder::{StateError, StateFolder};
 
 /// How often the clock and the files of failed orders are checked.
 const LONGEST_SLEEP: Seconds = 10;
-/// The most orders for one Secret in one check of all certificates: the first for all its hosts, and then for ever smaller
-/// subsets.
+/// The most sets of hosts that are tried for one Secret in one round of orders: first all its hosts, and after each failure a
+/// smaller subset.
 const MAX_PARTS: usize = 4;
 const BACKOFF: &str = "backoff";
 
@@ -43,11 +43,11 @@ pub(super) struct Renewer {
     /// Why the last order for some hosts has failed, for statuses.
     pub(super) failures: Arc<Mutex<BTreeMap<Hosts, String>>>,
     trigger: Trigger,
-    /// The state of the orders for each set of hosts, by the name of the file with its backoff.
+    /// The failures and the renewal time of the orders for each set of hosts. The key is the name of the set's backoff file.
     progress: BTreeMap<String, Progress>,
     /// Certificates that are served, but could not be written yet, by file.
     unsaved: BTreeMap<String, Arc<Issued>>,
-    /// The time up to which certificates that expire, or are about to, have already caused a reload.
+    /// When `retire` last ran. Certificates that had expired or were about to by then have already caused their reload.
     checked_at: Seconds,
 }
 
@@ -104,8 +104,8 @@ impl Renewer {
         change
     }
 
-    /// Maintains the certificate for all hosts of a Secret, and then for the subsets that a failing host would leave without one.
-    /// Returns when to check again.
+    /// Orders or renews the certificate for all hosts of a Secret. While that fails, does the same for a subset, so that one
+    /// failing host does not leave the others without a certificate. Returns when to check again.
     async fn maintain_parts(&mut self, mut hosts: Hosts) -> Seconds {
         let mut next = Seconds::MAX;
         for _ in 0..MAX_PARTS {

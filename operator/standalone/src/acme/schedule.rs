@@ -28,10 +28,12 @@ pub(super) fn shown(time: Seconds) -> String {
     Timestamp::from_second(time).map_or_else(|_| time.to_string(), |time| time.to_string())
 }
 
-/// Returns when to renew a certificate, given the times of its arrival and of its expiry. The CA can only advise an earlier time.
+/// Returns when to renew a certificate: after two thirds of its `life`, which lasts from when it was obtained until it expires,
+/// or at the time that the CA has `advised` if that is earlier.
 pub(super) fn renewal(life: Range<Seconds>, advised: Option<Seconds>) -> Seconds {
     let third = (life.end.saturating_sub(life.start) / 3).max(1);
-    // Advice that is always in the past must not cause one order after the other.
+    // A new certificate is kept for a while, or a CA that always advises a time in the past would cause an endless series of
+    // orders.
     let (earliest, latest) =
         (life.start.saturating_add(third.min(HOUR)), life.start.saturating_add(2 * third));
     advised.unwrap_or(latest).clamp(earliest, latest)
@@ -69,7 +71,8 @@ impl Setback {
         Self { failures, failed_at: now, retry_at, reason, refused }
     }
 
-    /// Returns the backoff to store before an order, so that a crash loop backs off too. The first interruption causes no delay.
+    /// Returns the backoff to store before an order starts. It records a failure in advance, so that a process that keeps
+    /// crashing during the order backs off too. If no order has failed before, the next try is not delayed.
     pub(super) fn interrupted(&self, expiry: Option<Seconds>, now: Seconds) -> Self {
         let next = self.failed("`postern serve` stopped during the order".into(), None, expiry, now);
         if self.failures == 0 { Self { retry_at: now, ..next } } else { next }

@@ -19,7 +19,8 @@ use super::poller::Trigger;
 pub struct Backends {
     overrides: Vec<BackendOverride>,
     names: Names,
-    /// The addresses of `--backend` at the last reload, which speak cleartext whatever the policies say.
+    /// The addresses that the `--backend` arguments resolved to at the last reload. They get cleartext even if a policy asks for
+    /// TLS.
     pub cleartext: Vec<SocketAddr>,
 }
 

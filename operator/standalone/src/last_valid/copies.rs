@@ -1,4 +1,5 @@
-//! Handles objects with conflicting definitions below one `-f`. The order of file names is not a deliberate choice among them.
+//! Handles objects that have conflicting definitions in the files of one `-f`. Unlike the order of `-f` arguments, the order of
+//! file names does not show which definition the user wants.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -31,13 +32,15 @@ pub(super) fn is_guard(copy: &Duplicate) -> bool {
     GUARD_KINDS.contains(&copy.kind)
 }
 
-/// Makes conflicting definitions fail closed: the targets of every definition of an access check refuse requests, and a Secret
-/// with credentials is left out, so that the checks that use it refuse too. For other objects, the last definition wins.
+/// Makes conflicting definitions fail closed. If an access policy has several, the targets of all of them refuse requests. If a
+/// Secret with credentials has several, it is left out, so that the checks that use it refuse requests too. For any other object,
+/// the last definition wins.
 pub(super) fn close(mut loaded: Loaded, copies: &[Duplicate]) -> Loaded {
     let mut counts = BTreeMap::new();
     for copy @ Duplicate { kind, key, kept, replaced, lost } in copies {
         let name = (*kind, key.clone());
-        // The index is counted for each object, so that fixing one object does not rename the placeholder of another.
+        // The index becomes part of the name of the placeholder for an extra definition. It is counted per object, so that fixing
+        // one object does not rename the placeholder of another.
         let index = *counts.entry(name.clone()).and_modify(|count| *count += 1).or_insert(0);
         if is_guard(copy) {
             let why = format!("it has different definitions at {replaced} and {kept}: rename or delete one");

@@ -55,8 +55,8 @@ fn blanked_files<'c>(
     last: &LastValid,
     Candidate { loaded, texts, .. }: &'c Candidate,
 ) -> BTreeMap<&'c String, &'static str> {
-    // After a restart, the earlier text is unknown, so a file that has blocked a reload counts as emptied if it has only comments
-    // without `kind`.
+    // A file with only comments usually does not count as emptied. The exception is a file that has blocked a reload, since its
+    // earlier text is unknown after a restart. It counts unless it contains `kind`, as a commented-out object does.
     let is_emptied = |Source { name, text }: &Source| {
         !has_content(text)
             && (!text.contains('#') || last.held_files.contains(name) && !text.contains("kind"))
@@ -64,14 +64,15 @@ fn blanked_files<'c>(
     let empty = texts.iter().filter(|it| is_emptied(&it.source));
     let mut files =
         BTreeMap::from_iter(empty.map(|it| (&it.source.name, "is empty (delete it to remove its objects)")));
-    // If newer manifests were served than those restored from the state folder, not all files that have had objects are known.
+    // If the manifests from the state folder are older than the last ones served, any empty file may have had objects since they
+    // were saved. So all empty files count.
     let unknown = if last.superseded.is_some() { files.clone() } else { BTreeMap::new() };
     let skipped = loaded.skipped.iter().filter(|it| [Skip::NoManifest, Skip::Template].contains(&it.reason));
     files.extend(skipped.map(|it| (&it.origin.source, "is not a manifest")));
     if !files.is_empty() {
         let filled = files_with_objects(loaded);
         let lost = Vec::from_iter(last.sources.iter().filter(|file| !filled.contains(file)));
-        // A restart may name the same folder by another path.
+        // After a restart, `-f` may name the same folder by another path, so only the file names are compared.
         let has_moved = |file: &String| {
             last.texts.is_empty()
                 && lost.iter().any(|it| Path::new(it).file_name() == Path::new(file).file_name())

@@ -19,7 +19,7 @@ pub(super) enum Subject {
 }
 
 impl Subject {
-    /// Returns the kind and the name by which it is shown and saved.
+    /// Returns the kind and the name under which this file or object appears in messages and in the state folder.
     pub(super) fn parts(&self) -> (&'static str, ObjectKey) {
         match self {
             Self::File(path) => (Held::FILE, ObjectKey::new("", path)),
@@ -55,7 +55,8 @@ pub(super) type Known = BTreeMap<(Subject, Cause), usize>;
 pub(super) struct Errors {
     /// The number of errors, and a sentence about the first.
     all: BTreeMap<(Subject, Cause), (usize, String)>,
-    /// The sentence and the hint of the first error that also prevents a start.
+    /// The message and the hint of the first fatal error: one that not only blocks a reload, but also keeps `serve` from
+    /// starting.
     fatal: Option<(String, &'static str)>,
 }
 

@@ -56,7 +56,8 @@ pub struct LastValid {
     is_serving: bool,
     texts: Vec<Placed>,
     copies: Vec<Duplicate>,
-    /// The objects that are served in another version than `texts` has, or not at all. After a restart, all objects are here.
+    /// The objects whose served version differs from the one in `texts`; `None` is an object that is not served. After a restart,
+    /// `texts` is empty, and this map has all objects from the state folder.
     overrides: BTreeMap<ObjectRef, Option<Version>>,
     /// The policies of other implementations.
     foreign: ForeignObjects,
@@ -66,8 +67,9 @@ pub struct LastValid {
     known: Known,
     /// Each access or rate limit policy of the last applied manifests, with each of its targets that does not exist.
     missing_targets: BTreeSet<(ObjectRef, ObjectRef)>,
-    /// The targets of protecting policies that went missing while this process ran, with the configurations from before. Renaming
-    /// a route can take several saves, and only the last one serves its requests again.
+    /// The targets of access and rate limit policies that went missing while this process ran, each set with the configurations
+    /// from before. Later reloads are compared with those too: renaming a route can take several saves, and only the last save
+    /// may serve its requests again, now without the policy.
     losses: Vec<(BTreeSet<(ObjectRef, ObjectRef)>, targets::Plans)>,
     /// Whether the last applied manifests have placeholders for invalid objects, which refuse requests. These cannot be saved.
     has_stand_ins: bool,
@@ -86,8 +88,8 @@ struct Version {
 }
 
 impl LastValid {
-    /// Chooses whether to serve the current files or the last valid manifests. The last call of `translate` is for the chosen
-    /// ones.
+    /// Chooses whether to serve the current files or the last valid manifests. `translate` may be called several times, and its
+    /// last call is always for the objects that are chosen.
     ///
     /// Fails if the files cannot be served, and there are no valid manifests to serve in their place.
     pub async fn choose<T>(
@@ -133,8 +135,8 @@ impl LastValid {
             self.overrides.insert(name, version);
         }
         let (translated, findings) = translate(loaded.clone()).await;
-        // An error from a change that cannot wait, such as a Secret that lost its last key, is served now, and must not block
-        // reloads.
+        // The changes above apply at once, and may cause errors of their own, as when a Secret loses its last key. Such an error
+        // is now being served, so it must not block reloads: it is recorded as known, and the choice is made again.
         if findings.errors.tolerate(&mut self.known) {
             return Box::pin(self.choose(candidate, translate)).await;
         }
@@ -180,7 +182,8 @@ impl LastValid {
         let mut loaded = copies::close(manifest::load(&self.texts), &self.copies);
         self.overrides.iter().for_each(|(name, version)| set(&mut loaded, name, version.clone()));
         if self.texts.is_empty() {
-            // The state folder has only valid objects of the kinds that are served.
+            // Without texts, the objects came from the state folder, which has only valid objects of the kinds that Postern
+            // serves. So ingress-nginx's workloads, other implementations' policies and the invalid objects are added here.
             loaded.nginx_workloads.clone_from(&now.nginx_workloads);
             loaded.objects.foreign = self.foreign.clone();
             loaded.objects.invalid = now.objects.invalid.clone();

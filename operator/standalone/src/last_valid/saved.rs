@@ -28,8 +28,8 @@ struct Saved {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     foreign: Vec<SavedForeign>,
     faulty: Vec<Faulty>,
-    /// The files with errors that hide the name of an object. Release 0.3.0 needs this field, and does not count them in
-    /// `faulty`.
+    /// The files with an error that keeps the name of an object from being read. `faulty` lists them too, but release 0.3.0 reads
+    /// them only from this field.
     garbled: BTreeSet<String>,
     held_files: BTreeSet<String>,
 }
@@ -66,7 +66,7 @@ struct Faulty {
     namespace: String,
     name: String,
     errors: usize,
-    /// The category of the errors. Release 0.3.0 has no such field, and counts [`u16::MAX`] errors for an unreadable object.
+    /// The category of the errors. Files of release 0.3.0 have none, and mark an unreadable object by [`u16::MAX`] in `errors`.
     cause: Option<Cause>,
 }
 
@@ -135,8 +135,8 @@ impl LastValid {
         Self { missing_targets: targets::missing(&restored.load(&Loaded::default()).objects), ..restored }
     }
 
-    /// Saves the served objects, unless they include placeholders for invalid ones. An earlier saved version that differs and
-    /// cannot be replaced is marked as superseded, since it may lack an access check.
+    /// Saves the served objects in the state folder, unless they include placeholders for invalid ones. If they are not saved and
+    /// the folder has a different version, that version is marked as superseded, since it may lack a newer access check.
     pub fn save(&mut self, loaded: &Loaded, folder: &StateFolder) -> Result<(), StateError> {
         let saved = self.record(loaded);
         let digest = Some(saved.digest());

@@ -22,8 +22,9 @@ fn references(objects: &ObjectSet) -> impl Iterator<Item = (ObjectRef, Reference
     })
 }
 
-/// Adds an error for each protecting policy that covers a whole Gateway because the listener that it names does not exist, or a
-/// whole namespace because its file may be cut off within a selector.
+/// Adds a fatal error for each access or rate limit policy that would cover more than its author meant: a whole Gateway, because
+/// the listener that it names does not exist, or a whole namespace, because it has neither a check nor labels in its selector, as
+/// when its file is cut off.
 pub(super) fn add_widened(objects: &ObjectSet, plans: &Plans, errors: &mut Errors) {
     for (key, policy) in objects.access_policies.iter().filter(|(_, policy)| !policy.spec.has_check()) {
         let selects_all = |it: &TargetSelector| it.match_labels.is_none() && it.match_expressions.is_empty();

@@ -24,10 +24,11 @@ const REASONS: [&str; 9] = [
     "UnsupportedProtocol",
     "UnsupportedValue",
 ];
-/// Message fragments that mark valid objects, which get the same reasons: a policy that refuses requests until its Secret exists,
-/// and a catch-all Ingress that its class ignores.
+/// Parts of the messages of two conditions that have one of the `REASONS` although their object is valid: that of a policy which
+/// refuses requests until its Secret exists, and that of a catch-all Ingress which its class ignores.
 const VALID: [&str; 2] = ["` does not exist", "` serves no Ingress with"];
-/// The reasons for a Gateway that contradicts itself. A ListenerSet has them legitimately during a takeover.
+/// The condition reasons of conflicting listeners. They are an error only within a Gateway: a ListenerSet has them legitimately
+/// while it takes over a host from another one.
 const CONFLICTS: [&str; 2] = ["HostnameConflict", "ProtocolConflict"];
 
 /// The errors, missing policy targets and configurations of a translation, which decide whether a reload may apply it.
@@ -43,7 +44,7 @@ impl Findings {
     pub fn of(objects: &ObjectSet, translation: &Translation) -> Self {
         let (mut errors, plans) = (Errors::default(), translation.plans.clone());
         for (name, messages) in refusals(objects, translation) {
-            // One condition covers all rules of a route.
+            // A route has one message however many of its rules fail, so those rules are counted too.
             let count = messages.len() + failing_rules(&plans, &name);
             let sentence = format!("{} has an error: {}", label(&name), messages[0]);
             errors.add(name, Cause::Value, count, sentence);
@@ -69,7 +70,7 @@ fn refusals(
 ) -> BTreeMap<ObjectRef, Vec<String>> {
     let mut all = BTreeMap::<ObjectRef, Vec<String>>::new();
     for of in statuses.conditions() {
-        // `Programmed` is `Invalid` as a result of any other problem.
+        // `Programmed` is skipped, because it gets the reason `Invalid` whenever another condition reports a problem.
         if let Some(error) = of.conditions.iter().find(|it| {
             it.kind != "Programmed" && is_error(of.kind, &it.reason, &it.message) && is_unhealthy(it)
         }) {

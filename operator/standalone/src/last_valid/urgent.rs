@@ -19,7 +19,8 @@ use crate::held::Held;
 
 const KINDS: [Kind; 4] = [Kind::ConfigMap, Kind::EndpointSlice, Kind::Secret, Kind::Service];
 
-/// Returns the new versions of the `served` Secrets, revocation lists and endpoints. `None` removes an object.
+/// Returns the changes from `served` to `now` that apply although errors block the reload: those of Secrets, revocation lists and
+/// endpoints. `None` removes an object.
 ///
 /// Objects of the `unread_files` do not change. An object missing from one of the `broken_files` stays, as the error may hide it.
 pub(super) fn changes(
@@ -67,7 +68,8 @@ pub(super) fn changes(
     BTreeSet::from_iter(names).into_iter().filter_map(change).collect()
 }
 
-/// Returns whether an object is from a file, a folder or a kustomization. An earlier process may have spelled the path otherwise.
+/// Returns whether an object comes from `path`, which is a file, a folder or a kustomization. The real paths are compared too,
+/// because the object may have been saved by an earlier process that spelled the path differently.
 fn is_from(version: &Version, path: &str) -> bool {
     let source = Path::new(version.origin.source.trim_end_matches(kustomize::BUILT));
     let real = source.canonicalize().ok().zip(Path::new(path).canonicalize().ok());
@@ -79,8 +81,8 @@ fn has_revocation_list(map: &ConfigMap) -> bool {
         || map.binary_data.iter().any(|entries| entries.contains_key(REVOCATION_ENTRY))
 }
 
-/// Returns whether the backends of an EndpointSlice are in the files with the ports that are served. Otherwise the slice belongs
-/// to an edit that errors have blocked.
+/// Returns whether the Services of an EndpointSlice have the same ports in the current files (`now`) as in the `served` objects.
+/// If not, the slice is part of a larger edit, which errors have blocked, and must wait for the rest of it.
 fn has_same_backends(slice: &AnyObject, served: &ObjectSet, now: &ObjectSet) -> bool {
     let AnyObject::EndpointSlice(slice) = slice else { return false };
     services_of(slice).all(|(kind, namespace, name)| {

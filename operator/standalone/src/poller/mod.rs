@@ -78,7 +78,7 @@ pub struct FileWatcher {
     trigger: Trigger,
     /// The versions of the folders and files before they were read.
     stamps: Stamps,
-    /// The files among the paths of `stamps`.
+    /// The input files that are polled. `stamps` has their versions, and also those of the folders.
     files: BTreeSet<PathBuf>,
     /// Why not all folders are watched.
     problem: Option<String>,
@@ -113,7 +113,7 @@ impl FileWatcher {
         }
     }
 
-    /// Lets a trigger end [`Self::wait`].
+    /// Connects a trigger to this watcher, so that asking the trigger for a reload ends [`Self::wait`].
     pub fn obey(&mut self, trigger: Trigger) {
         trigger.pending().waker = Some(self.sender.clone());
         self.trigger = trigger;
@@ -127,8 +127,8 @@ impl FileWatcher {
 
     /// Waits this long, and returns whether an event has come.
     pub fn has_event_within(&self, time: Duration) -> bool {
-        // This sleeps instead of using a timeout, which never ends if the clock stands still, as it does while instructions are
-        // counted.
+        // This sleeps instead of receiving with a timeout, which would never end if the clock stood still, as it does in the
+        // measurements that count CPU instructions.
         std::thread::sleep(time);
         self.events.try_recv().is_ok()
     }
@@ -142,7 +142,8 @@ impl FileWatcher {
                     let error = watcher.watch(folder, RecursiveMode::NonRecursive).err()?;
                     folder.exists().then(|| error.to_string())
                 };
-                // The events of a mounted or hard-linked file go to the folder through which it is written.
+                // A mounted or hard-linked file is watched by itself, because a write through its other path sends no event to
+                // our folder.
                 let is_linked =
                     |file: &&PathBuf| file.metadata().is_ok_and(|it| it.is_file() && it.nlink() > 1);
                 let linked = self.files.iter().filter(is_linked);
@@ -155,7 +156,8 @@ impl FileWatcher {
         });
     }
 
-    /// Adds these files, which have just been read, to the poll. A new file counts as changed, since it may have changed since.
+    /// Sets the files to poll, which the caller has just read. A file that was not polled before counts as changed at the next
+    /// poll, because it may have changed after it was read.
     pub fn compare(&mut self, files: BTreeSet<PathBuf>) {
         self.stamps.0.extend(files.difference(&self.files).map(|path| (path.clone(), None)));
         self.files = files;
@@ -171,8 +173,9 @@ impl FileWatcher {
         self.problem.as_ref()
     }
 
-    /// Blocks until there may be a change, and then until no event has come for the debounce interval. If the last read `has_failed`,
-    /// it returns in time to repeat that. Returns what the trigger has asked for.
+    /// Blocks until a file may have changed, and then until no event has come for `DEBOUNCE`. If the last read `has_failed`, it
+    /// returns after `POLL_INTERVAL` even without a change, so that the caller can read again. Returns what the trigger has asked
+    /// for.
     pub fn wait(&self, has_failed: bool) -> Option<Demand> {
         let is_asked = || self.trigger.pending().demand.is_some();
         // The watcher keeps a sender, so an error of the channel is always a timeout.
@@ -205,7 +208,8 @@ fn follow_writers(open: &mut BTreeSet<PathBuf>, closed: &mut BTreeMap<PathBuf, u
     let size = |path: &Path| path.metadata().ok().map(|file| file.len());
     match event.kind {
         EventKind::Modify(ModifyKind::Data(_)) if REPORTS_CLOSES => {
-            // Setting only the time of a file is reported as a write too, and no close follows.
+            // Changing only the time of a file, as `touch` does, is reported as a write too, but no close follows. So a file
+            // counts as open only if its size differs from that at its last close.
             open.extend(event.paths.iter().filter(|path| closed.get(*path).copied() != size(path)).cloned());
         }
         EventKind::Access(AccessKind::Close(AccessMode::Write))

@@ -50,8 +50,9 @@ impl Stamps {
         self.0.iter().any(|(path, stamp)| Stamp::of(path) != *stamp)
     }
 
-    /// Waits until the changes since `last` are old enough to be complete. The caller has to check [`Self::is_stale`] afterwards.
-    /// Fails if a changed file is open for writing.
+    /// Waits until the files that have changed since `last` were modified long enough ago to count as completely written. They
+    /// may change again meanwhile, so the caller has to check [`Self::is_stale`] afterwards. Fails if a changed file is open for
+    /// writing.
     pub fn settle(&self, last: &Self) -> Result<(), String> {
         let before = |path: &Path| last.0.get(path).copied().flatten();
         let changed = self.0.iter().filter(|(path, stamp)| before(path) != **stamp);

@@ -23,7 +23,8 @@ pub struct Build {
     pub inputs: Vec<InputFile>,
     /// The texts of the last good build.
     last: LastTexts,
-    /// Whether Kustomize has to run, unless it has failed on the same inputs.
+    /// Whether Kustomize has to run on the current inputs. After a failure on the same inputs, the run waits for the time in
+    /// `failure`.
     pub is_due: bool,
     /// Why Kustomize has failed on these inputs, and when it may run again.
     failure: Option<(String, Instant)>,
@@ -45,7 +46,8 @@ impl Build {
         let stamps = Stamps::of(paths.into_iter().filter(|path| !path.is_dir()));
         let inputs = stamps.paths().filter_map(|path| {
             let text = read_regular(path).ok()?;
-            // The file of a Secret may become empty: that revokes all of its credentials.
+            // An emptied input usually counts as half written. The file of a Secret may be emptied on purpose, to revoke all of
+            // its credentials, so it gets a first line that keeps it from looking empty.
             let text = if secrets.contains(path) { format!("secret\n{text}") } else { text };
             Some(InputFile { path: path.clone(), text: Ok(text) })
         });

@@ -43,7 +43,7 @@ pub struct LoadedFiles {
     pub loaded: Loaded,
     /// The lines for standard error: about files that are not served as they are now, and about their objects.
     pub lines: Vec<Notice>,
-    /// The warnings among `lines` about files that are missing, unreadable or broken, without their prefix.
+    /// The messages of the warnings in `lines` that are about missing, unreadable or broken files.
     pub outdated: Vec<String>,
     /// The parts of the manifests that were not read or not applied.
     pub gaps: Vec<Gap>,
@@ -156,8 +156,8 @@ impl Follower {
         }
     }
 
-    /// Blocks until a file has changed, and for `serve` until the change seems complete.
-    /// Returns `false` if only the trigger has ended the wait.
+    /// Blocks until a file has changed, and for `serve` also until the file seems completely written. Returns `false` if no file
+    /// has changed, and the wait has ended because the trigger asked for a reload.
     pub fn wait(&mut self) -> bool {
         loop {
             let has_failed =
@@ -174,8 +174,9 @@ impl Follower {
         }
     }
 
-    /// Reads the files until they stop changing. While `is_unfinished` holds, they must be quiet for [`SETTLING_TIME`]. Then
-    /// records which files are open for writing, and runs Kustomize. Returns whether anything changed.
+    /// Reads the files again until they stop changing. While `is_unfinished` says that a file looks half written, no file may
+    /// change for [`SETTLING_TIME`]. Then records which files are open for writing, and runs Kustomize. Returns whether anything
+    /// changed.
     fn settle(&mut self, is_unfinished: impl Fn(&Sources) -> bool) -> bool {
         let (began, mut has_changed) = (Instant::now(), false);
         let mut last_change = began;

@@ -24,7 +24,8 @@ pub fn paths(options: &Options) -> impl Iterator<Item = &PathBuf> {
 }
 
 impl OptionFiles {
-    /// Starts to follow the files of `--secret` and `--var-file`, which may have changed since the command line was parsed.
+    /// Reads the files of `--secret` and `--var-file` into `options`, since they may have changed since the command line was
+    /// parsed.
     pub fn new(options: &mut Options) -> Self {
         let versions = paths(options).map(|path| path.is_file().then(Stamps::default)).collect();
         let mut files = Self { versions, problems: Vec::new() };

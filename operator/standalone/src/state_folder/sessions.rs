@@ -41,7 +41,8 @@ impl SessionKeys {
                 new
             }
         };
-        // The file's ctime, which differs in each copy, keeps servers with copies from resetting each other's connections.
+        // The key for QUIC's stateless resets also depends on the file's ctime, which differs in each copy of the file. Otherwise
+        // servers that run on copies of one state folder could reset each other's connections.
         let path = folder.path_of(FILE);
         let file = path.metadata().map_err(|error| StateError::Io("read", path, error))?;
         let label = format!("postern stateless resets {} {}", file.ctime(), file.ctime_nsec());

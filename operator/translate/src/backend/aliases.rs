@@ -33,10 +33,10 @@ pub(super) fn follow(inputs: &Inputs<'_>, alias: &ObjectKey, host: &str) -> Resu
     Ok(named)
 }
 
-/// Returns a port of the Service that an alias (an ExternalName Service) names. A port without `appProtocol` inherits the
-/// alias's, which is how Knative asks for HTTP/2.
+/// Returns `port`, of the Service that an alias (an ExternalName Service) points to. If it has no `appProtocol`, it gets that of
+/// the alias's port, which is how Knative asks for HTTP/2.
 ///
-/// Fails if only the alias asks for TLS or the PROXY protocol, which are the same for all references to a port.
+/// Fails if only the alias asks for TLS or the PROXY protocol, because those settings apply to all references to `port`.
 pub(super) fn with_protocol(
     port: &ServicePort,
     of_alias: Option<&ServicePort>,

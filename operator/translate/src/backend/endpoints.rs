@@ -113,8 +113,8 @@ impl<'a> Hints<'a> {
         }
     }
 
-    /// Returns the endpoints for each zone. The hints of a family count only if all of its endpoints have one: while Kubernetes is
-    /// adding or removing them, a few endpoints would get all traffic.
+    /// Returns the endpoints for each zone. The zone hints of an IP family count only if all endpoints of that family have one.
+    /// Otherwise the few hinted endpoints would get all traffic while Kubernetes is adding or removing hints.
     fn complete(self, all: &BTreeSet<SocketAddr>) -> BTreeMap<String, Vec<SocketAddr>> {
         let is_complete = |is_ipv4: bool| {
             all.iter().filter(|it| it.is_ipv4() == is_ipv4).all(|address| self.0.contains_key(address))

@@ -30,7 +30,7 @@ pub(crate) type Destinations = Memo<ObjectKey, Destination>;
 /// A translated XBackend.
 #[derive(Debug, Default)]
 pub(crate) struct Destination {
-    /// The backend for data planes, without the endpoints of pods. An invalid XBackend has no address at all.
+    /// The backend as data planes get it, before the addresses of its pods are added. An invalid XBackend has no address at all.
     backend: Arc<Backend>,
     /// The Service that selects the XBackend's pods. It stays despite other errors, so the endpoints are ready after a fix.
     pub(crate) pod_selector: Option<Arc<Service>>,
@@ -47,7 +47,7 @@ pub(crate) struct Destination {
 }
 
 impl Destination {
-    /// Returns the backend with its endpoints, and their zones.
+    /// Returns the backend with the addresses of the XBackend's pods, if it has any, and the zone hints of those addresses.
     pub(crate) fn backend(&self, inputs: &Inputs<'_>) -> (Arc<Backend>, Reach) {
         if let Some(pod) = self.pod.as_ref().filter(|_| self.refusal.is_none()) {
             let backend = Backend { endpoints: pod.endpoints(inputs), ..Backend::clone(&self.backend) };
@@ -183,7 +183,8 @@ fn port(spec: &XBackendSpec) -> Result<u16, Refusal> {
     }
 }
 
-/// Returns the Service that selects the pods. Fails if another Service has its name, since that one selects other endpoints.
+/// Returns the Service that the operator creates to find the XBackend's pods. Fails if an unrelated Service already has that
+/// name, since its endpoints would be the wrong ones.
 fn pod_selector(inputs: &Inputs<'_>, object: &XBackend) -> Result<Arc<Service>, Refusal> {
     port(&object.spec)?;
     let Some(service) = workload::pod_selector(inputs.settings, object) else {

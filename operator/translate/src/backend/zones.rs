@@ -11,8 +11,8 @@ use postern_config::{BackendKind, Config, ObjectKey, PodZones};
 use crate::inputs::Inputs;
 use crate::workload;
 
-/// Adds the zones of the pods to the configuration of a Gateway that follows zone hints. Other Gateways do not depend on their
-/// pods.
+/// Adds the zone of each data plane pod to the configuration, if the Gateway follows zone hints. Other Gateways get no zones, so
+/// that their configurations do not change with their pods.
 pub(crate) fn add_to(
     config: &mut Config,
     inputs: &Inputs<'_>,

@@ -51,7 +51,7 @@ pub(crate) struct Translated {
     pub(crate) filters: Vec<Filter>,
     /// All reasons why the rule cannot be honored: one may concern a reference, another the rule itself.
     pub(crate) refusals: Vec<Refusal>,
-    /// References to backends that cannot be followed. The rule is served without the filters that have them.
+    /// The errors of filters whose backend cannot be resolved, such as a mirror. The rule is served without those filters.
     pub(crate) unresolved: Vec<Refusal>,
 }
 
@@ -320,7 +320,8 @@ fn path_modifier(wanted: &HttpPathModifier, matches: &[RouteMatch]) -> Result<Pa
     known(&wanted.unknown)?;
     match (&wanted.kind, &wanted.replace_full_path, &wanted.replace_prefix_match) {
         (PathModifierType::ReplaceFullPath, Some(path), None) => {
-            // The CRD's schema allows a query string here, and other implementations send it.
+            // `?` is exempt from the check, because the CRD's schema allows a query string in this path, and other
+            // implementations send it.
             path_text(&path.replace('?', "%3F"))?;
             let slash = if path.starts_with('/') { "" } else { "/" };
             Ok(PathModifier::ReplaceFullPath(format!("{slash}{path}")))

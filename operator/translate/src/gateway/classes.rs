@@ -188,7 +188,7 @@ fn checked_parameters<'a>(
 /// Returns whether a Gateway has running pods but no class. Deleting or renaming a GatewayClass, or making it unreadable, must
 /// not take down all its Gateways, so they keep being served until they name a class that exists.
 fn is_orphan(inputs: &Inputs<'_>, key: &ObjectKey, gateway: &GatewaySpec) -> bool {
-    // If the settings claim Gateways without a GatewayClass anyway, none of them is an orphan.
+    // `is_orphan` is not needed where the settings serve every Gateway whose class is missing, as they do for files.
     inputs.settings.claim == Claim::OurClasses && class(inputs, gateway).is_none() && inputs.has_workload(key)
 }
 

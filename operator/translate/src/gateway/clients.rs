@@ -27,7 +27,8 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
-    /// Replaces the error messages for readers outside the Gateway's namespace, who may not learn which objects it refers to.
+    /// Replaces the error messages with ones that name no object, for a ListenerSet outside the Gateway's namespace. Its owner
+    /// may not learn which ConfigMaps and Secrets the Gateway refers to.
     fn without_references(mut self, gateway: &ObjectKey) -> Self {
         let refuse = |refusal: Refusal| {
             refusal.reason.because(format!(

@@ -6,8 +6,8 @@ use postern_config::parameters::SHORT_DRAIN;
 
 use crate::workload::existing;
 
-/// Sets `dataPlane.drainSeconds` where the usual default does not suit. `of_replaced` is the drain time of the proxy that the
-/// Gateway replaces.
+/// Sets a default for `dataPlane.drainSeconds`. It is short if a new pod has to wait until the old one has ended, as with host
+/// ports or the strategy Recreate. Otherwise it is `of_replaced`, the drain time of the proxy that the Gateway replaces, if any.
 pub(super) fn choose(
     spec: &mut PosternParametersSpec,
     gateway: &ObjectKey,

@@ -250,7 +250,8 @@ impl OurListener {
         Self { refusal: Some(refusal), conflicted, ..self.withdrawn() }
     }
 
-    /// Returns a refused copy of the listener that keeps its hosts and serves nothing.
+    /// Returns a copy of the listener that has this refusal and serves nothing. It still claims its hostname, so that the
+    /// requests for it do not reach a less specific listener.
     pub(crate) fn closed(&self, refusal: &Refusal) -> Self {
         let exposure = if self.offer.exposure == Exposure::None { Exposure::None } else { Exposure::Claim };
         let offer = Arc::new(ParentListener { exposure, ..ParentListener::clone(&self.offer) });

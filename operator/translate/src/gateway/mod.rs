@@ -80,7 +80,8 @@ pub(crate) struct OurGateway {
     pub(crate) unresolved: Option<Refusal>,
     /// A warning about settings that are accepted, but may not do what their author expects.
     pub(crate) warning: Option<String>,
-    /// The security risk among the settings that `warning` is about, if there is one.
+    /// The part of `warning` that is a security risk, if any: the Gateway limits connections per client, but does not see the
+    /// addresses of clients.
     risk: Option<Arc<ObjectRisk>>,
     /// The addresses of the existing Service in front of the pods. They replace those of the Gateway's own Service.
     pub(crate) existing_addresses: Option<Vec<GatewayStatusAddress>>,
@@ -179,8 +180,8 @@ fn resolve(context: &Context<'_>, key: &ObjectKey, object: &Arc<Gateway>) -> Opt
             .into_iter()
             .flat_map(|reference| parameters::without_effect(inputs, &key.namespace, &reference.name)),
     );
-    // An unusable client certificate need not make any request fail here: backends that require one refuse the connection
-    // themselves.
+    // If the Gateway's client certificate is unusable, requests go to the backends without it. Backends that require one refuse
+    // the connection themselves.
     let (client_certificate, unresolved) = listeners::split(certificates::of_client(inputs, key, spec), None);
     notes.extend(tls_options::ignored(&ParentKey::gateway(key.clone()), &spec.listeners));
     let own = context.results::<GatewayListeners>().get(inputs, key).map_or(&[][..], Vec::as_slice);
@@ -267,7 +268,8 @@ fn refused_stream(listeners: &[Arc<OurListener>]) -> Option<String> {
     of_streams.find_map(|listener| Some(listener.refusal.as_ref()?.message.clone()))
 }
 
-/// Returns why client validation fails on ports that only ListenerSets use. Only the Gateway's owner can fix that.
+/// Returns why the CAs for client certificates cannot be resolved on an HTTPS port that only ListenerSets use. The Gateway's
+/// status reports this, because the CAs are in its `tls.frontend`, which only its owner can fix.
 fn unresolved_clients(
     inputs: &Inputs<'_>,
     key: &ObjectKey,

@@ -10,7 +10,8 @@ use crate::inputs::parents::Exposure;
 use crate::refusal::{Reason, Refusal};
 use crate::workload::{admin_port, existing, metrics_port};
 
-/// Returns the listeners, and refuses those on a port that the parameters reserve or forbid. `None` refuses nothing.
+/// Returns the listeners, with a refusal on each whose port the `parameters` reserve or forbid. Without `parameters`, none is
+/// refused.
 pub(super) fn judge(
     gateway: &ObjectKey,
     listeners: &[Arc<OurListener>],

@@ -7,7 +7,8 @@ use super::listeners::OurListener;
 /// The listeners that have a certificate or a DNS name in common: the index of the first, and whether there are others.
 type Holders = (usize, bool);
 
-/// Returns for each listener a name of its own certificates that overlaps with a name of another listener, if there is one.
+/// Returns for each listener a DNS name in its certificates that overlaps with a name in the certificates of another listener on
+/// the same port, if there is one.
 ///
 /// Thousands of listeners may share a certificate, so its names are looked at once for each port.
 pub(super) fn find<'a>(listeners: &[&'a OurListener]) -> Vec<Option<&'a str>> {

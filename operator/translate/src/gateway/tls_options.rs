@@ -30,7 +30,7 @@ const MAX_NAME: usize = 255;
 pub(crate) struct TlsOptions {
     /// The ALPN protocols in order of preference; empty for the default of the listener's protocol.
     pub(crate) alpn: Vec<String>,
-    /// The protocol whose clients may ask for TLS in cleartext.
+    /// The protocol in which clients start in cleartext and then ask to switch to TLS (STARTTLS), if any.
     pub(crate) starttls: Option<StartTls>,
     /// The versions and algorithms that clients may use.
     pub(crate) parameters: TlsParameters,

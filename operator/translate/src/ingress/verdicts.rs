@@ -22,7 +22,8 @@ pub fn verdicts(snapshot: &Snapshot, translation: &Translation) -> BTreeMap<Obje
     let judged = ours.map(|(key, outcome)| {
         let share = conversions.share(key);
         let mut findings = share.map(|share| share.findings.clone()).unwrap_or_default();
-        // Only translation's warnings are added: the converter's are findings already, and ingress-nginx has the same risks.
+        // Warnings of the other two origins are not added. Those of the converter are among the findings already, and the risks
+        // are no difference from ingress-nginx, which has them too.
         let others = outcome.warnings.iter().filter(|warning| warning.origin == WarningOrigin::Translation);
         findings.extend(others.map(|warning| Finding {
             ingress: key.clone(),

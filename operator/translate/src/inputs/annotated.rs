@@ -7,8 +7,8 @@ use super::grants::Referrer;
 use super::{Input, Inputs};
 use crate::kinds::Kind;
 
-/// Returns the kinds that Ingresses are converted into and that can refer to `target` in another namespace. A ReferenceGrant may
-/// name them instead of Ingress.
+/// Returns the kinds of the objects made from Ingresses that can refer to the kind `target` in another namespace. A
+/// ReferenceGrant may name one of these kinds in `from` instead of Ingress.
 pub(crate) fn referrers(target: Kind) -> &'static [Kind] {
     match target {
         Kind::Secret => &[Kind::AccessPolicy, Kind::OwnFilter],

@@ -79,7 +79,7 @@ impl Previous {
         changes.note(limited.map(|change| Subject::ListenerLimits(change.key)));
     }
 
-    /// Keeps changes for the next translation.
+    /// Stores changes that `compare` has found and that were not translated, so that its next call returns them too.
     pub(crate) fn keep(&mut self, changes: Changes) {
         self.changes = changes;
     }
@@ -109,7 +109,8 @@ pub(crate) struct Changes {
     objects: BTreeMap<Kind, BTreeSet<ObjectKey>>,
     /// The targets whose policies were added, removed or changed, each with the kind of those policies.
     targets: BTreeSet<(Kind, Target)>,
-    /// The hashed subjects of all changes, including those of `objects`. Nothing is added while `all` is set.
+    /// The hash of each changed input (a `Subject`), including those of `objects`. Cached results that depend on one of them are
+    /// outdated. Nothing is added while `all` is set.
     pub(super) topics: BTreeSet<Topic>,
 }
 
@@ -127,7 +128,8 @@ impl Changes {
             states.into_iter().flatten().filter_map(|set| set.spec.parent_ref.gateway(&key.namespace))
         });
         let gateways: Vec<ObjectKey> = gateways.collect();
-        // Few results depend on workloads, so those dependencies are checked each time.
+        // `Workloads` is always marked as changed, without a comparison. That is cheap, because few results depend on whether a
+        // workload exists, and each of them is recomputed only if its answer differs.
         self.note(gateways.iter().map(Subject::ListenerSets).chain([Subject::Workloads]));
     }
 
@@ -203,8 +205,9 @@ impl Changes {
         self.all || dependencies.iter().any(is_outdated)
     }
 
-    /// Returns whether the settings changed, or an object that always needs a translation. Supporting objects, such as Secrets,
-    /// need one only if a result depends on them.
+    /// Returns whether a translation is needed regardless of any dependencies: the settings, a policy's target, or an object such
+    /// as a route has changed. A change of a supporting object, such as a Secret, needs one only if a cached result depends on
+    /// it.
     pub(crate) fn matter_by_themselves(&self) -> bool {
         self.all || !self.targets.is_empty() || self.objects.keys().any(|kind| kind.role() != Role::Support)
     }

@@ -30,7 +30,8 @@ pub(super) enum Subject<'a> {
     Served(&'a Target),
     /// The listeners of a Gateway or ListenerSet.
     Parent(&'a ParentKey),
-    /// The translation of an Ingress, which may have thousands of hosts. Its routes depend on this, not on its dependencies.
+    /// The translation of an Ingress. It may have thousands of routes, so each records this one dependency instead of a copy of
+    /// all dependencies of the Ingress.
     Ingress(&'a ObjectKey),
     /// Which Gateways have a workload on the cluster.
     Workloads,
@@ -64,7 +65,8 @@ impl Subject<'_> {
 }
 
 impl Dependency {
-    /// Returns the hash of the input that has to change before the dependency can be outdated.
+    /// Returns the hash of the input that this dependency is about. The dependency can be outdated only if that input has
+    /// changed.
     pub(super) fn topic(&self) -> Topic {
         match self {
             Self::About(topic) => *topic,

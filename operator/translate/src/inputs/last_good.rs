@@ -1,6 +1,7 @@
 //! Remembers the content of the ConfigMap keys that hold response bodies, so that a page outlives the loss of its ConfigMap.
 //!
-//! Translation itself remembers nothing. A repeated caller keeps a [`LastGood`], and puts its contents into each snapshot.
+//! A translation depends only on its input, the `Snapshot`. So a caller that translates after each change, such as the operator,
+//! keeps a [`LastGood`], and passes the remembered contents in `Snapshot::last_good`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

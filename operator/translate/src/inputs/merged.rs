@@ -56,7 +56,8 @@ impl Merged {
         Snapshot { objects: self.with(&snapshot.objects), ..snapshot.clone() }
     }
 
-    /// Adds an object that was made from an Ingress to a snapshot, unless the object is currently left out of the set.
+    /// Adds an object that was made from an Ingress to a snapshot, unless it is currently not in force because the routes that it
+    /// needs are not served.
     pub(crate) fn copy_to(&self, snapshot: &mut Snapshot, object: &AnyObject) {
         if self.has(object) {
             snapshot.objects.insert(object.clone());
@@ -84,8 +85,8 @@ impl Merged {
     }
 }
 
-/// Returns the part of a snapshot that the conversion of Ingresses reads, so that other changes are not compared twice.
-/// `of_class` can add Ingresses for each IngressClass, given the Services.
+/// Returns a snapshot with only the kinds that the conversion of Ingresses reads, so that the conversion need not compare the
+/// other kinds for changes. `of_class` returns synthetic Ingresses to add for an IngressClass, given all Services.
 pub(crate) fn for_conversion(
     snapshot: &Snapshot,
     of_class: impl Fn(&str, &IngressClass, &Objects<Service>) -> Vec<Ingress>,

@@ -48,8 +48,8 @@ use self::parents::{ParentKey, ParentListener, Parents};
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Absence, LastContents, Observed, Settings, Snapshot, UNWATCHED};
 
-/// Everything that translation reads. Of the observed cluster state, it exposes only whether workloads exist, their names and
-/// their listener limits. The rest of that state is for statuses.
+/// Everything that translation reads. Of what the cluster reports, it exposes only whether a Gateway's workload exists, its name,
+/// and the limits on listeners that are recorded on it. Only statuses may depend on the rest of what the cluster reports.
 pub(crate) struct Inputs<'a> {
     /// The controller's settings. Changing them invalidates all cached results.
     pub(crate) settings: &'a Settings,
@@ -116,7 +116,8 @@ impl<'a> Inputs<'a> {
         K::objects(self.objects).get(key)
     }
 
-    /// Returns a whole Service. Unlike elsewhere, the result depends on its status, which has the addresses of its load balancer.
+    /// Returns a whole Service, and makes the result that is being computed depend on the Service's status too, which has the
+    /// addresses of its load balancer. The other methods do not track statuses.
     pub(crate) fn service_with_status(&self, key: &ObjectKey) -> Option<&'a types::Service> {
         self.read(Subject::ServiceStatus(key));
         self.object::<types::Service>(key).map(Arc::as_ref)
@@ -227,7 +228,8 @@ impl<'a> Inputs<'a> {
     }
 
     /// Refuses an object that exceeds a quota of its namespace. `place` is the index of a listener in its Gateway or ListenerSet,
-    /// and 0 for a route. No dependency is recorded, because an object whose result here changes is marked as changed.
+    /// and 0 for a route. This records no dependency, because an object that starts or stops exceeding a quota is marked as
+    /// changed anyway.
     pub(crate) fn admit(&self, kind: Kind, key: &ObjectKey, place: usize) -> Result<(), Refusal> {
         self.usage.admit(kind, key, place)
     }
@@ -319,8 +321,9 @@ impl<'a> Inputs<'a> {
         self.is_for_ingress.get() && kind == Kind::Service && is_named
     }
 
-    /// Computes the result of an object. If it was converted from an Ingress, a ReferenceGrant for Ingresses permits its
-    /// references too, and the configured port of the default backend needs none.
+    /// Runs `make`, which translates `object`. If the object was made from an Ingress, two exceptions hold meanwhile: a
+    /// ReferenceGrant for Ingresses permits its references too, and the configured port of ingress-nginx's default backend needs
+    /// no grant.
     pub(crate) fn on_behalf_of<T>(&self, object: &ObjectKey, make: impl FnOnce() -> T) -> T {
         let outer = self.is_for_ingress.replace(object.is_converted());
         let result = make();

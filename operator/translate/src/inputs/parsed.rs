@@ -28,7 +28,7 @@ const MAX_RECENT: usize = 32;
 pub(crate) struct Parsed {
     objects: RefCell<Results>,
     expressions: RefCell<Expressions>,
-    /// Pairs of settings and their result, the most recently used first.
+    /// The cache of `once`: pairs of an input and the result that was computed from it, the most recently used first.
     recent: RefCell<Vec<Box<dyn Any + Send>>>,
 }
 

@@ -35,7 +35,8 @@ const EXPRESSIONS: usize = 2;
 /// An amount for each quota, in the order of [`QUOTAS`].
 type Amounts = [usize; QUOTAS.len()];
 
-/// The objects that exceed a quota, each with the index of its first refused listener (or 0) and an index into [`QUOTAS`].
+/// The objects that exceed a quota. Each has two indexes: that of its first refused listener (0 for an object without listeners),
+/// and that of the exceeded quota in [`QUOTAS`].
 type Beyond = BTreeMap<ObjectRef, (usize, usize)>;
 
 /// The sort key that decides which listener or route is admitted first: age, name, kind, and index in the object.
@@ -250,8 +251,9 @@ fn beyond(objects: &ObjectSet, namespace: &str, limits: &Amounts, joins_hosts: b
     beyond
 }
 
-/// Returns the first route or listener that exceeds a quota, and all younger ones. A smaller one is not admitted instead, since
-/// it would be displaced again once the larger one fits. Those that share one of their `hosts` are admitted or refused together.
+/// Returns the routes or listeners that are refused: the oldest one that does not fit into the quotas, and all younger ones. A
+/// younger one is refused even if it would fit, since it would lose its place again once the older one fits. Objects that share
+/// one of their `hosts` are admitted or refused together.
 fn rest(
     mut parts: Vec<(Part<'_>, Amounts)>,
     limits: &Amounts,
@@ -271,8 +273,8 @@ fn rest(
         for (_, (_, amounts)) in together {
             sum.iter_mut().zip(amounts).for_each(|(sum, amount)| *sum += amount);
         }
-        // The quota of regular expressions takes precedence, because it also decides which matches a refused route with access
-        // checks keeps.
+        // If several quotas are exceeded, that of regular expressions is the one recorded. A refused route with access checks
+        // still matches requests in order to fail them, and must then do so without expressions.
         let of_expressions = (sum[EXPRESSIONS] > limits[EXPRESSIONS]).then_some(EXPRESSIONS);
         quota = of_expressions.or(quota).or_else(|| exceeded(&sum, limits));
         let Some(quota) = quota else { continue };

@@ -28,7 +28,7 @@ pub struct Referred {
     /// The Secrets and ConfigMaps of each referrer. `referrers` is the reverse index.
     targets: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
     referrers: BTreeMap<ObjectRef, BTreeSet<ObjectRef>>,
-    /// The referrers that depend on ReferenceGrants.
+    /// The objects that refer to another namespace, and so have to be checked again when a ReferenceGrant changes.
     crossing: BTreeSet<ObjectRef>,
     /// How the annotations of Ingresses are applied, if they are.
     annotations: Option<Annotations>,
@@ -98,8 +98,9 @@ impl Referred {
         let of_streams =
             settings.all().flat_map(|class| class.tcp_services.iter().chain(&class.udp_services));
         for key in settings.config_maps().into_iter().chain(of_streams).cloned() {
-            // The operator's settings name ingress-nginx's ConfigMap, so it counts as its own referrer. The administrator needs
-            // no grants.
+            // No object refers to ingress-nginx's ConfigMap: the operator's settings name it. So it is recorded as referring to
+            // itself, and to the ConfigMaps that it names. These need no ReferenceGrant, because the administrator has chosen
+            // them.
             let named = data(&key).into_iter().flat_map(|data| named_globally(data, &key.namespace));
             let targets = named.chain([key.clone()]).map(|key| (Kind::ConfigMap, key)).collect();
             self.set_targets(&(Kind::ConfigMap, key), targets, &mut changed);
@@ -180,7 +181,7 @@ impl Referred {
             }
             Kind::OwnFilter => {
                 let both = before.own_filters.get(key).zip(after.own_filters.get(key));
-                // A new HTTPFilter does not count: rules that name it fail closed while it is left out.
+                // A new HTTPFilter does not count, because holding it back is safe: rules that name a missing filter fail closed.
                 both.is_some_and(|(before, after)| {
                     after.spec.claims.is_some() && before.spec.claims != after.spec.claims
                         || before.spec.backend != after.spec.backend
@@ -199,7 +200,7 @@ impl Referred {
             Kind::XBackend => {
                 let has_tls =
                     |it: &ObjectSet| it.relations(*kind, key).protection == Some(Protection::BackendTls);
-                // A new XBackend does not count: routes to it fail closed while it is left out.
+                // A new XBackend does not count, because holding it back is safe: routes to a missing backend fail closed.
                 before.x_backends.contains_key(key) && !has_tls(before) && has_tls(after)
             }
             _ => false,

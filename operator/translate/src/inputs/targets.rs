@@ -131,7 +131,7 @@ pub(super) struct Targets {
     entries: SharedMap<TargetEntry, ()>,
     /// The entries by policy. `None` is never stored: it is the lower bound of range queries.
     by_policy: SharedMap<(ObjectRef, Option<Place>), ()>,
-    /// The policies that have selectors, by the kind that they select and by namespace.
+    /// The policies that have `targetSelectors`, as a set of (selected kind, policy's namespace and name, policy's kind).
     selecting: SharedMap<(ObjectKind, ObjectKey, Kind), ()>,
 }
 

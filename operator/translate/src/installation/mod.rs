@@ -15,10 +15,10 @@ use crate::inputs::Inputs;
 use crate::refusal::{Reason, Refusal};
 use crate::snapshot::{Annotations, ClassSettings, Settings};
 
-/// Returns the settings of a Gateway: those of its first class with settings of its own, or else the common settings. `None` if
-/// it serves no class with annotations.
+/// Returns the settings of the ingress-nginx that a Gateway replaces: those of the first of its IngressClasses that has settings
+/// of its own, or else the common settings. `None` if the Gateway serves no IngressClass with annotations.
 ///
-/// A class with a `version` comes first, because the other classes of its Gateway can leave that out.
+/// A class whose settings have a `version` is preferred, because the other classes of the same Gateway may omit it.
 pub(crate) fn of<'a>(inputs: &Inputs<'a>, gateway: &ObjectKey) -> Option<&'a ClassSettings> {
     let annotations = inputs.settings.annotations.as_ref().filter(|_| inputs.settings.hosts.ingresses)?;
     let is_named = |class: &IngressClass| gateway_of(class).as_ref() == Some(gateway);

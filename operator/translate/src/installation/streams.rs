@@ -54,8 +54,9 @@ impl Streams {
         all
     }
 
-    /// Adds the ports that expect the PROXY protocol to the parameters from ingress-nginx's ConfigMap, if those turn it on.
-    /// Turning it on here would need trusted proxies, which the HTTP ports would then trust too.
+    /// Adds the ports of the TCP services that expect the PROXY protocol to `derived`, the parameters from ingress-nginx's
+    /// ConfigMap, if those already turn the protocol on. It is not turned on here, since it needs trusted proxies, which the HTTP
+    /// ports would then trust too.
     pub(crate) fn add_proxy_ports(&self, derived: &mut PosternParametersSpec) {
         let ports = derived
             .data_plane

@@ -1,8 +1,8 @@
 //! Special cases of the parameter `backends`: what the GatewayClass forbids, and what applies while a Gateway's parameters are
 //! invalid.
 //!
-//! A Gateway with invalid parameters keeps serving. In a service mesh it can do so only while it sends to cluster IPs, so a
-//! mistake in another field must not undo that.
+//! A Gateway with invalid parameters keeps serving. In a service mesh it reaches its backends only with
+//! `backends.sendTo: ClusterIP`, so `backends` stays in force despite a mistake in another field.
 
 use postern_api::types::{
     BackendParameters, Parameters, ParametersReference, PosternParametersSpec, UnverifiedTls,

@@ -9,8 +9,9 @@ use postern_api::types::{
 use postern_config::access::has_everybody;
 use serde::Serialize;
 
-/// Returns the source of the client's address: the one that is set, or else the trusted proxies. Trusted proxies are not the
-/// default if any client could pose as one of them, or if they name clients by the PROXY protocol.
+/// Returns where the client's address is read from: `clientAddress` if it is set, or else the headers of the `trustedProxies`.
+/// There is no such default if `trustedProxies` covers all addresses, so that any client could pose as a proxy, or if the PROXY
+/// protocol is on.
 pub fn client_address(parameters: &DataPlaneParameters) -> Option<ClientAddressParameters> {
     let proxies = parameters.trusted_proxies.as_deref().unwrap_or_default();
     let has_proxy_protocol = parameters

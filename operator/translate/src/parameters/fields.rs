@@ -11,9 +11,10 @@ pub(crate) enum Trait {
     KeepsPods,
     /// The field has an effect without a cluster, too.
     WithoutCluster,
-    /// The field is inside a `WithoutCluster` field, but has an effect only in pods.
+    /// The field has an effect only in pods, although its parent field has the property `WithoutCluster`.
     NeedsPods,
-    /// The field is inside a `WithoutCluster` field, but describes a deployment. Without a cluster, it applies only on request.
+    /// The field describes a deployment, as `dataPlane.proxyProtocol` does. Its parent field has the property `WithoutCluster`,
+    /// but without a cluster this field applies only on request, such as with `--all-parameters`.
     OfDeployment,
 }
 

@@ -17,7 +17,8 @@ pub(super) fn violation<'a>(class: &'a Value, gateway: &Value) -> Option<&'a str
     locked.flatten().find(|field| value(gateway, field).is_some())
 }
 
-/// Returns the mapping that a field is part of, if that is replaced as a whole, or else the field.
+/// Returns the path of the mapping around a field if a merge replaces that mapping as a whole, such as `dataPlane.clientAddress`
+/// for `dataPlane.clientAddress.hops`. Otherwise returns `field`.
 fn whole(field: &str) -> &str {
     let mut above = field.match_indices('.').map(|(end, _)| &field[..end]);
     above

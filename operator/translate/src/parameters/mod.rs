@@ -65,8 +65,8 @@ pub(crate) struct GatewayParameters {
 }
 
 impl GatewayParameters {
-    /// Returns the parameters for a Gateway whose own are invalid: the class's, so that a mistake cannot bypass their limits. If
-    /// the class's are invalid too, telemetry is locked and unverified TLS is forbidden.
+    /// Returns the parameters to use while a Gateway's own are invalid: those of its class, so that a mistake cannot bypass the
+    /// class's limits. If the class's parameters are invalid too, telemetry is locked and unverified TLS is forbidden.
     pub(crate) fn fallback(class: Result<Option<Found<'_>>, Refusal>) -> Self {
         let all_locked = |_| Self { class: serde_json::json!({ "locked": [TELEMETRY] }), ..Self::default() };
         class.and_then(|class| merged(class, None)).unwrap_or_else(|refusal| {
@@ -167,8 +167,9 @@ fn merged_over(
     Ok(GatewayParameters { spec: merged, tracing_namespace, log_namespace, warnings: Vec::new(), class })
 }
 
-/// Returns a spec as the lowest layer of a merge. `proxies` are the `trustedProxies` of the higher layers: they apply to routes
-/// as well as Ingresses, and an empty list removes the fields that need a trusted proxy.
+/// Returns the parameters from ingress-nginx's ConfigMap as JSON, for the class's and the Gateway's parameters to be merged over.
+/// `proxies` is the `trustedProxies` that those set, if any. It applies to routes as well as Ingresses, and an empty list removes
+/// the fields that need a trusted proxy.
 fn as_base(mut spec: PosternParametersSpec, proxies: Option<&[Value]>) -> Map<String, Value> {
     if let Some((data_plane, proxies)) = spec.data_plane.as_mut().zip(proxies) {
         if let Some(headers) = &mut data_plane.ingress_headers {

@@ -67,7 +67,7 @@ pub(crate) fn variables(
         ..all
     };
     let dependent = [("clientAddress", needs_proxies), ("proxyProtocol.optional", is_optional)];
-    // Commands such as `postern route` apply the fields in `dependent`, so they need no note.
+    // The fields in `dependent` get a note only in `serve`. Commands such as `postern route` do not ignore them.
     let ignored = dependent.into_iter().filter(|(_, is_set)| *is_set && !inputs.settings.predicts_cluster);
     let notes = ignored.map(|(field, _)| Note {
         kind: Kind::Gateway,
@@ -107,7 +107,7 @@ pub(crate) fn without_effect(inputs: &Inputs<'_>, namespace: &str, name: &str) -
     // Commands such as `postern route` apply `trustedProxies` without `--all-parameters`.
     let on_request =
         on_request.filter(|field| !inputs.settings.predicts_cluster || *field != "dataPlane.trustedProxies");
-    // The drop-in mode for ingress-nginx does not turn on `service.loadBalancerSourceRanges`.
+    // `service.loadBalancerSourceRanges` applies only with `--all-parameters`, even in the drop-in mode for ingress-nginx.
     let on_request =
         on_request.chain((has_ranges && !inputs.settings.all_parameters).then_some(SOURCE_RANGES));
     let has_cpu = ["requests", "limits"]

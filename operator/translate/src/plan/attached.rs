@@ -29,7 +29,8 @@ pub(crate) trait Planned: Policy + Debug + 'static {
     type OnListener: Clone + Debug + Ord + Send + Sync;
     /// What the configuration stores about the policies of one route.
     type OnRoute: Clone + Debug + PartialEq + Send + Sync;
-    /// Whether [`Self::of_route`] fills [`PolicyPlan::inheriting`], and so has to see routes while there is no policy.
+    /// Whether [`Self::of_route`] records in [`PolicyPlan::inheriting`] the routes that depend on inherited settings. It is then
+    /// called for every route, and not only for those that a policy targets.
     const TRACKS_INHERITANCE: bool = false;
     /// Whether this kind of policy applies to TCP, TLS and UDP listeners, too.
     const COVERS_LAYER4: bool = false;
@@ -51,8 +52,8 @@ pub(crate) trait Planned: Policy + Debug + 'static {
     /// Returns the names of the policies that the configuration stores for a route.
     fn on_route(entry: &Self::OnRoute) -> Vec<&PolicyName>;
 
-    /// Brings the settings of the `outdated` policies up to date. Policies that are no longer used have been removed from the
-    /// plan.
+    /// Brings the settings of the `outdated` policies in `plan` up to date. The caller has already removed those that no listener
+    /// or route uses any more.
     fn update(plan: &mut PolicyPlan<Self>, context: &Context<'_>, outdated: &BTreeSet<PolicyName>);
 }
 
@@ -72,7 +73,8 @@ pub(crate) struct PolicyPlan<P: Planned> {
     pub(super) cut: SharedMap<PolicyName, usize>,
 }
 
-/// The parts of a configuration that are about one kind of policy, without the listeners of single hosts.
+/// The parts of a configuration that are about one kind of policy. The dedicated listeners of Ingress hosts have no entries here:
+/// they get the policies of the listener that they are derived from.
 pub(super) type PolicyConfig<P> =
     Parts<<P as Planned>::Settings, <P as Planned>::OnListener, <P as Planned>::OnRoute>;
 
@@ -133,7 +135,8 @@ impl<P: Planned> Stage for PolicyPlans<P> {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // Changed policy targets always trigger a translation, and all other causes come from earlier stages.
+        // A change of a policy or its targets always causes a translation. Everything else that this stage reads comes from
+        // earlier stages.
         false
     }
 }
@@ -184,8 +187,8 @@ impl<P: Planned> PolicyPlan<P> {
             }
             self.inheriting.remove(name);
             let served = context.results::<Owners>().rest(gateway, name, context.results::<RouteResults>());
-            // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted with its
-            // annotations.
+            // A policy can target the route of an Ingress only if the Ingress is converted with its annotations. Otherwise the
+            // route is not among the input objects.
             let now = context.inputs.route(name).and_then(|_| P::of_route(self, context, name, served?));
             let before = self.config.routes.get(name).cloned();
             if now != before {
@@ -240,7 +243,8 @@ struct Outdated {
 }
 
 impl Outdated {
-    /// Returns the Gateways that have changed, whose routes have changed, or whose targets have other policies of the kind `P`.
+    /// Returns what has to be recomputed at each Gateway, because the Gateway or its routes have changed, or the policies of the
+    /// kind `P` that target it, its ListenerSets or its routes.
     fn of_targets<P: Input>(context: &Context<'_>) -> BTreeMap<ObjectKey, Self> {
         let mut all: BTreeMap<ObjectKey, Self> = BTreeMap::new();
         all.extend(context.changed::<Owners>().keys().map(|key| (key.clone(), Self::default())));

@@ -85,7 +85,7 @@ impl<'c> Standby<'c> {
     }
 }
 
-/// Returns whether a backend has a policy that may ask for TLS, and that was not converted from an Ingress.
+/// Returns whether a policy that a user wrote, and that was not made from an Ingress, may turn on TLS for a backend.
 fn has_written_tls(inputs: &Inputs<'_>, key: &BackendKey) -> bool {
     let target = Target { kind: key.kind.into(), key: key.object.clone() };
     inputs.policies_of::<BackendTlsPolicy>(&target).iter().any(|(entry, _)| !entry.policy.is_converted())
@@ -130,7 +130,8 @@ impl ServedBackend {
         Some(&self.with_fallback.as_ref()?.fallback.as_ref()?.backend)
     }
 
-    /// Returns the settings of the backend's BackendPolicies. Failover does not chain, so a mere fallback gets no `fallback`.
+    /// Returns the settings of the backend's BackendPolicies. A backend that is only used as the fallback of others gets no
+    /// `fallback` of its own, because a request fails over only once.
     pub(crate) fn settings(
         &self,
         is_only_standby: bool,
@@ -165,8 +166,9 @@ impl ServedBackend {
             return Some(served);
         }
         served.uses_cluster_ip = filter.uses_cluster_ip;
-        // Each Backend filter has its own counters, so another namespace could multiply the backend's limits. An Ingress's filter
-        // without TLS is exempt: Ingresses that were served before `service-upstream` had an effect have to keep working.
+        // A backendRef with a Backend filter is counted against the backend's `limits` separately, so filters of another
+        // namespace could multiply those limits. A filter without TLS that was made from an Ingress is exempt: Ingresses that
+        // were served before the annotation `service-upstream` had an effect have to keep working.
         let evades_limits = name.namespace != key.object.namespace
             && served.settings.as_ref().is_some_and(|settings| settings.limits.is_some())
             && (filter.tls.is_some() || !name.is_converted());
@@ -291,7 +293,8 @@ impl ServedBackend {
         AtGateway { backend, balancing, credentials: authorities.chain(certificate).collect() }
     }
 
-    /// Returns the backend with the addresses that the parameters of a Gateway choose, and which of them to prefer.
+    /// Returns the backend with either its pod addresses or its cluster IPs, as the Gateway's parameters or a filter ask, and the
+    /// IP family and zones to prefer among those addresses.
     fn reached(&self, parameters: BackendParameters) -> (Arc<Backend>, Balancing) {
         if (self.uses_cluster_ip || parameters.send_to == Some(SendTo::ClusterIp))
             && let Some((endpoints, balancing)) = self.reach.by_cluster_ip()

@@ -56,7 +56,8 @@ struct Way<'c> {
 }
 
 impl TrustedHeaders {
-    /// Updates the counts from the plans `before` to `plans`, and adds the headers to remove to the configurations in `plans`.
+    /// Updates which identity headers each backend gets, from the differences between `before` and `plans`. Then writes into
+    /// `plans` which of those headers the other rules have to remove from client requests.
     pub(super) fn refresh(
         &mut self,
         context: &Context<'_>,
@@ -76,7 +77,8 @@ impl TrustedHeaders {
             let [old, new] = configs(gateway);
             outdated.insert(gateway, BTreeSet::from_iter(changed_routes(old, new, changes_headers)));
         }
-        // A rule that goes on failing for the same reason can change while its configuration does not.
+        // The backends and identity headers of a failing rule are not in the configuration, so they can change while it stays the
+        // same.
         for name in failed_before.changed_keys(&failed) {
             for (gateway, _) in now.iter().filter(|(_, plan)| plan.config.routes.contains_key(name)) {
                 outdated.entry(gateway).or_default().insert(name);
@@ -147,8 +149,8 @@ impl TrustedHeaders {
             for Written { header, namespace, is_of_ingress } in
                 self.written.get(&way.backend.without_filter()).into_iter().flat_map(BTreeMap::keys)
             {
-                // Only headers set from the namespace of the backend or of this route count, so other tenants cannot restrict
-                // clients.
+                // A header is removed only if the route that sets it is in the namespace of the backend or of this route.
+                // Otherwise any tenant could strip headers from the requests of other tenants' clients.
                 let has_say = [&way.backend.object, &name.key].iter().any(|key| key.namespace == *namespace);
                 // If both rules come from Ingresses, the client's header is passed on, as ingress-nginx does.
                 let is_between_ingresses = *is_of_ingress && name.key.is_converted();
@@ -230,8 +232,9 @@ impl<'c> Way<'c> {
         of_policies.chain(of_filters).filter(|header| !OF_CLIENTS.contains(&header.as_str()))
     }
 
-    /// Returns whether the client's value of a header gets to the backend, and can be removed after the rule is selected. By then,
-    /// a filter of the listener may have written a value of its own, and the rule's policies have yet to read their credentials.
+    /// Returns whether this rule passes the client's value of a header to the backend, and the header can safely be removed once
+    /// the rule is selected. Removing it is not safe if a filter of the listener may have set it by then, or if a policy of the
+    /// rule still has to read credentials from it.
     fn passes(&self, header: &str) -> bool {
         let may_be_written = |filter: &Filter| {
             let names = filter.written_request_headers();

@@ -16,7 +16,8 @@ use crate::stage::Context;
 
 /// The largest sum of `maxKeys` in the limits that one namespace has at one Gateway. At 16 bytes a key, this is 64 MiB in each pod.
 pub(crate) const MAX_NAMESPACE_KEYS: u64 = 4_194_304;
-/// The least number of keys that a limit is charged. Each limit costs time and message size, so their number needs a bound too.
+/// Each rate limit counts as at least this many keys against `MAX_NAMESPACE_KEYS`. That also bounds the number of limits, each of
+/// which costs time and space in the configuration.
 pub(crate) const LEAST_CHARGED_KEYS: u32 = 32_768;
 /// The number of keys that a rate limit tracks once its namespace exceeds [`MAX_NAMESPACE_KEYS`]. A full table forgets the keys
 /// that are furthest from the limit, so a small one still stops the heaviest clients.
@@ -81,8 +82,9 @@ impl LimitPlans {
 }
 
 impl PolicyPlan<RateLimitPolicy> {
-    /// Admits the limits of a namespace, the oldest first, until their keys exceed the quota. All later limits get small tables,
-    /// even smaller ones that would fit, since those would be displaced again once the larger one fits.
+    /// Applies the quota of keys to the rate limits of a namespace, the oldest first. The first limit that exceeds it and all
+    /// younger ones track only `REDUCED_KEYS`. That includes younger limits that would fit, since they would lose their room
+    /// again once the older one fits.
     fn admit(&mut self, context: &Context<'_>, namespace: &str) {
         let prefix = format!("{namespace}/");
         let names =

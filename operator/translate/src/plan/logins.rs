@@ -13,9 +13,10 @@ use crate::stage::Context;
 /// The AccessPolicies whose OIDC login has a `cookieDomain`.
 #[derive(Debug, Default)]
 pub(super) struct DomainLogins {
-    /// The logins by policy, attached or not: browsers keep their cookies while the Gateway or a target has a mistake.
+    /// The logins by policy. Unattached policies count too, because browsers keep sending a login's cookies while a mistake in
+    /// the Gateway or a target detaches its policy.
     known: SharedMap<PolicyName, Arc<DomainLogin>>,
-    /// The Service of each Gateway that has OIDC logins with a `cookieDomain`, with the names of their policies.
+    /// The names of the policies whose OIDC login has a `cookieDomain`, by the Service of each Gateway that they are attached at.
     services: BTreeMap<ObjectKey, Vec<PolicyName>>,
     /// The policies that are attached at several Gateways.
     shared: BTreeSet<PolicyName>,
@@ -54,8 +55,8 @@ impl DomainLogins {
         has_changed || services != self.services || shared != self.shared
     }
 
-    /// Returns the logins whose cookies a Gateway removes. If it `forwards_to` the Service of another Gateway, the cookies of
-    /// that Gateway's logins are passed on, or nobody could log in there.
+    /// Returns the logins whose cookies a Gateway removes from requests. If the Gateway `forwards_to` the Service of a second
+    /// Gateway, the cookies of the second one's logins are still sent to that Service, or nobody could log in there.
     pub(super) fn at(
         &self,
         config: &Config,

@@ -78,7 +78,7 @@ impl Plans {
         };
         let gateway = |key: &ObjectKey| gateways.peek(key)?.as_ref();
         for key in &changed {
-            // A Gateway that is gone has to release the backends of its policies, too.
+            // This also runs for a deleted Gateway, so that it drops its references to the backends that its AccessPolicies call.
             self.assembly(key).set_access(&access.config(key).policies);
             let base = gateway(key).map(|it| access.guarded(key, it.plan.config.clone()));
             self.assembly(key).set_base(base.unwrap_or_default());
@@ -113,7 +113,8 @@ impl Plans {
         let mut referred = self.refresh_backends(context, &context.changes, &mut outdated, |assembly, _| {
             assembly.outdated_backends()
         });
-        // The fallback of a backend is known only once that backend is resolved. No cached backend is stale by then.
+        // A second pass resolves the fallback backends, which are known only once the first pass has resolved the backends that
+        // fail over to them. It gets no changes, because the first pass has refreshed all cached backends.
         referred.extend(self.refresh_backends(
             context,
             &Changes::default(),
@@ -131,7 +132,8 @@ impl Plans {
                 self.users(BackendKind::Service, service).iter().any(|(_, users)| users.contains(&key))
             });
             config.route_origins = self.origins.at(&key);
-            // Most edits leave the identity headers unchanged, and then the configuration is not copied again.
+            // The identity headers are computed later. Starting with the previous ones saves a copy of the configuration whenever
+            // they stay the same, as they do after most edits.
             config.identity_headers =
                 previous.as_ref().map(|plan| plan.config.identity_headers.clone()).unwrap_or_default();
             let config = Arc::new(config);
@@ -145,8 +147,9 @@ impl Plans {
         referred
     }
 
-    /// Resolves the backends that `changes` invalidate, and those that the `outdated` Gateways newly need. Their Gateways become
-    /// outdated too. Returns the backends whose references have changed, which `recounted` lists for one Gateway.
+    /// Resolves the backends that `changes` invalidate, and those that the `outdated` Gateways newly need. Adds the Gateways that
+    /// use these backends to `outdated`. `recounted` returns the backends that have gained or lost references at one Gateway, and
+    /// this function returns those of all Gateways.
     fn refresh_backends(
         &mut self,
         context: &Context<'_>,
@@ -188,7 +191,8 @@ impl Plans {
         self.assemblies.entry(gateway.clone()).or_default()
     }
 
-    /// Records which of these backends a Gateway needs, and prunes those that nobody needs. Returns those that may be new.
+    /// Records which of these `backends` a Gateway needs, and drops those that no Gateway needs any more. Returns those that the
+    /// Gateway needs, some of which may not be resolved yet.
     fn update_users(&mut self, gateway: &ObjectKey, backends: &[BackendKey]) -> Vec<BackendKey> {
         let mut needed = Vec::new();
         for key in backends {

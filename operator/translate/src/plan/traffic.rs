@@ -25,7 +25,8 @@ impl Planned for TrafficPolicy {
     type Settings = config::TrafficPolicy;
     type OnListener = Arc<Vec<PolicyLevel>>;
     type OnRoute = Arc<RoutePolicies>;
-    /// A rule that turns retries off has to be recorded in the configuration only if it would inherit retries from a policy.
+    /// Routes depend on inherited settings here: the configuration records that a rule turns retries off only if the rule would
+    /// otherwise inherit retries from a policy.
     const TRACKS_INHERITANCE: bool = true;
 
     fn of_listener(levels: &[Vec<AttachedPolicy<'_, Self>>]) -> Self::OnListener {

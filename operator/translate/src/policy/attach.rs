@@ -40,8 +40,9 @@ impl<'i, P: Policy> AttachedPolicy<'i, P> {
 /// Returns the policies of a kind that are in force for a listener, rule or backend (the `scope`), in order of precedence: at
 /// most one if the kind is exclusive.
 ///
-/// A policy that targets several levels of the scope is returned for each. The result depends only on the policies that name a
-/// target of the scope, and for access and rate limit policies that name a section, on that target.
+/// A policy that targets several objects of the scope, such as a route and its Gateway, is returned once for each. A cached
+/// result depends only on the policies that target these objects. It depends on an object itself only if an access or rate limit
+/// policy names a section of it.
 pub(crate) fn effective<'i, P: Policy>(
     inputs: &'i Inputs<'_>,
     scope: &Scope<'_>,
@@ -149,8 +150,8 @@ impl<'i, P: Policy> Attached<'i, P> {
         names
     }
 
-    /// Returns the policies whose status has to mention a Gateway that serves `section` of the target, each with why it is not
-    /// accepted there. Those are the policies that cover the section, and those that name a section that does not exist.
+    /// Returns the policies whose status needs an entry for a Gateway that serves `section` of the target: those that cover the
+    /// section, and those that name a section that does not exist. Each comes with its refusal, if it is not accepted there.
     pub(crate) fn verdicts(
         &self,
         inputs: &Inputs<'_>,
@@ -164,7 +165,8 @@ impl<'i, P: Policy> Attached<'i, P> {
                 verdicts.push((policy, Some(refusal.clone())));
                 continue;
             }
-            // A policy for the whole target decides for the other sections, and is in no conflict with one for this section.
+            // A policy for this section overrides one for the whole target. That is no conflict: the latter still applies to the
+            // other sections.
             let is_overridden = covering.first().is_some_and(|first| first.section != policy.section);
             if !policy.covers(section) || (P::MERGE == Merge::Exclusive && is_overridden) {
                 continue;

@@ -28,7 +28,7 @@ use crate::refusal::{Reason, Refusal};
 /// Precedence is the same for all kinds. The more specific target comes first: rule, route, listener, ListenerSet, Gateway; or port,
 /// Service. On the same target and section, the older policy comes first, and then the first by name.
 pub(crate) trait Policy: Sized {
-    /// The type of the policy objects, which have the role `Descendant` in the table of kinds.
+    /// The Kubernetes type of the policies. Its kind must have the role `Descendant` in the table of kinds of `postern_api`.
     type Object: Input;
     /// The kinds that the policy can target. A reference to any other kind has no effect.
     const TARGETS: &[ObjectKind];
@@ -70,7 +70,7 @@ pub(crate) enum Merge {
     Exclusive,
     /// All policies count, and each field comes from the first that sets it. A policy that names a missing section has no effect.
     Settings,
-    /// All policies have to admit a request. A policy that names a missing section covers the whole target, so that renaming a
-    /// rule or a listener does not remove its protection.
+    /// All policies apply, and a request has to pass each of them. A policy that names a missing section covers the whole target,
+    /// so that renaming a rule or a listener does not remove its protection.
     Guards,
 }

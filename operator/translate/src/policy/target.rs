@@ -28,8 +28,8 @@ pub(super) fn sections<'a, P: Policy>(inputs: &Inputs<'a>, target: &Target) -> O
     Some(sections)
 }
 
-/// Returns the names of the ports that a `sectionName` stands for as a number; `None` if there are none. The name of a Service's only
-/// port may be empty.
+/// Returns the names of the Service's ports whose number is `section`, such as `8080`. `None` if there are none, or if a port has
+/// `section` as its name. The name of a Service's only port may be empty.
 pub(super) fn ports_numbered<'a>(
     inputs: &Inputs<'a>,
     target: &Target,

@@ -1,7 +1,8 @@
 //! Finds unsubstituted variables, such as `${API_KEY}`, in access and rate limit policies and their Secrets.
 //!
-//! A variable's literal text is no secret and matches no real client, so it is never served as a key or a condition. Files that
-//! are only analyzed may still get their values when they are deployed, and so are explained as usual, with a warning.
+//! The literal text of a variable is no secret and matches no real client, so it is never served as a key or a condition.
+//! Commands that only analyze files, such as `postern route`, just warn, because the variables may still be substituted on
+//! deployment.
 
 use postern_api::manifest::has_unset_variable;
 use serde::Serialize;
@@ -17,7 +18,8 @@ const FEW: usize = 4;
 pub(super) const FACT: &str = "has a variable without a value";
 pub(super) const HINT: &str = "substitute it, for example with --var NAME=VALUE";
 
-/// Returns whether an unsubstituted variable in a key or a condition makes its policy refuse requests.
+/// Returns whether a policy with an unsubstituted variable in a key or a condition refuses requests. It does, unless the files
+/// are only analyzed.
 pub(super) fn are_refused(inputs: &Inputs<'_>) -> bool {
     !inputs.settings.predicts_cluster
 }

@@ -99,8 +99,8 @@ fn meant_parent(written: &ParentReference, route: &AnyRoute<'_>) -> Option<Paren
     ParentKey::named(&corrected, &route.key.namespace).filter(|_| is_near)
 }
 
-/// Refuses a parentRef with a typo in its kind or group if the route has access checks. The route would otherwise be left to
-/// another controller.
+/// Refuses a parentRef that would name one of our parents but for a typo in its kind or group, if the route has access checks.
+/// For other routes, such a parentRef is ignored as another controller's.
 fn misspelled(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

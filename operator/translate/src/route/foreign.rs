@@ -67,7 +67,8 @@ fn can_check(guard: &ForeignGuard, route: &AnyRoute<'_>) -> bool {
     !guard.needs_http || matches!(route.kind, RouteKind::Http | RouteKind::Grpc)
 }
 
-/// Returns the access check on a parent that another implementation serves. On Postern's own parents, the listeners fail instead.
+/// Returns the error for a route whose parent belongs to another implementation, and has an access check of that implementation.
+/// `None` for Postern's own parents: such a check makes their listeners fail, not the route.
 fn of_other_parent(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

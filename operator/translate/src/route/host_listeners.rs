@@ -13,8 +13,9 @@ use crate::ingress::live::handshakes;
 use crate::inputs::parents::ParentListener;
 use crate::tls::certificates::Pair;
 
-/// Moves the attachments of an Ingress's route to the dedicated listeners of its hosts. A route without a hostname gets the
-/// unmatched paths of `hosts`, and the hosts that no listener names. A host that a listener names may belong to another tenant.
+/// Moves the attachments of an Ingress's route to the dedicated listeners of its hosts. The Ingress's catch-all route, which has
+/// no hostname, is attached to the dedicated listeners of `hosts`, for their unmatched paths. Of the Gateway's listeners it keeps
+/// only those without a hostname, because a host that a listener names may belong to another tenant.
 pub(crate) fn attach(
     attachments: &mut Vec<Attachment>,
     listeners: &[Arc<ParentListener>],
@@ -49,7 +50,7 @@ pub(crate) fn attach(
     attachments.sort_by(|a, b| a.listener.cmp(&b.listener));
 }
 
-/// Returns the listeners of single hosts that a route is attached to.
+/// Returns the dedicated listeners of Ingress hosts that a route is attached to.
 pub(crate) fn of_route(route: &Route) -> impl Iterator<Item = &ListenerName> {
     route
         .attachments
@@ -58,8 +59,8 @@ pub(crate) fn of_route(route: &Route) -> impl Iterator<Item = &ListenerName> {
         .filter(|name| ListenerParts::of(name).hostname().is_some())
 }
 
-/// Returns the names under which the route of an Ingress adds something to the listeners of a Gateway: a listener for an exact host,
-/// or certificates for a wildcard.
+/// Returns the listener names, each made of a Gateway's listener and a host, for which the route of an Ingress adds something to
+/// the configuration: a dedicated listener for an exact host, or certificates for a wildcard host.
 pub(crate) fn additions(attachments: &[Attachment]) -> impl Iterator<Item = ListenerName> {
     attachments.iter().filter_map(|Attachment { listener, hostnames }| match hostnames.as_slice() {
         [host] if host.is_wildcard() => Some(ListenerParts::join(listener, host)),
@@ -142,8 +143,8 @@ impl<'a> Listeners<'a> {
         Self { config, names }
     }
 
-    /// Returns the port and hosts that one hostname of a route asks for on a listener, and whether their requests reach that
-    /// listener. If not, they reach a listener with a more specific hostname.
+    /// Returns the port and the hosts that one hostname of a route stands for on a listener, and whether requests for them reach
+    /// that listener. They do not if another listener on the port has a more specific hostname.
     pub(crate) fn place(&self, listener: &str, hostname: Option<&Hostname>) -> Option<(Place, bool)> {
         let parts = ListenerParts::of(listener);
         let (name, own) = (parts.origin, parts.hostname());

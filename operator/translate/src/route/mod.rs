@@ -58,7 +58,8 @@ impl Stage for RouteResults {
 /// The routes whose served form may have changed since the last translation, by Gateway.
 pub(crate) type Touched = BTreeMap<ObjectKey, BTreeSet<RouteName>>;
 
-/// Returns the routes that a refresh has changed, with the Gateways that serve them, or did.
+/// Returns the routes that were added, removed or translated again, under each Gateway that serves them now or served them
+/// before.
 fn touched(refreshed: &Refreshed<RouteName, RouteResult>, routes: &RouteResults) -> Touched {
     let before = refreshed.outdated.iter().map(|(name, result)| (name, result));
     let mut touched = Touched::new();
@@ -88,7 +89,8 @@ pub(crate) struct RouteResult {
     /// Whether the route's Ingress has an unsupported access check for the whole host, so that no other Ingress may serve the
     /// host.
     pub(crate) refuses_hosts: bool,
-    /// Whether the route has the ordinary paths of an Ingress. It then claims its host even if all paths are ACME challenges.
+    /// Whether the route has the ordinary paths of an Ingress. It then claims its host even if all of its paths look like ACME
+    /// challenges. Any other route with only such paths claims no host.
     pub(crate) is_never_solver: bool,
     /// Whether only an annotation names the route's host. The route then loses the host to any object that names it in a rule.
     pub(crate) is_alias: bool,
@@ -166,8 +168,8 @@ impl RouteResult {
         }
         let key = name.key.ingress()?;
         inputs.depend_on_ingress(&key);
-        // Records a dependency: a route made from an Ingress counts against the quotas itself, and is marked as changed when it
-        // crosses one.
+        // This call only records a dependency on the route. A route made from an Ingress counts against the quotas by itself, and
+        // has to be translated again when it starts or stops exceeding one.
         inputs.route(name);
         let ingress = ingresses.peek(&key)?.as_ref()?;
         let host = ingress.hosts.get(&name.key)?;

@@ -10,7 +10,8 @@ use super::host_listeners::{self, Listeners};
 use crate::inputs::parents::ParentListener;
 use crate::refusal::{Reason, Refusal};
 
-/// Keeps the attachment to the most specific listener. Unless that is a TLS listener, a dedicated one is derived from it.
+/// Attaches the TLSRoute of an Ingress. Attachments to TLS listeners stay. If another listener has a more specific hostname than
+/// those, the route also gets a dedicated listener for its host, derived from the most specific one.
 pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentListener>]) {
     let found = std::mem::take(attachments).into_iter().filter_map(|attachment| {
         let listener = listeners.iter().find(|listener| listener.key.name == attachment.listener)?;
@@ -32,8 +33,9 @@ pub(super) fn attach(attachments: &mut Vec<Attachment>, listeners: &[Arc<ParentL
     attachments.extend(others.into_iter().map(|(_, attachment)| attachment));
 }
 
-/// Returns the listener of a host; `None` if a more specific listener of the Gateway has the host. It closes all connections if the
-/// Gateway's listener checks clients or requests, which no tenant may get around.
+/// Returns the dedicated listener that passes the TLS of one host through; `None` if a more specific listener of the Gateway has
+/// the host. If the Gateway's listener validates clients or has filters or access policies, the new listener closes all
+/// connections, because passthrough would get around those checks.
 pub(crate) fn listener(gateway: &Config, name: &ListenerName) -> Option<Arc<Listener>> {
     let parts = ListenerParts::of(name);
     let (origin, hostname) = (parts.origin, parts.hostname());

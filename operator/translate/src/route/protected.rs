@@ -25,9 +25,9 @@ pub(super) fn is_protected(inputs: &Inputs<'_>, route: &AnyRoute<'_>) -> bool {
         || unread::has_own_guard(route)
 }
 
-/// Returns a route with access checks that exceeds a quota, with failing rules, for each of its Gateways, and extends the
-/// `refusal`. Growth of an older route can cause this while it is in use. The annotations of an `ingress` decide whether it is
-/// protected.
+/// Returns a route that exceeds a quota with all of its rules failing, for each of its Gateways, and adds that fact to `refusal`.
+/// Returns nothing unless the route has access checks, which for an `ingress` its annotations decide. Even a route that is in use
+/// can come to exceed a quota, when an older route grows.
 pub(super) fn beyond_quota(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,
@@ -49,9 +49,9 @@ pub(super) fn beyond_quota(
         .collect()
 }
 
-/// Returns a route that has access checks, with failing rules for each Gateway at which a typo or an unknown field in a parentRef
-/// makes it miss a listener, and extends that parent's refusal. The route fails on the Gateway's other listeners too, since they
-/// share its rules.
+/// Handles a route with access checks that misses a listener because of a typo or an unknown field in a parentRef. Returns the
+/// route with all of its rules failing, for each Gateway concerned, and adds that fact to the parent's refusal. The route fails
+/// on the Gateway's other listeners too, since they share its rules.
 pub(super) fn closed(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

@@ -86,8 +86,8 @@ pub(crate) fn refuse(parents: Vec<&mut ParentStatus>, route: &AnyRoute<'_>, why:
     }
 }
 
-/// Reports in the status of these parents which hosts the route has lost to other owners. A route that has lost all its hosts is
-/// not accepted there.
+/// Adds to the route's status entries for these `parents` which hosts it has lost to other owners. If it has lost all of them
+/// (`is_total`), it is not accepted by these parents.
 pub(crate) fn take_hosts(
     parents: Vec<&mut ParentStatus>,
     route: &AnyRoute<'_>,

@@ -26,7 +26,8 @@ struct Broken {
     condition: &'static str,
     kind: Kind,
     name: PolicyName,
-    /// Whether the policy has no fault of its own, but cannot run at the listener.
+    /// Whether the policy is valid, but cannot run at the listener, as when it checks client addresses that the listener does not
+    /// see.
     has_obstacle: bool,
 }
 
@@ -72,7 +73,7 @@ impl Stage for BrokenGuards {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The conditions of this stage depend only on the results of earlier stages.
+        // This stage depends only on the results of earlier stages.
         false
     }
 }
@@ -98,7 +99,8 @@ impl BrokenGuards {
                     routes.extend(config.routes.keys().chain(config.layer4_routes.keys()).cloned());
                 }
             } else if !now.is_empty() {
-                // A policy that begins or ceases to audit may replace the broken one.
+                // The broken policies are the same, but a route's own policy may now replace one of them or no longer do so, as
+                // when it leaves or enters the mode Audit.
                 routes.extend(changed_routes(old, new, |old, new| old != new).into_iter().cloned());
                 routes.extend(old.layer4_routes.changed_keys(&new.layer4_routes).cloned());
             }
@@ -116,7 +118,8 @@ fn of_listeners(config: &Config) -> BTreeMap<String, BTreeSet<Broken>> {
     all.filter(|(_, broken)| !broken.is_empty()).collect()
 }
 
-/// Returns the broken policies of `listeners` that a route inherits through one parentRef, and that its own do not replace.
+/// Returns the broken policies that a route inherits from its listeners through one parentRef, except those that a policy of the
+/// route replaces. `listeners` has the broken policies of each listener.
 fn inherited(
     config: &Config,
     name: &RouteName,

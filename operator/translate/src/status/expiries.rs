@@ -32,7 +32,7 @@ impl Stage for Expiries {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The certificates are those in the results of earlier stages.
+        // This stage depends only on the certificates that earlier stages have resolved.
         false
     }
 }

@@ -268,7 +268,8 @@ fn address(address: &GatewayStatusAddress) -> IngressLoadBalancerIngress {
     }
 }
 
-/// Finds the paths of the routes `of` that an older Ingress has for the same host, by Ingress. No request reaches them.
+/// Finds the paths that get no request because an older Ingress has the same path for the same host, by Ingress. Only the
+/// Ingresses that share a host with one of the routes in `of` are examined.
 fn repeated_paths(
     ingresses: &Ingresses,
     routes: &RouteResults,

@@ -29,7 +29,7 @@ pub(super) struct Basis {
     served: Vec<String>,
 }
 
-/// Returns a function that computes the [`Basis`] of each ListenerSet of a Gateway.
+/// Returns a function that collects, for a ListenerSet of this Gateway, the inputs of its status (its [`Basis`]).
 pub(super) fn bases(
     key: &ObjectKey,
     gateway: &OurGateway,

@@ -71,7 +71,7 @@ impl Stage for FilterStatuses {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The statuses follow from the filters, the Gateways and the routes.
+        // This stage depends only on the filters, Gateways and routes that earlier stages have translated.
         false
     }
 }
@@ -177,7 +177,8 @@ fn has_problem(translated: &TranslatedFilter) -> bool {
     translated.filter.is_err() || translated.stale.is_some()
 }
 
-/// Returns the parts of the configuration that may carry a filter to the data planes of a Gateway.
+/// Returns the keys of the routes and listeners in a Gateway's configuration that may contain a filter with these `users`. If
+/// data planes refuse one of them, the filter is not programmed.
 fn resources(context: &Context<'_>, gateway: &ObjectKey, users: &BTreeSet<User>) -> Vec<ResourceKey> {
     let ours = context.results::<Gateways>().peek(gateway).and_then(Option::as_ref);
     let listeners =

@@ -36,7 +36,8 @@ impl Stage for ParentStatuses {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // This stage reads only the parents from the inputs, and those follow from the Gateways.
+        // From `Inputs`, this stage reads only the listeners that routes can attach to, and those come from the earlier Gateway
+        // stage.
         false
     }
 }
@@ -84,8 +85,8 @@ impl ParentStatuses {
             if self.bases.get(&set.key) != Some(&basis) {
                 self.listener_sets.set(&set.key, Some(Arc::new(listener_sets::status(set, &basis))));
             }
-            // The inputs of a status are replaced even if equal, because the old ones would keep a second copy of the listeners
-            // in memory.
+            // `basis` is stored even if it equals the old one, which would otherwise keep an outdated copy of the listeners in
+            // memory.
             self.bases.insert(set.key.clone(), basis);
         }
     }

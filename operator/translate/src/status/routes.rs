@@ -12,7 +12,8 @@ use crate::route::{RouteResult, RouteResults, status};
 use crate::snapshot::Observed;
 use crate::stage::{Context, Stage};
 
-/// The statuses and route counts, without lost hosts and refusals by data planes. Those are rare, and are added on each run.
+/// The statuses of all routes, and the number of routes on each listener. Lost hosts and refusals by data planes are not
+/// reflected here: they are rare, and are applied to a copy on each run.
 #[derive(Debug, Default)]
 pub(crate) struct RouteTotals {
     statuses: SharedMap<RouteName, Arc<RouteStatus>>,
@@ -29,7 +30,7 @@ impl Stage for RouteTotals {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The totals follow from the routes and the owners of hosts.
+        // This stage depends only on the routes and the owners of hosts, which earlier stages compute.
         false
     }
 }

@@ -42,7 +42,7 @@ pub(crate) fn template_warning(parameters: &PosternParametersSpec) -> Option<Str
     })
 }
 
-/// Returns the settings of the metrics of ingress-nginx, if a Gateway has them.
+/// Returns the settings for the metrics that imitate those of ingress-nginx; `None` if the parameters do not turn them on.
 pub(super) fn metrics(all: &MetricsParameters, gateway: &ObjectKey) -> Option<IngressMetrics> {
     let wanted = all.ingress_nginx.as_ref().filter(|wanted| wanted.enabled != Some(false))?;
     let bounds = |given: Option<&[i32]>, default: &[i32]| {

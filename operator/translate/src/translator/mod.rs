@@ -100,7 +100,7 @@ pub struct Translator {
     /// The statuses of the policies, filters and XBackends that exist in the cluster, without those made from Ingresses.
     written: WrittenStatuses,
     stages: Vec<Box<dyn AnyStage>>,
-    /// The parts of the last translation that several stages update in place.
+    /// The parts of the last translation, such as its notes, that the stages update in the next one instead of rebuilding them.
     carried: Translation,
 }
 

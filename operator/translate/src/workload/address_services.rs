@@ -35,7 +35,8 @@ impl Services {
         let kind = if has_default { kind } else { ServiceType::ClusterIp };
         let is_balanced = kind == ServiceType::LoadBalancer;
         let mut services = Self { kind, balanced: None, others: BTreeMap::new() };
-        // The main Service has a cluster IP too, which can satisfy one request unless it is the Gateway's default address.
+        // The main Service's cluster IP can satisfy one request for a cluster address, unless it already serves as the Gateway's
+        // default address.
         let mut has_spare = is_balanced || !has_default;
         for (index, wanted) in wanted().enumerate() {
             match wanted {
@@ -52,8 +53,9 @@ impl Services {
         services
     }
 
-    /// Reconciles the Services with the external IPs in `parameters`. A Gateway that asks to be private gets none, and a request for
-    /// one of them needs no other Service.
+    /// Adjusts the Services and the `externalIPs` in `parameters` to each other. A Gateway that requests only cluster addresses,
+    /// or whose Service is headless, gets no external IPs. A requested address that is an external IP needs no additional
+    /// Service.
     pub(super) fn with_external_ips(
         mut self,
         requests: &[GatewayAddress],
@@ -101,7 +103,8 @@ fn other_name(own: &str, requests: &[GatewayAddress], index: usize) -> String {
     let same = requests[..index].iter().filter(|request| Wanted::new(request) == wanted).count();
     let value = match wanted {
         Wanted::Cluster(None) => String::new(),
-        // A request for any default address has no additional Service, and must not get the name of another request's.
+        // A request for an unspecified default address has no additional Service. `-` keeps its name different from that for an
+        // unspecified cluster address, whose Service it must not be taken for.
         _ => wanted.value().map_or_else(|| "-".into(), canonical),
     };
     hashed(own, &format!("{own}/{value}/{same}"), LONGEST)
@@ -119,8 +122,8 @@ pub fn other_services(own: &ObjectKey, gateway: &Gateway) -> Vec<ObjectKey> {
     (0..requests.len()).map(name).collect()
 }
 
-/// Returns the default addresses of a Gateway's main Service, and the Gateway's additional cluster IPs. Services that do not
-/// exist or are not ours contribute no address.
+/// Returns two lists: the addresses at which clients reach the Gateway's main Service `own`, and the Gateway's additional cluster
+/// IPs. Services that do not exist or are not ours contribute no address.
 pub fn addresses(
     objects: &ObjectSet,
     own: &ObjectKey,
@@ -153,7 +156,8 @@ pub(super) fn of_service(service: &Service) -> (Vec<GatewayStatusAddress>, Vec<G
     if external.is_empty() {
         return (cluster_addresses(spec).collect(), Vec::new());
     }
-    // As behind a load balancer, the cluster IP is listed only on request: DNS records are made of all addresses in the status.
+    // As with a load balancer, the cluster IP is only an additional address, which the status lists if `spec.addresses` requests
+    // it. Tools such as external-dns publish all addresses in the status.
     (external, cluster_addresses(spec).collect())
 }
 

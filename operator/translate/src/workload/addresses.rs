@@ -134,8 +134,9 @@ impl Assignment {
     }
 }
 
-/// Sorts addresses if the status has no room for all of them, as when a load balancer lists every node. The same ones are then listed
-/// whatever order the load balancer has, and the IP families and hostnames take turns, so that none is left out.
+/// Sorts the addresses if the status has no room for all of them, as when a load balancer lists every node. The status then lists
+/// the same ones however the load balancer orders them. IPv4 addresses, IPv6 addresses and hostnames alternate, so that each kind
+/// appears.
 fn in_order_of_listing(mut addresses: Vec<GatewayStatusAddress>) -> Vec<GatewayStatusAddress> {
     if addresses.len() <= MAX_ADDRESSES {
         return addresses;
@@ -153,8 +154,9 @@ fn in_order_of_listing(mut addresses: Vec<GatewayStatusAddress>) -> Vec<GatewayS
     turns.into_iter().map(|(_, address)| address).collect()
 }
 
-/// Finds an address for each request. Returns the addresses, and the indexes of the unsatisfied requests. `own` are the Gateway's
-/// default addresses, and `further` its additional cluster IPs.
+/// Finds an address for each entry of `spec.addresses`. Returns the addresses for the status, and the indexes of the entries that
+/// got none. `own` are the Gateway's default addresses, such as those of its load balancer, and `further` its additional cluster
+/// IPs.
 fn assign(
     requests: &[GatewayAddress],
     mut own: Vec<GatewayStatusAddress>,
@@ -169,7 +171,8 @@ fn assign(
     }
     let missing = Vec::from_iter((0..requests.len()).filter(|index| !found.contains_key(index)));
     let mut addresses = Vec::from_iter(found.into_values());
-    // If the network gave another address than the requested one, the Gateway is still reachable there, so it is listed.
+    // If a load balancer has assigned another address than the requested one, clients can still reach the Gateway there, so the
+    // status lists it.
     if missing.iter().any(|index| Wanted::new(&requests[*index]).is_default()) {
         addresses.append(&mut own);
     }
@@ -192,7 +195,8 @@ fn take(
             let is_inside = |address: &GatewayStatusAddress| address.routability.as_deref() == Some(CLUSTER);
             let found = remove(further, fits)
                 .or_else(|| remove(own, |address| is_inside(address) && fits(address)))?;
-            // The routability is reported as requested, which matters for the sentinel of the conformance tests.
+            // The status repeats the requested routability instead of `Cluster`. The two differ for `SENTINEL`, which conformance
+            // tests request.
             Some(GatewayStatusAddress { routability: request.routability.clone(), ..found })
         }
     }
@@ -205,8 +209,8 @@ fn remove(
     Some(from.remove(from.iter().position(fits)?))
 }
 
-/// Returns the default addresses, for a Gateway without `spec.addresses` or without a cluster. Only unsupported requests are
-/// missing.
+/// Returns the Gateway's `own` addresses, for when it has no `spec.addresses` or no cluster assigns any. Also returns the indexes
+/// of the unsupported requests, the only ones that count as unsatisfied. If all requests are unsupported, no address is returned.
 fn keep(
     requests: &[GatewayAddress],
     mut own: Vec<GatewayStatusAddress>,

@@ -21,7 +21,8 @@ pub fn tells_about_clients(annotation: &str) -> bool {
     ["-nlb-target-type", "-target-group-attributes", "-type"].contains(&name)
 }
 
-/// Returns whether the Gateway replaces ingress-nginx, whose address lists check the peer even if it is a proxy.
+/// Returns whether the Gateway replaces ingress-nginx, whose allowlists and denylists check the connecting address even if that
+/// is a proxy's.
 fn follows_nginx(parameters: &PosternParametersSpec) -> bool {
     parameters.data_plane.as_ref().is_some_and(|data_plane| data_plane.ingress_headers.is_some())
 }
@@ -36,8 +37,8 @@ pub struct HiddenClients {
     /// Whether it is only assumed from defaults that client addresses are hidden, because the manifests lack the Gateway's class
     /// settings.
     pub(crate) is_assumed: bool,
-    /// Whether client addresses are certainly hidden, by a default that the user has not confirmed. Policies then trust no
-    /// address.
+    /// Whether client addresses are certainly hidden, and only because of a default that the user has not confirmed. Policies
+    /// then treat the client's address as unknown.
     pub(crate) is_unintended: bool,
     peer: Peer,
     data_plane: DataPlaneParameters,
@@ -50,13 +51,13 @@ enum Peer {
     Nodes,
     /// Nodes, for a Service that the operator does not manage.
     NodesOfExistingService,
-    /// A load balancer of AWS that has the pods as targets.
+    /// An AWS load balancer that connects directly to the pods.
     LoadBalancer,
     /// The HTTP proxies of `trustedProxies`.
     TrustedProxies,
-    /// HTTP proxies whose headers count only for Ingresses.
+    /// Trusted HTTP proxies whose headers name the client only for Ingresses. Other routes see the proxy's address.
     ProxiesOfIngresses,
-    /// Any peer, whose header is trusted to name the client.
+    /// Any peer: all addresses count as trusted proxies, so anyone can set the header that names the client.
     AnyByHeader,
     /// Any peer, whose PROXY protocol is trusted to name the client.
     AnyByProtocol,
@@ -120,7 +121,8 @@ impl HiddenClients {
             }
             Some(_) => return None,
         };
-        // With the PROXY protocol on some ports, clients may well connect to the others themselves.
+        // If some ports use the PROXY protocol, the proxies may use only those, and clients may connect to the other ports
+        // directly. It is then not certain that their addresses are hidden.
         let is_unintended =
             peer == Peer::TrustedProxies && data_plane.proxy_protocol.is_none() && !follows_nginx(parameters);
         Some(Self { is_assumed: false, is_unintended, peer, data_plane: data_plane.clone() })
@@ -171,7 +173,8 @@ impl HiddenClients {
         }
     }
 
-    /// Returns whether the policies of a route on a listener are known to trust the wrong address.
+    /// Returns whether the policies on a listener, or on a route there, are known to take another address for the client's. They
+    /// do not if the cause is only assumed, or is unintended, in which case they trust no address.
     pub fn misleads(&self, listener: &Listener, route: Option<&RouteName>) -> bool {
         !self.is_assumed
             && !self.is_unintended
@@ -193,7 +196,8 @@ impl HiddenClients {
         (ports != config::HiddenClients::default()).then_some(ports)
     }
 
-    /// Returns whether neither the PROXY protocol nor a header restores the address on a listener.
+    /// Returns whether client addresses stay hidden on a listener, because neither the PROXY protocol nor a header restores them
+    /// there.
     pub(crate) fn affects(&self, listener: &Listener) -> bool {
         self.affects_port(listener.port, listener.protocol.is_layer4())
     }

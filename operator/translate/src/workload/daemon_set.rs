@@ -77,8 +77,8 @@ fn max_unavailable(strategy: &Value) -> Value {
     }
 }
 
-/// Returns what the Services of a Gateway have to provide of its `requests`. For a Gateway `on_nodes` without a load balancer, a
-/// requested address is that of a node, which no Service is asked for.
+/// Returns the Gateway's `spec.addresses` as its Services have to satisfy them. If the pods use host ports (`on_nodes`) and there
+/// is no load balancer, a specific requested address is that of a node, so its value is removed.
 pub(super) fn requests_to_services(
     requests: &[GatewayAddress],
     on_nodes: bool,

@@ -19,7 +19,7 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     let ports = parameters.data_plane.as_ref().map(|all| DataPlaneParameters {
         admin_port: all.admin_port,
         metrics_port: all.metrics_port,
-        // Clients that have seen `Alt-Svc` rely on the UDP ports.
+        // HTTP/3 is recorded so that its UDP ports stay open: clients that have seen `Alt-Svc` rely on them.
         http3: all.http3,
         proxy_protocol: all.http3.and(all.proxy_protocol.clone()),
         ..DataPlaneParameters::default()
@@ -32,7 +32,8 @@ pub(super) fn record(parameters: &PosternParametersSpec, mut account: ObjectMeta
     let fields = [
         ("daemonSet", on_nodes),
         ("dataPlane", ports.map(|ports| json!(ports))),
-        // Without `existingService`, the Gateway would publish the cluster IP of its own Service.
+        // `existingService` is recorded too. Without it, the Gateway's status would list the cluster IP of its own Service while
+        // the parameters are invalid.
         (
             "existingService",
             parameters.existing_service.as_ref().and_then(|existing| serde_json::to_value(existing).ok()),

@@ -85,7 +85,7 @@ pub struct Workload {
     pub network_policy: Option<NetworkPolicy>,
     /// The Gateway's main Service. `None` while no listener has a port: an existing Service is then kept, with its address.
     pub service: Option<Service>,
-    /// The Services for additional cluster IPs, by name. `None` while no listener has a port.
+    /// The Services for additional cluster IPs, by name. Each is `None` while no listener has a port.
     pub other_services: BTreeMap<String, Option<Service>>,
 }
 
@@ -134,7 +134,7 @@ pub(crate) fn of(
     let mut of_service = parameters.service.clone().unwrap_or_default();
     let on_nodes = parameters.daemon_set.is_some();
     let existing = existing::of_gateway(parameters, &postern_api::kinds::key(&gateway.metadata));
-    // Host ports, or the existing Service, take the place of a load balancer.
+    // Clients reach such a Gateway through host ports or through the existing Service, so by default it needs no load balancer.
     let default =
         if on_nodes || existing.is_some() { ServiceType::ClusterIp } else { infrastructure.service_type };
     let kind = of_service.kind.map_or(default, service::service_type);
@@ -146,7 +146,8 @@ pub(crate) fn of(
         let (kind, parameters) = (ServiceType::ClusterIp, ServiceParameters::default());
         (other, service::service(name, kind, address.as_deref(), &parameters, config, metadata))
     };
-    // The pods must not change with a Service that others manage, so a load balancer is assumed.
+    // The rollout defaults depend on the Service type. An existing Service always counts as a load balancer, so that the pods are
+    // not replaced when its owner changes it.
     let parameters =
         &rollout::with_defaults(parameters, existing.map_or(kind, |_| ServiceType::LoadBalancer));
     let metrics_from = infrastructure.metrics_from.as_ref();
@@ -204,7 +205,7 @@ fn revision(infrastructure: &Infrastructure, class: Option<&Value>) -> String {
     let class = class.and_then(Value::as_object).into_iter().flatten();
     let of_pods = class.filter(|(field, _)| !Trait::KeepsPods.is_of(field));
     let mut of_pods: BTreeMap<_, _> = of_pods.map(|(field, value)| (field.as_str(), value.clone())).collect();
-    // HTTP/3 changes only pods that have host ports.
+    // `dataPlane.http3` is left out of the hash, since it changes the pod spec only in a DaemonSet, which has host ports.
     if !of_pods.contains_key("daemonSet")
         && let Some(Value::Object(fields)) = of_pods.get_mut("dataPlane")
         && fields.remove("http3").is_some()

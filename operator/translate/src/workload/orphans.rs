@@ -8,7 +8,7 @@ use super::{CONTROLLER_ANNOTATION, GATEWAY_LABEL, MANAGED_BY, label, name};
 
 /// The label with the name that the objects of a workload have in common.
 pub const INSTANCE_LABEL: &str = "app.kubernetes.io/instance";
-/// The labels that are read of an object without an owner.
+/// The labels by which the operator recognizes and adopts a generated object that has lost its owner reference.
 pub const ORPHAN_LABELS: [&str; 3] = [MANAGED_BY.0, GATEWAY_LABEL, INSTANCE_LABEL];
 
 /// Returns the value of a label of an object.
@@ -29,15 +29,15 @@ pub fn is_orphan_of(metadata: &ObjectMeta, controller: &str, gateway: &str) -> b
     orphaned_by(metadata) == Some(controller) && label_of(metadata, GATEWAY_LABEL) == Some(&*label(gateway))
 }
 
-/// Returns whether the workload of a Gateway can have this name under some class. Anybody may put our labels on an object, and must
-/// not choose the name of the ServiceAccount that way.
+/// Returns whether `candidate` can be the name of a Gateway's workload under any GatewayClass. Anybody can put our labels on an
+/// object, and must not be able to choose the name of the Gateway's ServiceAccount that way.
 pub fn is_name_for(gateway: &str, candidate: &str) -> bool {
     /// The least number of characters that a long name keeps before its hash.
     const KEPT: usize = 50;
-    // The sample class is so long that the name is cut and hashed, whatever the Gateway is called.
+    // With a class name this long, `name` always truncates and hashes. The start of the result is common to all classes.
     let sample = name(gateway, &"x".repeat(super::LONGEST));
     let start = sample.get(..KEPT.min(gateway.len() + 1)).unwrap_or(&sample);
-    // Dashes before the hash are dropped.
+    // A truncated name loses its trailing dashes before the hash is appended.
     candidate.starts_with(if start.len() < KEPT { start } else { start.trim_end_matches('-') })
 }
 

@@ -85,7 +85,8 @@ pub(super) fn deployment(
     let mut annotations = laid_under(&of_pod.annotations, metadata.annotations.as_ref());
     annotations.retain(|key, _| is_safe_for_pods(key));
     let mut labels = laid_under(&of_pod.labels, metadata.labels.as_ref());
-    // Istio's sidecar is turned off, since it uses the default admin port. The label would override a user's annotation.
+    // Istio's sidecar is turned off by a label, since it uses the same port as our default admin port. The label is not set if
+    // the user has set the annotation of the same name, which it would override.
     if !annotations.contains_key(ISTIO_INJECTION) {
         labels.entry(ISTIO_INJECTION.into()).or_insert_with(|| "false".into());
     }
@@ -122,8 +123,8 @@ fn pod(
         "automountServiceAccountToken": false,
         "enableServiceLinks": false,
         "terminationGracePeriodSeconds": rollout::grace_period(parameters),
-        // No user or group: OpenShift admits only those that it assigns, and elsewhere the image's apply. Without `fsGroup`,
-        // kubelet makes the token and the CA readable, and the state folder writable, for any user of the pod.
+        // No user or group is set: OpenShift admits only those that it assigns, and elsewhere those of the image apply. Without
+        // `fsGroup`, kubelet makes the token and the CA readable, and the state folder writable, for any user of the pod.
         "securityContext": {
             "runAsNonRoot": true,
             "seccompProfile": { "type": "RuntimeDefault" },
@@ -189,10 +190,11 @@ fn spread(wanted: Option<&[TopologySpread]>, name: &str) -> Vec<Value> {
     wanted.unwrap_or(&over_nodes).iter().map(constraint).collect()
 }
 
-/// Returns the affinity of the parameters. Unless they place pods in relation to other pods, it also prefers different zones.
+/// Returns `pod.affinity` of the parameters. Unless the parameters already place pods in relation to other pods, adds a
+/// preference for different zones.
 ///
-/// Any spread constraint turns off the scheduler's own spreading over zones. A second constraint cannot bring that back, because
-/// nodes without a zone label would then be left out of both.
+/// The default spread constraint over nodes turns off the scheduler's own spreading over zones. A second constraint for zones
+/// cannot bring that back, because nodes without a zone label would then be left out of both constraints.
 fn affinity(of_pod: &PodParameters, on_nodes: bool, name: &str) -> Option<Map<String, Value>> {
     let mut affinity = of_pod.affinity.clone();
     let is_placed = on_nodes

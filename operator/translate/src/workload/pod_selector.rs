@@ -12,8 +12,9 @@ use serde_json::json;
 use super::{CONTROLLER_ANNOTATION, LONGEST, MANAGED_BY, hashed, owner_reference, typed};
 use crate::snapshot::Settings;
 
-/// Returns the name of the Service that selects the pods of an XBackend. The hash keeps it apart from users' Services, and from
-/// those of other installations, which delete theirs when their own routes no longer need them.
+/// Returns the name of the Service that selects the pods of an XBackend. A hash with the controller's name keeps it distinct from
+/// the Services of users, and from that of another Postern installation, which deletes its Service once its own routes no longer
+/// need it.
 pub fn pod_selector_name(controller: &str, x_backend: &ObjectKey) -> ObjectKey {
     let (namespace, name) = x_backend.parts();
     let service =

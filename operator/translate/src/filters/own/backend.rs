@@ -20,7 +20,8 @@ pub(crate) struct BackendFilter {
     has_sessions: bool,
     pub(crate) tls: Option<FilterTls>,
     pub(crate) uses_cluster_ip: bool,
-    /// Whether the filter has all settings of its Ingress for a Service port, so that other Ingresses' TLS settings do not apply.
+    /// Whether the filter was made from an Ingress, and has that Ingress's protocol and TLS for the Service port. The TLS
+    /// policies that were made from other Ingresses for the same port then do not apply.
     pub(crate) overrides_ingresses: bool,
 }
 

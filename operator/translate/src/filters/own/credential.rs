@@ -50,7 +50,8 @@ fn read<'a>(inputs: &Inputs<'a>, name: &ObjectKey, key: &str) -> Result<&'a str,
     }
 }
 
-/// Returns a Secret that can hold credentials, which messages call `content`. An error is a phrase to follow "Secret NAME".
+/// Returns a Secret, unless it is missing or of the TLS type, which cannot hold credentials. `content` is what the error calls
+/// the credential. An error is a phrase that follows "Secret NAME".
 pub(crate) fn opaque<'a>(inputs: &Inputs<'a>, name: &ObjectKey, content: &str) -> Result<&'a Secret, String> {
     let secret = inputs.get::<Secret>(name).ok_or_else(|| inputs.why_no_secret(name))?;
     if secret.type_.as_deref() == Some(TLS_SECRET_TYPE) {

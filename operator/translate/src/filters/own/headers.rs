@@ -112,7 +112,8 @@ pub(crate) fn name(field: &str, name: &str) -> Result<String, Refusal> {
     Patterns::Refused.check(name).or_else(|error| invalid(format!("in `{field}`, {error}")))?;
     // Backends read `content_length` as `content-length`, so data planes replace all spellings of a name.
     let folded = spelling::folded(parsed.as_str());
-    // Control headers frame a message or are for one hop, except for `authority`, which data planes send like any other.
+    // Headers that frame a message or are for one hop cannot be set. The list of such headers also has `authority`, but data
+    // planes treat that one as an ordinary header.
     if HttpAuthService::CONTROL_HEADERS.contains(&folded.as_str()) && folded != "authority" {
         let fix = if folded == "host" { "use a URLRewrite filter" } else { "use another header" };
         return invalid(format!("`{field}` is `{name}`, which cannot be set here: {fix}"));

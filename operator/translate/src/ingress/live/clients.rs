@@ -1,7 +1,7 @@
-//! The client certificate validation that `auth-tls-secret` sets on the dedicated listener of a host.
+//! The client certificate validation that the annotation `auth-tls-secret` sets on the dedicated listener of an Ingress's host.
 //!
-//! Where a certificate is required, the routes made from the Ingress have an AccessPolicy that requires this very validation, so
-//! they refuse requests wherever it is not in force.
+//! If clients must have a certificate, the routes made from the Ingress also get an AccessPolicy that requires validation against
+//! that Secret. So the routes refuse requests on any listener that does not validate against it.
 
 use postern_api::types::Ingress;
 use postern_config::{ClientValidation, ObjectKey};

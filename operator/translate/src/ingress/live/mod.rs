@@ -30,7 +30,8 @@ use crate::stage::{Context, Stage};
 use crate::tls::certificates;
 use crate::tls::certificates::Pair;
 
-/// The DNS name in the placeholder certificate for a Secret that was not read. It counts as valid for any host that names it.
+/// The DNS name in the placeholder certificate for a Secret that was not read. Such a certificate is assumed to be valid for
+/// every host for which an Ingress names the Secret.
 pub const UNREAD_HOST: &str = "unread.invalid";
 
 /// All Ingresses by name, with the translation of those that are ours.
@@ -43,8 +44,8 @@ impl Stage for Ingresses {
         let conversions = context.results::<Conversions>();
         let Context { inputs, changes, .. } = context;
         let refreshed = self.refresh(inputs, changes, changes.objects::<Ingress>(), |key| {
-            // An Ingress that is converted with its annotations is not among the input objects, but counts as changed when its
-            // conversion changes.
+            // An Ingress that is served with its annotations is not among the input objects, since the objects made from it
+            // replace it. It is looked up in `conversions`, and counts as changed when its conversion changes.
             match inputs.object::<Ingress>(key) {
                 Some(ingress) => Some(resolve(inputs, key, ingress)),
                 None => {
@@ -194,8 +195,9 @@ impl OurIngress {
         }
     }
 
-    /// Returns how the clients of a route's host are validated, if they are. ingress-nginx refuses all requests for a host whose
-    /// CA cannot be read, even if clients need no certificate, so the route responds with 500 unless a policy refuses them.
+    /// Returns how the client certificates of a route's host are validated, if they are. If the CA cannot be read, all requests
+    /// for the host fail, as in ingress-nginx: an AccessPolicy refuses them where a certificate is required, and otherwise the
+    /// route is changed to respond with 500.
     fn clients(
         &mut self,
         inputs: &Inputs<'_>,
@@ -318,8 +320,9 @@ fn candidates(ingress: &ObjectKey, spec: &IngressSpec, host: &str) -> Vec<Object
     names.map(|name| ObjectKey::new(ingress.namespace.as_str(), name)).collect()
 }
 
-/// Returns the first certificate that is valid for a host. If none is, ingress-nginx presents its default certificate instead of
-/// the named one.
+/// Returns the first certificate that is valid for a host: the one that the Ingress has `named` for it, or else one in the
+/// `candidates`. If none is, `named` is still used, except where Postern follows ingress-nginx, which presents its default
+/// certificate.
 fn fitting(
     inputs: &Inputs<'_>,
     named: Option<(CertificateKey, Pair)>,
@@ -331,7 +334,8 @@ fn fitting(
     found.or(named.filter(|(_, pair)| !inputs.settings.mode().copies_details || pair.is_for(UNREAD_HOST)))
 }
 
-/// Returns the certificate for a host. Fails for the catch-all host, whose certificate would hide the Gateway's.
+/// Returns the certificate in a Secret for a host of an Ingress. Fails if `host` is empty, which stands for all hosts: the
+/// certificate would then replace that of the Gateway's listener.
 fn certificate(
     inputs: &Inputs<'_>,
     secret: &ObjectKey,

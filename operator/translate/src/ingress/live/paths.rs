@@ -146,10 +146,11 @@ pub(crate) fn conflict(path: &str, host: &str, older: &ObjectKey) -> Refusal {
     ))
 }
 
-/// Returns the listeners on ports 80 and 443 that the ListenerSets of a namespace add to a Gateway.
+/// Returns parentRefs to the listeners on ports 80 and 443 that the ListenerSets of a namespace add to a Gateway.
 ///
-/// Such a listener takes its host away from all Ingresses, but cert-manager's solver is still an Ingress after a migration. The
-/// references have no port, so that a listener for another host is no reason for a warning.
+/// Such a listener takes its host away from all Ingresses. cert-manager still solves challenges with an Ingress after a migration
+/// to ListenerSets, so that Ingress attaches to these listeners too. The parentRefs have no port, so that a listener for another
+/// host causes no warning.
 pub(super) fn own_listeners(
     inputs: &Inputs<'_>,
     gateway: &ObjectKey,

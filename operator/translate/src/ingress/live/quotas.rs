@@ -20,8 +20,8 @@ pub(super) fn is_guarded(ingress: &Ingress) -> bool {
     !demands.protective.is_empty() || !demands.foreign_guards.is_empty() || !demands.unknown_guards.is_empty()
 }
 
-/// Refuses an Ingress that is beyond a quota. Where namespaces share hosts, an Ingress with an access check is converted all the
-/// same, because it may protect the paths of others. The quota then applies to its routes.
+/// Refuses an Ingress that exceeds a quota of its namespace. Where namespaces share hosts, an Ingress with an access check is not
+/// refused here, because it may protect the paths of other Ingresses. The quota then applies to the routes made from it.
 pub(super) fn admit(inputs: &Inputs<'_>, key: &ObjectKey, ingress: &Ingress) -> Result<(), Refusal> {
     let settings = inputs.settings;
     let is_shared = settings.mode().shares_namespaces
@@ -45,8 +45,8 @@ pub(super) fn closed_hosts(
         all.values_mut().flatten().for_each(|rule| rule.backend_refs.clear());
         return all.into_iter().map(|(host, rules)| closed(&host, rules)).collect();
     }
-    // One rule responds with 500 for the whole host: the quota drops all Ingresses of a host, and annotations can widen the match
-    // of a path.
+    // With annotations, one rule responds with 500 for all paths of a host. The quota refuses all Ingresses of a host together,
+    // and an annotation can make a path match more requests than it says.
     let named = ingress.spec.iter().flat_map(|spec| spec.rules.iter().flatten()).map(fields::host);
     let mut all = BTreeMap::from_iter(aliases(ingress).take(MAX_ALIASES).map(|alias| (alias, true)));
     all.extend(named.map(|host| (host, false)));

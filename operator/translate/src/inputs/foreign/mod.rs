@@ -120,7 +120,8 @@ fn outdated_namespaces(states @ [old, new]: [&ObjectSet; 2], changes: &Changes) 
     outdated
 }
 
-/// Returns other implementations' access checks in a namespace. `by_policies` lists those that Postern's policies replace.
+/// Returns the access checks that other implementations' policies put on the objects of a namespace, by target. `by_policies`
+/// lists the policies that one of Postern's has replaced, which do not count.
 fn of_namespace(
     objects: &ObjectSet,
     namespace: &str,

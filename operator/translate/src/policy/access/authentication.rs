@@ -47,7 +47,8 @@ pub(super) fn translate(draft: &mut Draft<'_, '_>, wanted: &AuthenticationSettin
 
 fn method(draft: &mut Draft<'_, '_>, field: &str, wanted: &AuthenticationMethod) -> Option<Authentication> {
     let AuthenticationMethod { basic, api_key, client_certificate, jwt, oidc } = wanted;
-    // Identity headers are recorded first, so that exempt requests lose them even if the method is invalid.
+    // The headers that carry the user's identity are recorded before the method is checked. Even if it is invalid, they are then
+    // removed from the requests that are exempt from authentication.
     let [user, client, principal] = [
         ("basic", basic.as_ref().and_then(|it| it.header.as_deref())),
         ("apiKey", api_key.as_ref().and_then(|it| it.header.as_deref())),

@@ -10,7 +10,7 @@ use crate::inputs::parents::ParentKey;
 use crate::inputs::targets::{ObjectKind, Target};
 use crate::kinds::Kind;
 
-/// Refuses a policy that has no check, and no other policy to replace at any of its targets.
+/// Refuses a policy that has no check, unless it cancels a `replaceable` policy on one of its targets or on their parents.
 pub(super) fn check(draft: &mut Draft<'_, '_>, key: &ObjectKey, spec: &AccessPolicySpec) {
     if spec.has_check() || key.is_converted() {
         return;

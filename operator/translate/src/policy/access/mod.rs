@@ -167,7 +167,8 @@ fn translate(inputs: &Inputs<'_>, key: &ObjectKey, spec: &AccessPolicySpec) -> T
         is_replaceable: spec.replaceable == Some(true),
         exempt,
         exempts_solvers: spec.exempt_acme_solvers == Some(true),
-        // `inherits_identity` is set even for an invalid policy. Otherwise that policy would replace the login that it relies on.
+        // `inherits_identity` is set even for an invalid policy. Without the flag, a policy with rules on claims would replace
+        // the inherited login that provides those claims.
         inherits_identity: spec.authentication.is_none() && spec.rules().any(|rule| !rule.claims.is_empty()),
         written_headers: draft.written.into_iter().collect(),
         ..fault.map_or(checks, |refusal| config::AccessPolicy::failing(refusal.into()))

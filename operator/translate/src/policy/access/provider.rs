@@ -53,7 +53,8 @@ pub(super) fn translate(
 fn trusted(draft: &mut Draft<'_, '_>, field: &str, wanted: &EntryReference) -> Option<String> {
     let (name, key) = (ObjectKey::new(draft.namespace, wanted.name.as_str()), wanted.key.as_deref());
     let key = key.unwrap_or(AUTHORITY_ENTRY);
-    // The operator truncates ConfigMap entries after `MAX_BODY` bytes, except for `AUTHORITY_ENTRY`.
+    // The operator keeps only the first `MAX_BODY` bytes of a ConfigMap entry, except for `ca.crt`, so the limit depends on the
+    // key.
     let max = if key == AUTHORITY_ENTRY { MAX_AUTHORITY_ENTRY } else { MAX_BODY };
     let parsed = match draft.inputs.get::<ConfigMap>(&name) {
         Some(data) => {

@@ -71,7 +71,8 @@ fn values(
     let mut seen = BTreeSet::new();
     each(field, wanted, |field, wanted| {
         let name = name(&format!("{field}.name"), &wanted.name)?;
-        // An HTTPRoute ignores a second condition on the same header. Here that would exempt more than the policy says.
+        // An HTTPRoute ignores a second condition on the same header. A policy must not, because it would then match more
+        // requests than it says, and an exemption would admit them.
         if !seen.insert(name.clone()) {
             return Err(format!("`{field}.name` repeats `{name}`: remove one of the two"));
         }

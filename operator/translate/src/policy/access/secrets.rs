@@ -55,7 +55,8 @@ pub(super) fn users(
             let (keys, limit) = (one_of(keys.iter().map(|key| format!("`{key}`"))), MAX_CREDENTIAL / 1024);
             format!("has no key {keys} with an htpasswd file: add it, under the key `auth` if it has more than {limit} KiB")
         })?;
-        // nginx refuses every password if no line has a hash. With any hash, nginx might accept one that Postern cannot check.
+        // If no line has a hash, nginx refuses every password, so Postern can do the same. That does not hold for a file with
+        // hashes that Postern cannot check: nginx might accept their passwords.
         let lacks_hash = |line: &[u8]| {
             line.split(|byte| *byte == b':').nth(1).is_none_or(|hash| hash.trim_ascii().is_empty())
         };
@@ -72,7 +73,8 @@ pub(super) fn users(
     Some(file.users)
 }
 
-/// Hashes the passwords that nginx reads as `{PLAIN}PASSWORD`, in the field of each line with this index.
+/// Replaces each `{PLAIN}PASSWORD` in an htpasswd file with its `{SHA}` hash. `field` is the index of the password among the
+/// colon-separated fields of a line.
 fn without_plain_passwords(file: &[u8], field: usize) -> Vec<u8> {
     let lines = file.split(|byte| *byte == b'\n').map(|line| {
         let line = line.strip_suffix(b"\r").unwrap_or(line);

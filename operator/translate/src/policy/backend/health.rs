@@ -36,7 +36,8 @@ pub(super) struct CheckedBackend {
 }
 
 impl CheckedBackend {
-    /// Looks up a backend, and uses defaults if it is missing. `protocol` is the one that its BackendPolicies set.
+    /// Collects the DNS name, protocol and port of a backend, with defaults if it does not exist. `protocol` is the one that its
+    /// BackendPolicies set.
     pub(super) fn new(inputs: &Inputs<'_>, key: &BackendKey, protocol: Option<AppProtocol>) -> Self {
         let authority = key.authority();
         let host = authority.rsplit_once(':').map_or(authority.as_str(), |(host, _)| host).to_owned();

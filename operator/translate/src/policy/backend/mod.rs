@@ -64,8 +64,9 @@ fn protocol(spec: &BackendPolicySpec) -> Option<AppProtocol> {
     })
 }
 
-/// Returns the settings that BackendPolicies give a backend, if any. `fallback` is left out, and `tls` and `protocol` appear only
-/// in `origins`. A UDP port gets only `loadBalancing`, since the others are about connections and requests.
+/// Returns the settings that BackendPolicies give a backend, if any. `fallback` is not included. For `tls` and `protocol`, the
+/// result only names the deciding policy, in `origins`. A UDP port gets only `loadBalancing`, since the other settings are about
+/// connections and requests.
 pub(crate) fn settings(inputs: &Inputs<'_>, key: &BackendKey) -> Option<BackendSettings> {
     let policies = effective::<BackendPolicy>(inputs, &Scope::port(inputs, key));
     if policies.is_empty() {
@@ -159,7 +160,8 @@ struct Decisions<'p, 'i> {
 }
 
 impl Decisions<'_, '_> {
-    /// Returns the value of a setting and records its origin. `value` returns the valid value that a policy has.
+    /// Returns the value of a setting from the policy that takes precedence, and records that policy in `origins`. `value` reads
+    /// the setting from one policy, and returns `None` if it is unset or invalid.
     fn decide<T>(
         &mut self,
         setting: BackendSetting,

@@ -52,7 +52,8 @@ pub(crate) fn decided<'i>(
     Some((policy, tls.map_err(refuse)))
 }
 
-/// Returns why a backend without TLS has to fail: a policy turns on TLS for a port that its target lacks, and may have meant this one.
+/// Returns an error for a backend port without TLS if a policy turns on TLS for a port name that the same Service lacks. The name
+/// may be a typo for this port, which must then not get cleartext.
 pub(crate) fn misdirected(inputs: &Inputs<'_>, key: &BackendKey) -> Option<Refusal> {
     let scope = Scope::backend(inputs, key);
     let (target, _) = scope.innermost().filter(|_| superseding(inputs, &scope).is_none())?;
@@ -67,8 +68,9 @@ fn for_missing_port<P: Policy>(
 ) -> Option<Refusal> {
     let attached = Attached::<P>::new(inputs, target);
     let missing = attached.missing_sections(inputs);
-    // Policies made from Ingresses do not count: they name the port of their route, which fails by itself. Neither do
-    // just-removed policies that stay in force for a few seconds: their port has been removed, and was no typo.
+    // Two kinds of policies do not count. One that was made from an Ingress names the port of its route, so that route fails
+    // anyway if the port is missing. One that was just deleted, and stays in force for a few seconds, names a port that was
+    // removed, not mistyped.
     let is_written = |key: &ObjectKey| !key.is_converted() && !is_lingering(&key.name);
     let mut written = attached.iter().filter(|policy| has_tls(policy.object) && is_written(policy.key));
     written.find_map(|policy| {
@@ -80,8 +82,9 @@ fn for_missing_port<P: Policy>(
     })
 }
 
-/// Names the object that takes precedence over the `tls` of all BackendPolicies in a scope, if there is one. An XBackend whose mode
-/// is `None` has no TLS settings, so that a policy that asks for TLS never results in cleartext.
+/// Names the object whose TLS settings override the `tls` of all BackendPolicies for a backend: its XBackend, or a
+/// BackendTLSPolicy. An XBackend with `tls.mode: None` overrides nothing, so that a policy that asks for TLS never results in
+/// cleartext.
 pub(crate) fn superseding(inputs: &Inputs<'_>, scope: &Scope<'_>) -> Option<String> {
     let (target, _) = scope.innermost()?;
     if target.kind == ObjectKind::XBackend {

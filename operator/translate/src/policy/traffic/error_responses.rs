@@ -19,10 +19,10 @@ use crate::refusal::{Reason, Refusal};
 /// The most bytes in all bodies of one policy. It is per policy, not per Gateway, so no policy takes room from another.
 const MAX_POLICY_BODIES: usize = 512 * 1024;
 
-/// Translates the entries of a policy in `namespace`. Fails if one of them is invalid.
+/// Translates the `errorResponses` of a policy in `namespace`. Fails if an entry is invalid.
 ///
-/// An entry whose reference cannot be followed is left out, and `unresolved` gets the reason. If that leaves none, the result is
-/// `None`, so that the pages of higher levels apply.
+/// An entry whose reference cannot be followed is left out, and `unresolved` gets the reason. If all entries are left out, the
+/// result is `None`, so that the error responses of an inherited policy apply.
 pub(super) fn translate(
     inputs: &Inputs<'_>,
     namespace: &str,

@@ -156,7 +156,8 @@ fn user_agents(UserAgentSettings { user_agent, except }: &UserAgentSettings) -> 
     })
 }
 
-/// Returns a message for each pattern that [`headers`] leaves out. Leaving out the whole setting would reveal more headers.
+/// Returns a message for each pattern in `responseHeaders.remove` that is not supported. [`headers`] skips only those entries,
+/// because dropping the whole setting would let clients see the headers that the other entries remove.
 pub(super) fn unsupported_patterns(wanted: &ResponseHeaderSettings) -> impl Iterator<Item = String> {
     let errors = wanted.remove.iter().filter_map(|name| Patterns::Prefixes.check(name).err());
     errors.map(|error| format!("an entry of `responseHeaders.remove` is ignored, because {error}"))

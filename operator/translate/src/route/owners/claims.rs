@@ -1,8 +1,8 @@
 //! Decides which Ingresses and routes lose a host that several of them claim.
 //!
-//! A namespace claims a host with its oldest Ingress for it, and with its oldest route. Hostnames are compared literally, except
-//! that a host below an older wildcard of another namespace is refused. A host that only an annotation names, which is called an
-//! alias here, is claimed after all others. A TLSRoute claims its hosts against other namespaces only.
+//! The Ingresses of a namespace claim a host together, at the age of the oldest one, and so do its routes. Only equal hostnames
+//! compete, except that a host is also refused if an older wildcard of another namespace covers it. A host that only an
+//! annotation names, called an alias here, loses to all other claims. A TLSRoute competes only with other namespaces.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -45,7 +45,8 @@ impl Loss {
         Some(Self { refusals, rest })
     }
 
-    /// Turns the remainder of the placeholder route that [`claiming`] returned for a TLSRoute back into a TLSRoute.
+    /// For a TLSRoute, hosts are claimed by a placeholder HTTP route from [`claiming`]. Replaces that placeholder in `rest` with
+    /// the real `route`, limited to the attachments that the placeholder has kept.
     pub(super) fn of(mut self, route: &ServedRoute) -> Self {
         if let (ServedRoute::Layer4(route), Some(ServedRoute::Http(rest))) = (route, &self.rest) {
             let rest = Layer4Route { attachments: rest.attachments.clone(), ..Layer4Route::clone(route) };
@@ -117,8 +118,8 @@ impl<'a> Claim<'a> {
         (self.is_route, self.is_alias, is_tls(self.name), self.namespace())
     }
 
-    /// Returns whether this claim of a wildcard precedes a claim of a host below it. If only an annotation names the wildcard, it
-    /// precedes only hosts that only annotations name.
+    /// Returns whether this claim of a wildcard, such as `*.example.com`, wins over a claim of a host that it covers. It has to
+    /// be older. A wildcard that only an annotation names wins only over hosts that only annotations name.
     fn reserves(&self, below: &Self) -> bool {
         let age = |it: &Self| (it.created, it.is_route, it.name);
         age(self) < age(below) && (below.is_alias || !self.is_alias)
@@ -131,7 +132,7 @@ impl<'a> Claim<'a> {
         differs && !is_tls(self.name) && !is_tls(other.name) || self.is_strange_to(other, hosts)
     }
 
-    /// Returns whether another claim is from a different namespace that may not share hosts with this one.
+    /// Returns whether the two claims are from different namespaces, and the settings do not let them share a host.
     pub(super) fn is_strange_to(&self, other: &Self, hosts: Sharing) -> bool {
         let have_owners = if self.is_route { hosts.have_owners } else { !hosts.shares_ingresses };
         let is_apart = self.is_route != other.is_route || have_owners && !hosts.cross_namespace_paths;
@@ -151,7 +152,8 @@ impl<'a> Claim<'a> {
         reason.because(format!("{host} belongs to {owner}, which is older: remove it from one of the two"))
     }
 
-    /// Refuses a host that another Ingress of the namespace protects as a whole with an unsupported annotation.
+    /// Refuses a host if `protective`, another Ingress of the namespace, has an unsupported annotation that is meant to protect
+    /// all paths of that host.
     fn refuse_open(&self, host: Option<&Hostname>, protective: &Self) -> Option<Refusal> {
         let is_other = self.name.key.ingress() != protective.name.key.ingress();
         let host = host.filter(|_| is_other)?;
@@ -179,8 +181,8 @@ impl fmt::Display for Claim<'_> {
     }
 }
 
-/// Returns the hosts that the routes of a Gateway lose, and the routes that keep the hosts' ACME challenges from other
-/// namespaces.
+/// Returns the hosts that each route of a Gateway loses. Also returns generated routes that block the unmatched ACME challenges
+/// for a host, so that a wildcard route of another namespace cannot answer them.
 pub(super) fn losses(
     hosts: Sharing,
     gateway: &ObjectKey,
@@ -237,8 +239,9 @@ pub(super) fn losses(
     (losses, guards.unwrap_or_default())
 }
 
-/// Returns whether a port and host can have an owner. A catch-all route on a port other than 80 and 443 stands for a separate
-/// nginx server, which does not take the catch-all and the health check away from Ingresses.
+/// Returns whether routes and Ingresses compete for a port and host. They always do, except for the catch-all host on a port
+/// other than 80 and 443 where the settings let all namespaces share hosts. A route there is like a separate nginx server, and
+/// must not take the catch-all host and the health check away from Ingresses.
 fn is_contested(place: &Place, hosts: Sharing) -> bool {
     !hosts.shares_ingresses
         || hosts.have_owners
@@ -317,7 +320,7 @@ pub(super) fn out_of_reach(host: Option<&Hostname>) -> Refusal {
     ))
 }
 
-/// Returns the claims of hosts that lose, each with the reason.
+/// Decides who owns each host. Returns the claims that lose, each with the reason.
 fn settle<'a>(hosts: Sharing, claims: &Claims<'a>) -> Lost<'a> {
     let mut lost = Lost::new();
     let mut owners: BTreeMap<Hostname, Claim<'a>> = BTreeMap::new();
@@ -351,7 +354,8 @@ fn settle<'a>(hosts: Sharing, claims: &Claims<'a>) -> Lost<'a> {
     lost
 }
 
-/// Returns the hosts that a route claims, and its hostnames as they are written. `None` is the catch-all host.
+/// Returns the hostnames of a route, both as written and as narrowed by the hostnames of its listeners. `None` is the catch-all
+/// host.
 pub(super) fn hosts(route: &Route, listeners: &Listeners<'_>) -> Vec<Option<Hostname>> {
     let mut all = BTreeSet::new();
     for (attachment, hostname) in route.attachments.iter().flat_map(hostnames) {

@@ -22,7 +22,8 @@ const HTTP: u16 = 80;
 /// The port to which an ACME server follows a redirect.
 const HTTPS: u16 = 443;
 
-/// A Gateway's routes that block the ACME challenges which no route of a host matches, by the oldest route of those hosts.
+/// The generated routes of a Gateway that respond with 500 to the ACME challenges that a host's own routes do not match. Each is
+/// stored under the name of the oldest route of its hosts.
 pub(super) type Guards = BTreeMap<RouteName, ServedRoute>;
 
 /// Returns the name of the route that blocks unmatched ACME challenges for the hosts of `route`. No object's name has a colon.
@@ -34,15 +35,16 @@ pub(crate) fn name(route: &RouteName) -> RouteName {
     RouteName { key, kind }
 }
 
-/// Returns the routes that block unmatched ACME challenges at a Gateway of `namespace`. `owners` are the winning claims by host,
-/// and `served` has the routes that do more than answer challenges, without their lost hosts.
+/// Returns the generated routes that block unmatched ACME challenges at a Gateway in `namespace`. `owners` are the winning claims
+/// by host. `served` are the routes without the hosts that they have lost, except for routes that only answer challenges.
 pub(super) fn of_owners(
     namespace: &str,
     listeners: &Listeners<'_>,
     owners: &BTreeMap<&Option<Hostname>, BTreeSet<Claim<'_>>>,
     served: &[(&RouteName, &Arc<Route>)],
 ) -> Guards {
-    // For each listener and hostname: the namespace of its routes, and whether they match all challenges.
+    // `present` has, for each listener and hostname, the namespace of its routes and whether one of them matches all ACME
+    // challenges.
     let mut present: BTreeMap<(&str, Option<Hostname>), (&str, bool)> = BTreeMap::new();
     for (name, route) in served.iter().filter(|(name, _)| !is_tls(name)) {
         let takes_all = route.rules.iter().flat_map(|rule| &rule.matches).any(matches_all_challenges);
@@ -56,7 +58,8 @@ pub(super) fn of_owners(
     let mut guarded: BTreeMap<RouteName, BTreeMap<ListenerName, Vec<Hostname>>> = BTreeMap::new();
     for (hosts, claims) in owners {
         let (Some(host), Some(owner)) = (Option::as_ref(*hosts), claims.first()) else { continue };
-        // An exact host of an Ingress has dedicated listeners, so its requests never reach a wildcard.
+        // An exact host of an Ingress needs no blocking route: it has dedicated listeners, so its requests never reach a wildcard
+        // route.
         if !owner.is_route && !is_tls(owner.name) && !host.is_wildcard() {
             continue;
         }
@@ -66,7 +69,8 @@ pub(super) fn of_owners(
             if at(Some(host.clone())).is_some_and(|(_, takes_all)| takes_all) {
                 continue;
             }
-            // Only the nearest wildcard counts: the challenges that it does not match reach that wildcard's own blocking route.
+            // Only the most specific wildcard that covers the host counts. Challenges that its routes do not match either are
+            // stopped by the blocking route of that wildcard.
             let Some((next, _)) = wildcards_above(host).map(Some).chain([None]).find_map(at) else {
                 continue;
             };

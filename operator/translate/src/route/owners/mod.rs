@@ -26,7 +26,7 @@ use crate::stage::{Context, Stage};
 struct Sharing {
     have_owners: bool,
     cross_namespace_paths: bool,
-    /// Whether the Ingresses of different namespaces share hosts, whatever holds for routes.
+    /// Whether Ingresses of different namespaces may share a host, even if `have_owners` forbids that for routes.
     shares_ingresses: bool,
 }
 
@@ -44,7 +44,7 @@ struct OfGateway {
     ingresses: usize,
     /// The hosts that each route loses. Routes that lose nothing have no entry.
     losses: BTreeMap<RouteName, Loss>,
-    /// The routes that keep ACME challenges from the wildcards of other namespaces.
+    /// The generated routes that keep a host's ACME challenges from reaching the wildcard routes of other namespaces.
     guards: Guards,
 }
 
@@ -76,7 +76,7 @@ impl Stage for Owners {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The owners follow from the Gateways and the routes.
+        // This stage depends only on the Gateways and routes that earlier stages have translated.
         false
     }
 }
@@ -87,7 +87,7 @@ impl Owners {
         self.0.get(gateway)?.losses.get(route)
     }
 
-    /// Returns a route as a Gateway serves it, without the hosts that it has lost.
+    /// Returns a route as a Gateway serves it: without the hosts that the route has lost to other owners.
     pub(crate) fn rest<'a>(
         &'a self,
         gateway: &ObjectKey,
@@ -97,7 +97,8 @@ impl Owners {
         self.loss(gateway, route).map_or_else(|| routes.peek(route)?.at(gateway), |loss| loss.rest.as_ref())
     }
 
-    /// Returns the route that blocks unmatched ACME challenges for the hosts of `route` at a Gateway, if they need one.
+    /// Returns the generated route that responds with 500 to unmatched ACME challenges for the hosts of `route` at a Gateway, if
+    /// any.
     pub(crate) fn guard(&self, gateway: &ObjectKey, route: &RouteName) -> Option<&ServedRoute> {
         self.0.get(gateway)?.guards.get(route)
     }
@@ -133,7 +134,7 @@ impl OfGateway {
     ) {
         let served = |name: &RouteName| routes.peek(name)?.at(gateway);
         let route = |name: &RouteName| claims::claiming(name, served(name)?, hosts);
-        // Without Ingresses and without host ownership, routes share all hosts.
+        // No route can lose a host if the Gateway serves no Ingress, and the settings do not give hosts to single namespaces.
         let is_shared = |of: &Self| !hosts.have_owners && of.ingresses == 0;
         let (was_shared, mut changed) = (is_shared(self), self.hosts_of(touched));
         for name in &*touched {
@@ -143,7 +144,8 @@ impl OfGateway {
             return touched.extend(std::mem::take(&mut self.losses).into_keys());
         }
         changed.extend(self.hosts_of(touched));
-        // A route without a hostname takes no host from others, but decides whether their ACME challenges need blocking.
+        // A route without a hostname takes no host from other routes. But it would get their unmatched ACME challenges, so a
+        // change of it can decide whether those have to be blocked.
         let concerns_guards = hosts.have_owners && changed.contains(&None);
         if was_shared || concerns_guards || changed.iter().flatten().any(Hostname::is_wildcard) {
             touched.extend(self.hosts.keys().cloned());
@@ -158,7 +160,8 @@ impl OfGateway {
         let rivals = self.routes_of(contested).into_iter().filter_map(|name| Some((name, route(name)?)));
         let rivals = Vec::from_iter(rivals);
         let rivals = rivals.iter().map(|(name, route)| (*name, route));
-        // Only the touched routes are updated, because only they have been compared with all of their rivals.
+        // Only the results for the `touched` routes are kept. `rivals` has all routes that compete with those, but not all that
+        // compete with the other rivals.
         let (mut losses, mut guards) =
             claims::losses(hosts, gateway, listeners, &Vec::from_iter(rivals), routes);
         for name in &*touched {

@@ -1,7 +1,7 @@
 //! Solvers: routes that only answer ACME challenges. They claim no host, and are served alongside the host's owner.
 //!
-//! A tenant that answers a challenge gets a certificate for the host. So a solver has to come from a namespace that has the host
-//! already: as its owner, or by a listener.
+//! A tenant that answers a challenge gets a certificate for the host. So a solver has to come from a namespace that controls the
+//! host already, because it owns the host or has a listener for it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,8 +29,8 @@ pub(super) struct Settled<'a> {
 }
 
 impl Settled<'_> {
-    /// Returns the changed attachments and lost hosts of a route that only answers ACME challenges; `None` if it is served as
-    /// written.
+    /// Returns the listeners on which a route that only answers ACME challenges is really served, and the hosts for which it is
+    /// refused. `None` if the route is served as written.
     pub(super) fn loss(&self, name: &RouteName, route: &Route) -> Option<Loss> {
         let solver = Claim::new(name, route);
         let (mut refusals, mut attached) = (Vec::new(), BTreeMap::<ListenerName, Vec<Hostname>>::new());
@@ -47,7 +47,8 @@ impl Settled<'_> {
             }
             reached.push(place);
         }
-        // A route keeps a listener that gets no requests for its host, unless that would make a refused route look accepted.
+        // `hidden` are the attachments whose requests go to a more specific listener. A route keeps them, unless all its other
+        // attachments are refused: the route would then look accepted.
         let is_refused = attached.is_empty() && !refusals.is_empty();
         for (listener, hostname, place) in hidden {
             if solver.is_route && !is_refused {
@@ -62,8 +63,9 @@ impl Settled<'_> {
         Loss::new(route, attachments.collect(), refusals)
     }
 
-    /// Returns the listener that gets the requests for a hostname on a listener of the Gateway. A route for ACME challenges never
-    /// creates a dedicated listener for its host, which would take all other requests from the host's routes.
+    /// Returns the listener to which a route for ACME challenges attaches: the dedicated listener of `hostname` if one exists, or
+    /// else `listener`. Such a route never creates a dedicated listener, which would take all other requests from the host's
+    /// routes.
     fn taker(&self, listener: &ListenerName, hostname: Option<&Hostname>) -> ListenerName {
         let own = hostname.map(|host| ListenerParts::join(listener, host));
         own.filter(|own| self.host_listeners.contains(own)).unwrap_or_else(|| listener.clone())

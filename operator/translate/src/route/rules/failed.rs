@@ -32,7 +32,8 @@ impl FailedRule {
         Some(Self::new(rule.index, filters, backends))
     }
 
-    /// Adds the identity headers from the filters' specs, since a filter whose service or keys are missing has no translation.
+    /// Adds the identity headers that the rule's ExternalAuth and Claims filters would set. They are read from the specs, because
+    /// a filter whose service or keys are missing has no translation.
     pub(super) fn with_written<'a>(
         mut self,
         inputs: &Inputs<'_>,

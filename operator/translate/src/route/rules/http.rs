@@ -116,7 +116,8 @@ pub(super) fn plain_start(pattern: &str) -> PathMatch {
     PathMatch::RegularExpression(format!("{flags}{}.*", plain.replace('.', r"\.")))
 }
 
-/// Returns whether an expression has a `|` that is not surely inside of a group or a class.
+/// Returns whether an expression may have alternatives at its top level, as `/a|/b` has, so that its matches need not share a
+/// beginning. A `|` inside of a group or a class does not count, unless the brackets are unbalanced.
 fn may_begin_otherwise(pattern: &str) -> bool {
     let (mut depth, mut is_in_class, mut rest) = (0_usize, false, pattern.chars());
     while let Some(next) = rest.next() {

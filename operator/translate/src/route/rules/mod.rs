@@ -109,7 +109,7 @@ impl Rules {
         }
     }
 
-    /// Records what [`Self::warning`] says about a rule, if that is served.
+    /// Records the warnings about a rule's filters for [`Self::warning`], unless the rule is rejected.
     fn note_warnings(&mut self, rule: &RuleDraft<'_>) {
         if !rule.refusals.is_empty() {
             return;
@@ -177,8 +177,8 @@ pub(crate) fn translate(inputs: &Inputs<'_>, own_filters: &OwnFilters, route: &A
     Rules { served: ServedRules::Http(served), ..rules }
 }
 
-/// Returns rules that fail the requests of a route. Beyond the quota of regular expressions, each expression is replaced by its
-/// literal beginning, which matches more but costs no more than its text.
+/// Returns the rules of a route with their matches, but each responding with an error. If the route exceeds the quota of regular
+/// expressions, each expression is cut to its literal beginning, which matches more but costs no more than its text.
 pub(super) fn failing(inputs: &Inputs<'_>, route: &AnyRoute<'_>, refusal: &Refusal) -> ServedRules {
     let is_beyond = inputs.exceeds_expressions(route.kind.into(), route.key);
     let check = |pattern: &str| if is_beyond { Err(String::new()) } else { inputs.check_regex(pattern) };
@@ -323,7 +323,8 @@ impl RuleDraft<'_> {
     }
 }
 
-/// Returns the target of a reference that cannot be followed. For ingress-nginx, a missing Service or port has no endpoints.
+/// Returns where the requests go for a backendRef that cannot be followed: usually to an error. For an Ingress that is served
+/// with its annotations, a missing Service or port is instead a backend without endpoints, as in ingress-nginx.
 fn unresolved_target(
     inputs: &Inputs<'_>,
     route: &AnyRoute<'_>,

@@ -1,8 +1,8 @@
-//! Keeps the precedence of matches that cannot be read.
+//! Keeps the precedence of invalid matches.
 //!
-//! A rule with such a match fails, and takes at least the requests that its author meant. But a wider match ranks lower, so an
-//! open rule could win them. The rules of routes with access checks therefore also get matches that rank as the intended one
-//! would.
+//! A rule with an invalid match responds with an error, and its match is widened to cover all requests that its author may have
+//! meant. But a wider match ranks lower, so an unprotected rule could win those requests. In a route with access checks, the rule
+//! therefore also gets matches that rank as high as the intended one would.
 
 use postern_api::kinds::RouteObject;
 use postern_api::types::{
@@ -17,7 +17,7 @@ use crate::inputs::Inputs;
 /// An expression that matches the empty text. It pads other expressions, because the longer expression wins.
 const PADDING: &str = "(?:)";
 
-/// Adds matches with the intended precedence to a rule that is refused.
+/// Adds matches to a failing rule that rank as high as its invalid matches would have ranked.
 pub(super) fn keep(inputs: &Inputs<'_>, route: RouteObject<'_>, rule: &mut RuleDraft<'_>) {
     let ranked: Vec<RouteMatch> = match route {
         RouteObject::HttpRoute(route) => {
@@ -96,7 +96,7 @@ fn of_any_type(text: &str) -> Vec<PathMatch> {
     literal.into_iter().flatten().chain([longer_than(text.len(), &plain_start(text))]).collect()
 }
 
-/// Returns an expression of more than `length` bytes that matches the same as `path`, which is an expression or the prefix `/`.
+/// Pads `path`, a regular expression or the prefix `/`, to an expression of more than `length` bytes that matches the same paths.
 fn longer_than(length: usize, path: &PathMatch) -> PathMatch {
     let text = if let PathMatch::RegularExpression(text) = path { text } else { ".*" };
     let padding = (length + 2).saturating_sub(text.len()).div_ceil(PADDING.len());

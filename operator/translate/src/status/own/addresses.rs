@@ -91,7 +91,8 @@ impl AddressUse {
     ) -> Option<Risk> {
         context.inputs.depend_on_serving(&Target::gateway(gateway));
         let ours = context.results::<Gateways>().peek(gateway)?.as_ref()?;
-        // If it is only assumed that client addresses are hidden, warn only where that would open the policy to every client.
+        // If it is only assumed that the Gateway sees node addresses, the warning is limited to fields that allow or exempt a
+        // private network. Those would then admit every client.
         let mut causes =
             ours.plan.hidden_clients.iter().filter(|hidden| !hidden.is_assumed || self.favors_private);
         let served = (gateway, &*ours.plan.config);
@@ -111,7 +112,8 @@ impl AddressUse {
         Some(Risk { kind, ..hidden.risk(gateway, format!("spec.{field}"), &format!("`{field}` {effect}")) })
     }
 
-    /// Returns whether `hidden` affects a listener of the target; `None` if the Gateway does not serve the target.
+    /// Returns whether this cause of `hidden` client addresses applies to a listener that the policy's target is served on;
+    /// `None` if the Gateway does not serve the target.
     fn is_affected(
         &self,
         context: &Context<'_>,

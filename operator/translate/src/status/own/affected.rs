@@ -98,7 +98,7 @@ impl<P: Marking> Stage for AffectedTargets<P> {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The conditions follow from earlier stages.
+        // This stage depends only on the results of earlier stages.
         false
     }
 }
@@ -144,7 +144,8 @@ fn mark<P: Marking>(conditions: &mut Vec<Condition>, policies: &BTreeSet<&Object
     add_condition(conditions, P::CONDITION, message);
 }
 
-/// Adds a condition whose type sorts after all that earlier stages have set.
+/// Appends a True condition with the reason `PolicyAffected`. The list stays sorted, as long as `kind` sorts after the types that
+/// earlier stages have set.
 pub(super) fn add_condition(conditions: &mut Vec<Condition>, kind: &str, message: String) {
     conditions.push(Condition {
         kind: kind.into(),

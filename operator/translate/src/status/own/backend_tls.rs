@@ -47,7 +47,7 @@ impl Stage for BackendTlsMarks {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The condition follows from earlier stages.
+        // This stage depends only on the results of earlier stages.
         false
     }
 }

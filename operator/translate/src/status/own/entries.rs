@@ -216,7 +216,7 @@ fn overridden(findings: &[&Finding]) -> Option<String> {
         true => format!("policy `{rival}` enforces {} at a higher level", quoted(settings)),
         false => format!("policy `{rival}` sets {} at a lower level", quoted(settings)),
     });
-    // The message has no count, which would change the status whenever any team adds a policy.
+    // The message does not say how many further policies there are, or the status would change whenever any team adds one.
     let more = (rivals.len() > FEW).then(|| "further policies override settings too".to_owned());
     let superseding = findings.iter().filter_map(|it| match it {
         Finding::Superseded { by, setting } => Some(format!("{by} takes precedence over `{setting}`")),

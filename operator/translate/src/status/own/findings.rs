@@ -37,11 +37,12 @@ pub(super) enum Finding {
     Risk(Risk),
     /// The named policy, which is at a lower level, replaces this AccessPolicy.
     Replaced(PolicyName),
-    /// The policy decides a setting, or is an access or rate limit policy in force.
+    /// The policy has an effect: it decides at least one setting, or is an access or rate limit policy that is in force.
     Decides,
 }
 
-/// The findings about the policies that cover the requests of one target, including the policies of the levels above it.
+/// The findings about all policies that apply to the requests of one target, including inherited ones, such as those of a route's
+/// Gateway.
 #[derive(Debug, Default)]
 pub(crate) struct Findings {
     /// All findings, as (policy, Gateway, finding).
@@ -50,7 +51,8 @@ pub(crate) struct Findings {
     pub(super) affecting: BTreeSet<(ObjectKey, Option<String>, ObjectKey)>,
 }
 
-/// The Gateways that serve a target, each with the chains of listener, rule or port that its requests pass there.
+/// The Gateways that serve a target, each with the scopes that the target's requests pass there. A scope is a chain such as
+/// Gateway, listener, route and rule.
 pub(super) type Places<'c> = BTreeMap<&'c ObjectKey, Vec<Scope<'c>>>;
 
 impl Findings {
@@ -91,7 +93,8 @@ impl Findings {
         self.all.extend(all.into_iter().map(|finding| (policy.clone(), gateway.clone(), finding)));
     }
 
-    /// Adds the findings for one chain of policy levels that requests pass.
+    /// Adds the findings for the policies of one scope. `levels` has them grouped by where they are attached, from the Gateway or
+    /// Service down to the rule or port.
     fn add<P: OwnPolicy>(
         &mut self,
         context: &Context<'_>,
@@ -142,7 +145,8 @@ impl Findings {
     }
 }
 
-/// Returns the finding about a policy for a part of its target that a Gateway does not serve, given the sections that are `missing`.
+/// Returns the finding for a policy that applies to nothing at a Gateway: it names one of the `missing` sections, or its target
+/// has no valid HTTP or HTTPS listener.
 pub(super) fn unserved<P: OwnPolicy>(
     policy: &AttachedPolicy<'_, P>,
     missing: &BTreeMap<&str, Refusal>,
@@ -151,7 +155,8 @@ pub(super) fn unserved<P: OwnPolicy>(
     missing.or_else(|| without_http(policy.target, policy.section)).map(Finding::NoSection)
 }
 
-/// Returns why a policy for listeners has no effect. Returns `None` for ports and rules, which a Gateway need not use.
+/// Returns the message for a policy on a Gateway or ListenerSet that has no HTTP listener for it. Returns `None` for other
+/// targets, because it is no mistake if a Gateway does not use some port or rule.
 fn without_http(target: &Target, section: Option<&str>) -> Option<String> {
     let named = section.map(|name| format!(" named `{name}`")).unwrap_or_default();
     matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet).then(|| {
@@ -194,7 +199,7 @@ fn of_listeners<'c>(context: &'c Context<'_>, target: &'c Target) -> Places<'c> 
     Places::from([(gateway, names.map(|name| Scope::listener(gateway, name)).collect())])
 }
 
-/// Returns the rules of a route that carries HTTP, each on each of its listeners.
+/// Returns the scope of each rule of an HTTPRoute or GRPCRoute on each of its listeners, by Gateway.
 pub(super) fn of_route<'c>(context: &'c Context<'_>, name: &RouteName) -> Places<'c> {
     let (routes, owners) = (context.results::<RouteResults>(), context.results::<Owners>());
     // The routes of an Ingress exist as objects, which policies can target, only if the Ingress is converted.

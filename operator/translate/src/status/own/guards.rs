@@ -56,7 +56,7 @@ impl OwnPolicy for AccessPolicy {
             for policy in attached.iter().filter(|it| !served.contains(&it.section)) {
                 let message = match policy.section.and_then(|name| missing.get(name)) {
                     Some(refusal) => refusal.message.clone(),
-                    // A rule that this Gateway does not serve needs no finding here.
+                    // It is no mistake if this Gateway does not serve the route rule that the policy names.
                     None if matches!(target.kind, ObjectKind::Route(_)) => continue,
                     None => {
                         let named = policy.section.map(|name| format!(" named `{name}`")).unwrap_or_default();
@@ -153,7 +153,8 @@ fn add(
     }
 }
 
-/// Returns the warning about an AccessPolicy without a check. It is valid, since it replaces one on another listener or target.
+/// Returns the warning about an AccessPolicy that has no check, on a listener where it replaces no inherited policy. The policy
+/// is still valid, since it replaces one on another listener or target.
 fn without_check() -> Risk {
     Risk {
         path: "spec".into(),
@@ -172,7 +173,8 @@ fn without_identity() -> Risk {
     }
 }
 
-/// Returns the warning about a policy with HTTP checks on a layer 4 listener. On a layer 4 route, such checks make it invalid.
+/// Returns the warning about a policy whose checks need HTTP, but that covers a TCP, TLS or UDP listener. A policy that targets a
+/// TCP, TLS or UDP route with such checks is refused as invalid instead.
 fn without_http(
     attached: &AttachedPolicy<'_, AccessPolicy>,
     settings: &postern_config::AccessPolicy,

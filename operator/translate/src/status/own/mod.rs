@@ -50,7 +50,8 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
         Vec::new()
     }
 
-    /// Adds the namespaces in which the policies and routes made from Ingresses may need a status after the latest changes.
+    /// Adds to `watched` the namespaces in which the objects made from Ingresses may have a problem after the latest changes, so
+    /// that their statuses have to be computed. The default is all namespaces.
     fn watch(_context: &Context<'_>, watched: &mut Watched) {
         watched.add_all();
     }
@@ -60,7 +61,8 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
         Findings::new::<Self>(context, target)
     }
 
-    /// Returns the parts of the configuration that may carry a policy with these targets to the data planes of a Gateway.
+    /// Returns the keys of the configuration resources through which a policy with these targets may reach a Gateway's data
+    /// planes. If data planes refuse one of them, the policy is not programmed.
     fn carriers(
         context: &Context<'_>,
         policy: &ObjectKey,
@@ -93,7 +95,8 @@ pub(crate) trait OwnPolicy: Policy + std::fmt::Debug + 'static {
         None
     }
 
-    /// Returns a warning about a setting that a policy decides at a Gateway. Fails if the Gateway does not allow the setting.
+    /// Returns a warning if the value that a policy gives a setting is unsafe at a Gateway, as unverified TLS is. Fails if the
+    /// Gateway forbids the value.
     fn caveat(
         _context: &Context<'_>,
         _policy: &ObjectKey,
@@ -111,7 +114,8 @@ impl OwnPolicy for TrafficPolicy {
         policy.map_or_else(Vec::new, |policy| patterns::of_traffic(&policy.settings))
     }
 
-    /// A valid policy made from an Ingress needs no status, unless a user has a policy for the same route or for its listeners.
+    /// The status of a valid TrafficPolicy made from an Ingress is computed only if a user's policy may override it: one in the
+    /// same namespace, or one on a Gateway or ListenerSet.
     fn watch(context: &Context<'_>, watched: &mut Watched) {
         let mut targets = context.changes.policy_targets::<Self>();
         if targets.any(|target| matches!(target.kind, ObjectKind::Gateway | ObjectKind::ListenerSet)) {
@@ -201,8 +205,8 @@ pub(crate) struct OwnStatuses<P> {
 /// The status of a policy, with the Gateways that it reaches and its warnings.
 #[derive(Debug)]
 struct Reported {
-    /// The status; `None` if no Gateway of ours serves the existing targets, or if the policy is made from an Ingress and has no
-    /// problem.
+    /// The status. `None` if the policy's targets exist but no Gateway of ours serves them, or if the policy was made from an
+    /// Ingress and has no problem.
     status: Option<Arc<PolicyStatus>>,
     generation: i64,
     /// All Gateways that the policy reaches. A status may have room for only some of them.
@@ -218,7 +222,7 @@ impl<P> Default for OwnStatuses<P> {
 }
 
 impl<P: OwnPolicy> Stage for OwnStatuses<P> {
-    /// The targets that were examined again.
+    /// The policy targets, such as routes and Services, for which this run has recomputed which policies apply.
     type Changed = Vec<Target>;
 
     fn run(&mut self, context: &mut Context<'_>) -> Vec<Target> {
@@ -266,8 +270,8 @@ impl<P: OwnPolicy> Stage for OwnStatuses<P> {
 }
 
 impl<P> OwnStatuses<P> {
-    /// Updates the counts of each policy's findings from the `examined` targets. Returns the policies that have gained or lost
-    /// one.
+    /// Updates how many targets yield each finding of each policy, given the targets that were `examined` in this run. Returns
+    /// the policies that have gained or lost a finding.
     fn count(&mut self, examined: &Refreshed<Target, Findings>) -> BTreeSet<ObjectKey> {
         let mut balance = BTreeMap::new();
         for (findings, more) in examined.balance(&self.targets) {

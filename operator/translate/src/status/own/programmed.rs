@@ -15,8 +15,9 @@ use crate::snapshot::{Observed, ObservedGateway};
 use crate::stage::Context;
 use crate::translation::Translation;
 
-/// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the resources that
-/// deliver the object. The objects that Ingresses are converted into are not tracked, since nobody sees their statuses.
+/// Returns why the data planes of a Gateway do not apply this generation of an object yet. `carriers` returns the keys of the
+/// configuration resources that contain the object, which data planes may have refused. Objects made from Ingresses are not
+/// tracked, since nobody sees their statuses.
 pub(in crate::status) fn reconciling(
     observed: &Observed,
     gateway: &ObjectKey,
@@ -39,7 +40,8 @@ pub(in crate::status) fn reconciling(
     })
 }
 
-/// Returns the objects of a kind for which [`reconciling`] may have changed since the observations `before`.
+/// Returns the objects of a kind for which [`reconciling`] may give another answer now than with `before`, the earlier reports of
+/// the data planes.
 pub(in crate::status) fn concerned(
     context: &Context<'_>,
     kind: Kind,
@@ -67,7 +69,7 @@ pub(in crate::status) fn concerned(
     names.into_iter().filter(|name| name.0 == kind).map(|name| name.1.clone()).collect()
 }
 
-/// Records which generation of an object the configurations of some Gateways are made of; `None` if it does not reach them any more.
+/// Records which `generation` of an object is in the configurations of these Gateways; `None` if the object is no longer in them.
 pub(in crate::status) fn set_generation(
     translation: &mut Translation,
     name: &ObjectRef,
@@ -98,7 +100,8 @@ pub(in crate::status) fn within_bounds(
     let worst = |kind: ConditionType| {
         let all = rest.iter().flat_map(|entry| entry.conditions.iter().map(move |it| (entry, it)));
         let of_kind = all.filter(|(_, it)| it.kind == kind.as_str());
-        // A healthy condition has its type as its reason.
+        // The worst condition is a False one, or else one with a special reason. A fully healthy condition has its type as its
+        // reason.
         let (entry, worst) =
             of_kind.min_by_key(|(_, it)| (it.status == ConditionStatus::True, it.reason == it.kind))?;
         let place = if worst.reason == worst.kind {

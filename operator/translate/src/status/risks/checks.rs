@@ -43,7 +43,8 @@ pub(super) fn risks(route: &Ways, others: &[&Ways]) -> Vec<ObjectRisk> {
         add(rule, rule.matched_header());
     }
     Rule::all(route).for_each(|rule| add(rule, rule.unwritten_header()));
-    // A second Ingress is the only way to exempt a path from the annotations of the first.
+    // Two Ingresses are not compared with each other: an open path in a second Ingress is the only way to exempt that path from
+    // the annotations of the first, and so is intended.
     let others = [route]
         .into_iter()
         .chain(others.iter().copied())
@@ -120,8 +121,8 @@ impl<'a> Rule<'a> {
                 port,
                 ..
             }) => {
-                // The listener's port may be mapped to 443, so a redirect without a port is taken to lead to another listener
-                // only if the route names its own listener.
+                // A redirect without a port leads to 443, which may be mapped to this listener's port. So it counts as leading
+                // back here too, unless the route's parentRefs name a listener or a port.
                 let is_same_port = port.unwrap_or(Scheme::Https.port()) == way.listener.port.number
                     || port.is_none() && self.route.takes_any_listener;
                 is_same_port && (hostname.is_none() || way.hostnames().any(|own| way.hosts(own) == *hostname))
@@ -173,14 +174,15 @@ impl<'a> Rule<'a> {
         format!("{role}{} `{}`", backend.kind, backend.object)
     }
 
-    /// Returns a backend that this rule reaches, and that `other` names.
+    /// Returns a backend that this rule forwards or fails over to, and that is in the backendRefs of `other`.
     fn common_backend(self, other: Self) -> Option<&'a BackendKey> {
         self.way
             .reached()
             .find(|mine| other.way.backends().any(|theirs| theirs.without_filter() == mine.without_filter()))
     }
 
-    /// Finds that the rule precedes a redirect to HTTPS on a listener that its route does not ask for by name.
+    /// Returns a warning if this rule takes precedence over a `redirect` to HTTPS, and so serves cleartext. A route that names
+    /// its listeners is assumed to want that.
     fn cleartext(self, redirect: Self) -> Option<Risk> {
         let beats = |mine: Entry<'a>| {
             redirect.entries().any(|theirs| {
@@ -203,7 +205,8 @@ impl<'a> Rule<'a> {
         })
     }
 
-    /// Finds that the rule takes the requests of a protected one, or reaches its backend.
+    /// Returns a warning if this rule lacks an access check of the `protected` rule, and takes its requests or reaches its
+    /// backend.
     fn bypass(self, protected: Self) -> Option<Risk> {
         let check = self.lacking(protected)?;
         let hint = match check {
@@ -232,7 +235,8 @@ impl<'a> Rule<'a> {
         ))
     }
 
-    /// Returns a check of another rule that this one lacks, unless this one has a check of its own instead.
+    /// Returns an access check that the `protected` rule has and this rule lacks. `None` if the difference looks intended: this
+    /// rule has a different check or replaces a policy, or it only matches CORS preflights.
     fn lacking(self, protected: Self) -> Option<&'a Check> {
         let (mine, theirs) = (&self.way.checks, &protected.way.checks);
         let is_decided = self.way.replaces && !protected.way.replaces
@@ -245,7 +249,8 @@ impl<'a> Rule<'a> {
             .filter(|_| !is_decided && !is_for_preflights)
     }
 
-    /// Returns whether this rule takes precedence over `other` for the same hosts and path.
+    /// Returns whether this rule gets requests that `other` matches too, by taking precedence on the same listener, hosts and
+    /// path.
     fn takes_requests(self, other: Self) -> bool {
         let takes = |mine: Entry<'a>, theirs: Entry<'a>| {
             let (wanted, protected) = (mine.1, theirs.1);
@@ -264,7 +269,8 @@ impl<'a> Rule<'a> {
             && self.entries().any(|mine| other.entries().any(|theirs| takes(mine, theirs)))
     }
 
-    /// Returns whether this rule is the public part of an application of which another rule protects a part.
+    /// Returns whether this rule is meant to be the public part of an application, as `/` is beside a `protected` rule for
+    /// `/admin`. Their common backend is then no reason for a warning.
     fn is_public_part(self, protected: Self) -> bool {
         let is_same_route = self.route.name == protected.route.name;
         if is_same_route && self.way.gateway != protected.way.gateway {

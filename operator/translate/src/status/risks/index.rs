@@ -1,8 +1,8 @@
-//! Finds the few routes that a route has to be compared with, and the routes that a change of another one concerns.
+//! Finds the few routes that a route has to be compared with, and the routes to compare again after another one has changed.
 //!
-//! A topic is a backend, a path or a redirect. A route "offers" the topics on which others could undermine it, and "asks" for
-//! those on which it could undermine others. Only an offer with more access checks than the question counts, so routes with the
-//! same policy of their Gateway are never compared.
+//! A topic is a backend, a path or a redirect that routes can have in common. The index has an "offer" for each topic that a
+//! route protects, and a "question" for each topic that a route uses. Two routes are compared only if the offer of one has more
+//! access checks than the question of the other, so routes that only share their Gateway's policy are never compared.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,13 +31,14 @@ enum Topic<'a> {
 type Digest = u64;
 /// The number of access checks that requests pass at a rule on one listener.
 type Strength = usize;
-/// A route in an ordered set. No entry has `None`, which is where the entries with one hash begin.
+/// The route in an entry of `offers` or `questions`. `None` is never stored: it is the lower bound of range queries.
 type Member = Option<Arc<RouteName>>;
-/// The backends, paths and redirects whose best-protected routes have changed, each with the most access checks among those.
+/// The backends, paths and redirects for which one of the best-protected routes has changed, each with the highest number of
+/// access checks among the changed routes.
 pub(super) type Shifts = BTreeMap<Digest, Strength>;
 
-/// An index of routes by the backends, paths and redirects that they protect (offers) or use (questions). While no route protects
-/// anything, it keeps no questions either.
+/// An index of routes by the backends, paths and redirects that they protect (`offers`) or use (`questions`). While no route
+/// protects anything, `questions` stays empty too.
 #[derive(Debug, Default)]
 pub(super) struct Index {
     offering: BTreeMap<Arc<RouteName>, Ways>,
@@ -47,12 +48,13 @@ pub(super) struct Index {
 }
 
 impl Index {
-    /// Returns whether no route has anything that another could undermine.
+    /// Returns whether no route has an access check or a redirect to HTTPS that another route could bypass.
     pub(super) fn is_empty(&self) -> bool {
         self.offering.is_empty()
     }
 
-    /// Replaces the backends, paths and redirects that a route protects, and adds what that changes to `shifts`.
+    /// Records which backends, paths and redirects a route now protects. Adds to `shifts` those for which the route is or was
+    /// among the best-protected ones.
     pub(super) fn offer(&mut self, name: &RouteName, ways: Option<Ways>, shifts: &mut Shifts) {
         if self.offering.get(name) == ways.as_ref() {
             return;
@@ -106,7 +108,8 @@ impl Index {
         others.filter_map(|other| self.offering.get(other)).collect()
     }
 
-    /// Returns the first routes that protect a backend, path or redirect with more than `above` access checks.
+    /// Returns up to `MAX_COMPARED` routes that protect a backend, path or redirect with more than `above` access checks, those
+    /// with the most checks first.
     fn leading(&self, topic: Digest, above: Strength) -> impl Iterator<Item = &Arc<RouteName>> {
         let stronger =
             self.offers.range((topic, Reverse(Strength::MAX), None)..(topic, Reverse(above), None));
@@ -134,7 +137,8 @@ fn questions(ways: &Ways) -> Vec<(Digest, Strength)> {
     }))
 }
 
-/// Returns `backends` and the paths of a rule on one listener, each with the rule's number of access checks.
+/// Returns the index entries for a rule on one listener: the given `backends` and the rule's paths, each with the rule's number
+/// of access checks.
 fn targets<'a>(
     way: &'a Way,
     backends: impl Iterator<Item = &'a BackendKey>,
@@ -151,7 +155,7 @@ fn targets<'a>(
 fn digests<'a>(topics: impl Iterator<Item = (Topic<'a>, Strength)>) -> Vec<(Digest, Strength)> {
     let mut all = Vec::from_iter(topics.take(MAX_TOPICS).map(|(topic, strength)| {
         let mut hasher = DefaultHasher::new();
-        // A filter changes the connections to a backend, not who gets the requests.
+        // A backend counts as the same with or without a Backend filter, which changes only how the backend is connected to.
         match topic {
             Topic::Backend(key) => Topic::Backend(&key.without_filter()).hash(&mut hasher),
             other => other.hash(&mut hasher),

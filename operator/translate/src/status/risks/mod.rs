@@ -37,11 +37,11 @@ pub(crate) struct RouteRisks {
     /// The workloads and configurations of the Gateways when this stage last ran.
     plans: SharedMap<ObjectKey, Plan>,
     index: Index,
-    /// Whether users have had routes. Until then, only routes for ACME challenges are examined, since Ingresses are not compared
-    /// with each other.
+    /// Whether a route that a user wrote has been seen so far. Until then there are only Ingresses, which are not compared with
+    /// each other, so only routes for ACME challenges are examined.
     has_routes: bool,
     found: BTreeMap<RouteName, Box<[Arc<ObjectRisk>]>>,
-    /// The warnings that have been added to the statuses in `routes` and `ingresses`.
+    /// The warnings as of the last run, which the statuses in `routes` and `ingresses` already contain.
     marked: Risks,
     routes: Marked<RouteName, RouteStatus>,
     ingresses: Marked<ObjectKey, IngressOutcome>,
@@ -56,7 +56,7 @@ impl Stage for RouteRisks {
     }
 
     fn is_affected(&self, _: &Inputs<'_>, _: &Changes) -> bool {
-        // The risks follow from earlier stages.
+        // This stage depends only on the results of earlier stages.
         false
     }
 }

@@ -27,7 +27,8 @@ pub(super) fn guards_challenges(policy: &AccessPolicy) -> bool {
 fn spares_challenges(Exemption { hostnames, request }: &Exemption) -> bool {
     let has_path = match &request.path {
         PathMatch::RegularExpression(pattern) => pattern.contains("acme-challenge"),
-        // Exempting all paths of one host does not exempt the ACME challenges of the remaining hosts.
+        // An exemption for all paths counts only if it is for all hosts too. Otherwise the challenges of the other hosts are
+        // still refused.
         path if *path == PathMatch::default() => hostnames.is_empty(),
         path => covers_path(path, &PathMatch::PathPrefix(CHALLENGES.into())),
     };
@@ -44,8 +45,8 @@ pub(in crate::status) fn may_get_challenges(config: &Config, listener: &Listener
         && config.listeners.values().any(|other| other.protocol.termination().is_some())
 }
 
-/// Returns the warning about a policy that [`blocks`] ACME challenges on the HTTP port. It does not wait for a route for the
-/// challenges, which exists only during a renewal, when it is too late.
+/// Returns the warning about a policy that [`blocks`] ACME challenges on the HTTP port. The warning does not depend on a route
+/// for the challenges: such a route exists only during a renewal, when a warning would come too late.
 pub(in crate::status) fn of_policy() -> Risk {
     Risk {
         path: "spec".into(),
@@ -57,7 +58,7 @@ pub(in crate::status) fn of_policy() -> Risk {
     }
 }
 
-/// Returns warnings about the policies that block a route, if that route only answers ACME challenges.
+/// Returns warnings about the AccessPolicies that would refuse the requests of a route that only answers ACME challenges.
 pub(super) fn of_route(context: &Context<'_>, name: &RouteName) -> Vec<ObjectRisk> {
     let served = context.results::<RouteResults>().peek(name).into_iter().flat_map(|result| &result.served);
     let risks = served.filter_map(|(gateway, _)| {

@@ -35,9 +35,9 @@ pub(super) struct Way {
     pub(super) gateway: ObjectKey,
     pub(super) listener: Arc<Listener>,
     route: Arc<Route>,
-    /// The positions of the attachment and of the rule in `route`.
+    /// The index of the attachment to `listener`, and the index of the rule, in `route`.
     position: (usize, usize),
-    /// The positions in the rule of the backendRefs that this value covers.
+    /// The indexes of the rule's backendRefs that this `Way` is about.
     references: Range<usize>,
     /// The `fallback` backends of the rule's backends.
     standbys: Vec<BackendKey>,
@@ -100,7 +100,7 @@ fn relevant_parts(policy: &AccessPolicy) -> ([bool; 5], [bool; 5], &[String]) {
         policy.exempts_solvers,
         super::solvers::guards_challenges(policy),
     ];
-    // The flags in `identity` decide whether a policy finds an identity to inherit.
+    // `identity` has the facts that decide whether a policy with rules on claims gets those claims from another policy's login.
     let identity = [
         policy.inherits_identity,
         policy.inherits_identity && policy.claim_conditions().any(|claim| claim.name != "sub"),
@@ -224,7 +224,8 @@ impl Way {
             obstacle @ Obstacle::UnwrittenHeader { .. } => Some((guard.name.clone(), obstacle.to_string())),
             Obstacle::HiddenClients | Obstacle::NoRequests => None,
         });
-        // All backendRefs count, so that the warnings do not depend on TrafficPolicies.
+        // backendRefs with the weight 0 count too. Whether they can get requests depends on TrafficPolicies, and the warnings
+        // must not.
         let place =
             Place { guards: config.guards(&listener.guards, &rule.guards), overrules_weights: true, ..place };
         way.replaces = place.guards.as_ref().ok()?.iter().any(|guard| guard.replaced_by.is_some());
@@ -284,8 +285,8 @@ impl Way {
         if self.forwards() { self.action().1 } else { &[] }
     }
 
-    /// Returns the backends that the rule names and forwards to. Only these count as protected: a fallback is often a public
-    /// page.
+    /// Returns the backends in the rule's backendRefs, without their fallbacks. A fallback does not count as protected by the
+    /// rule's checks, because it is often a public page.
     pub(super) fn backends(&self) -> impl Iterator<Item = &BackendKey> {
         self.references().iter().filter_map(|backend| backend.target.backend())
     }

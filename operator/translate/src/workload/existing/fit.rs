@@ -21,9 +21,10 @@ pub fn selects(service: &Service, labels: &BTreeMap<String, String>) -> bool {
         .is_some_and(|all| !all.is_empty() && all.iter().all(|(key, value)| labels.get(key) == Some(value)))
 }
 
-/// Returns warnings about the traffic of Services that would miss the pods, or that they would refuse.
+/// Returns warnings about the ports of Services that select the Gateway's pods, but whose traffic would miss the pods or be
+/// refused.
 ///
-/// Fails if the pods would refuse the existing Service's HTTP or HTTPS, and do not run yet: starting them would lose requests.
+/// Fails if the pods do not run yet, and would refuse the existing Service's port 80 or 443: starting them would lose requests.
 pub(crate) fn examine(
     inputs: &Inputs<'_>,
     existing: &ExistingServiceParameters,
@@ -64,7 +65,8 @@ pub(crate) fn examine(
                 Err(name) if *key == named => warnings.push(format!(
                     "{subject} does not reach the Gateway's pods: add its `targetPort` `{name}` to `existingService.ports`"
                 )),
-                // Kubernetes skips pods that lack the named port, so an admission webhook's traffic stays with the other proxy.
+                // Kubernetes sends no traffic to pods that lack the named `targetPort`. For another Service that is intended: the
+                // traffic of an admission webhook, for example, stays with the old proxy's pods.
                 Err(_) => {}
             }
         }

@@ -27,8 +27,8 @@ pub(crate) fn of_gateway<'p>(
     (existing.namespace == gateway.namespace && existing.gateway == gateway.name).then_some(existing)
 }
 
-/// Returns the ports that the Gateway of `existingService` opens on its nodes. Only those that are listed count, because the others
-/// would let clients go around the Service's load balancer.
+/// Returns the host ports of a Gateway that is behind an `existingService`: only those that `daemonSet.ports` lists. Opening the
+/// other listener ports on the nodes would let clients go around the Service's load balancer.
 pub(crate) fn host_ports(parameters: &PosternParametersSpec) -> &[i32] {
     parameters.daemon_set.as_ref().and_then(|on_nodes| on_nodes.ports.as_deref()).unwrap_or_default()
 }
@@ -50,10 +50,11 @@ pub(crate) fn addresses(
     service(inputs, existing).map(|service| address_services::of_service(service).0).unwrap_or_default()
 }
 
-/// Changes a workload so that the existing Service selects its pods.
+/// Changes a workload so that the existing Service, that of another proxy, selects its pods.
 ///
-/// The Service's labels replace the labels by which our own objects usually select the pods. Those objects then select by two
-/// other labels, which the pods of the other proxy do not have.
+/// The labels of that Service's selector overwrite the pod labels by which our own objects, such as the Deployment, usually
+/// select the pods. Our objects therefore select by the labels for the Gateway's name and for `managed-by`, which the other
+/// proxy's pods lack.
 pub(super) fn join(workload: &mut Workload, existing: &ExistingServiceParameters) {
     let usual = Some(selector(workload.deployment.metadata.name.as_deref().unwrap_or_default()));
     let own = BTreeMap::from([

@@ -88,7 +88,8 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
         let Some(fields) = entry.as_object().filter(|_| !entry[key].is_null()) else {
             return Err(format!("`{place}` needs the field `{key}`, which is the merge key of this list"));
         };
-        // A Gateway may have the same port for TCP and UDP. Names are unique, so a named entry without a protocol means TCP.
+        // A Gateway may have the same port number for TCP and UDP. Port names are unique, so a patch entry with a name cannot be
+        // meant for both: without a protocol, it patches the TCP port.
         let tcp = Value::from("TCP");
         let names_tcp = entry["protocol"].is_null()
             && fields.contains_key("name")
@@ -104,7 +105,8 @@ fn merged_list(present: Value, patch: &[Value], path: &str) -> Result<Value, Str
             }
         } else {
             let new = merged(Value::Null, fields, &place)?;
-            // One patch is for all Gateways of a class, so a port without a name is not added: it only changes an existing port.
+            // A Service port without a name only changes an existing port, and is never added. The patch applies to all Gateways
+            // of a class, and some may not have that port.
             if is_replaced || !path.ends_with(SERVICE_PORTS) || fields.contains_key("name") {
                 list.push(new);
             }

@@ -43,8 +43,8 @@ pub(super) fn ingress(name: &str, class: &IngressClass) -> Option<Ingress> {
     Some(Ingress { metadata, spec: Some(spec), status: None })
 }
 
-/// Returns the objects for a Gateway's health check and its TCP and UDP services, if `members` are the synthetic Ingresses for
-/// built-in routes. The first member owns the objects.
+/// Returns the generated objects for a Gateway's health check and its TCP and UDP services. They belong to the first of
+/// `members`. Returns `None` if `members` are real Ingresses, and not the synthetic ones that own the built-in routes.
 pub(super) fn objects(inputs: &Inputs<'_>, gateway: &ObjectKey, members: &Members<'_>) -> Option<Read> {
     let (&owner, ingress) = members.first_key_value().filter(|(key, _)| MadeUpIngress::BuiltIn.is(key))?;
     let path = installation::of(inputs, gateway).and_then(|class| class.health_check_path.as_deref());

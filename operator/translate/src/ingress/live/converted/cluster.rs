@@ -65,8 +65,9 @@ impl<'i, 'a> Visible<'i, 'a> {
                 let permit =
                     |from| if is_open { Ok(()) } else { inputs.permit_by_grant(from, kind, &target) };
                 if kind == Kind::Secret {
-                    // Translation stages do not know the class of an Ingress, so they permit a Secret if any class's ConfigMap
-                    // does.
+                    // The translation stages do not know the class of an Ingress, so they allow a Secret of another namespace if
+                    // the ConfigMap of any class allows such references. The setting of this Ingress's own class is therefore
+                    // enforced here.
                     let converted =
                         annotated::referrers(kind).iter().map(|kind| Referrer { kind: *kind, ..from });
                     if is_shared && converted.chain([from]).all(|from| permit(from).is_err()) {
@@ -80,7 +81,8 @@ impl<'i, 'a> Visible<'i, 'a> {
                 }
             }
         }
-        // The converter does not say for which Ingress it reads a ConfigMap, so a refusal for one hides it from all.
+        // The converter does not say for which Ingress it reads a ConfigMap. So if one Ingress of the group may not read it, none
+        // can.
         config_maps.retain(|map| !refused.contains(map));
         config_maps.extend(
             class

@@ -47,7 +47,8 @@ struct Links {
     /// The Services of the Ingress's paths.
     services: BTreeSet<ObjectKey>,
     is_canary: bool,
-    /// Whether the Ingress asks for a backend protocol other than plain HTTP, which then holds for all users of the port.
+    /// Whether the Ingress asks for a backend protocol other than plain HTTP, which affects all Ingresses that use the same
+    /// Service port.
     sets_protocol: bool,
 }
 
@@ -57,7 +58,8 @@ impl Member {
         let gateway = classes::serving(inputs, key, ingress)?;
         let is_shared =
             inputs.settings.hosts.cross_namespace_paths || inputs.settings.mode().shares_namespaces;
-        // A namespace that the Gateway keeps out must not add canaries or snippets to the hosts of others, or shadow their paths.
+        // If no listener of the Gateway allows the Ingress's namespace, the Ingress is not grouped with those of other
+        // namespaces. It could otherwise add canaries or snippets to their hosts, or shadow their paths.
         let is_shared = is_shared
             && gateway.as_ref().is_ok_and(|gateway| classes::admits(inputs, gateway, &key.namespace));
         let namespace = if is_shared { "" } else { key.namespace.as_str() };
@@ -176,8 +178,8 @@ fn groups(gateway: &ObjectKey, all: &[(&ObjectKey, &Links)]) -> BTreeSet<Group> 
     let certified = grouped(
         links().flat_map(|(index, it)| it.certified.iter().map(move |domain| (domain.as_str(), index))),
     );
-    // The Services whose Ingresses affect each other, whichever hosts they have: through the backend protocol, or through a
-    // canary, which gets a share of all requests for its primary Service.
+    // `shared` gets the Services that tie their Ingresses into one group even if the hosts differ: those for which an Ingress
+    // sets the backend protocol, and those on a host with a canary, which gets a share of all requests for its primary Service.
     let mut shared =
         BTreeSet::from_iter(links().filter(|(_, it)| it.sets_protocol).flat_map(|(_, it)| &it.services));
     for (host, sharing) in &by_host {

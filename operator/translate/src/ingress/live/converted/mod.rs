@@ -49,7 +49,8 @@ pub(crate) struct Conversions {
     groups: Memo<Group, Shares>,
     /// What each Ingress has been converted into, collected from all groups of Ingresses.
     shares: Shares,
-    /// The Ingresses with generated objects, such as a policy for a Service, that apply only while certain routes are served.
+    /// The Ingresses with a generated object that is in force only while one of the routes in its `needs` is served, such as a
+    /// policy for a Service.
     conditional: BTreeSet<ObjectKey>,
     objects: Merged,
     /// The Ingresses whose new routes and policies the translation stages have not seen yet.
@@ -136,8 +137,9 @@ impl Conversions {
         are_wanted(&snapshot.settings).then(|| self.objects.expand(snapshot))
     }
 
-    /// Removes the generated objects that need a route which `translation` does not serve, and restores the rest. Returns whether
-    /// translation has to run again. Which routes are served does not depend on these objects, so one more run is enough.
+    /// Removes each generated object for which `translation` serves none of the routes in its `needs`, and restores the others.
+    /// Returns whether translation has to run again. These objects do not decide which routes are served, so one more run is
+    /// enough.
     pub(crate) fn withhold(&mut self, translation: &Translation) -> bool {
         let mut has_changed = false;
         for share in self.conditional.iter().filter_map(|key| self.shares.get(key)) {

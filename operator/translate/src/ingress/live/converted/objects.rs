@@ -27,13 +27,15 @@ pub(crate) struct Object {
     pub(crate) kind: Kind,
     /// The parsed object.
     pub(crate) object: AnyObject,
-    /// Set if the object affects more than the routes of Ingresses. It is then in force only while one of these routes is served.
+    /// The routes of which at least one has to be served for this object to be in force. Only objects that could affect other
+    /// routes have such a list: a policy for a Service, and a TLSRoute.
     pub(super) needs: Option<Vec<RouteName>>,
-    /// What an HTTPRoute was made from, for metrics and the access log.
+    /// For an HTTPRoute, the Ingress and the paths that it was made from, which metrics and the access log name.
     pub(crate) origin: Option<Arc<RouteOrigin>>,
 }
 
-/// The objects made from a group of Ingresses, each with its Ingress, and the errors for which paths respond with 500.
+/// The objects that were made from a group of Ingresses, and the errors that make paths respond with 500. Each entry starts with
+/// the name of its Ingress.
 pub(super) type Read = (Vec<(ObjectKey, Object)>, Vec<(ObjectKey, Refusal)>);
 
 /// Parses the objects made from a group of Ingresses. Fails if the matches of a route are unknown, so that none can be served.
@@ -155,7 +157,8 @@ impl<'v> Routes<'v> {
         targets.flat_map(users).collect()
     }
 
-    /// Returns [`Object::needs`]. A policy for a Service applies to all routes to that Service, and a TLSRoute claims no host.
+    /// Returns [`Object::needs`] for a generated object. A policy for a Service needs a route to that Service, because it also
+    /// affects other users of the Service. A TLSRoute needs an HTTPRoute for its host, because it does not claim the host itself.
     fn needs(&self, value: &Value) -> Option<Vec<RouteName>> {
         let spec = &value["spec"];
         let routes = if value["kind"] == Kind::TlsRoute {

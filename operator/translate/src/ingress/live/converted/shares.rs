@@ -148,7 +148,8 @@ fn converted(
     let options = annotations.options(class, installation::config_map(inputs, class)?);
     let ingresses = members.iter().map(|(key, ingress)| (*key, &**ingress));
     let visible = Visible::new(inputs, ingresses, class, &options.config_map);
-    // Only wildcard hosts count. An exact host has dedicated listeners, on which no other route gets its unmatched requests.
+    // Only a wildcard host needs rules that keep its unmatched paths from a catch-all Ingress. An exact host has dedicated
+    // listeners, on which no other route gets its unmatched requests.
     let has_catch_all = members.values().flat_map(|it| hosts(it)).any(|host| host.starts_with('*'));
     let target = Target::Live { gateway: gateway.clone(), has_catch_all };
     let inherits_retry = visible.has_retry(gateway);

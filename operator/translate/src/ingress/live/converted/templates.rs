@@ -1,7 +1,8 @@
-//! Converts Ingresses of the same [`Shape`] once, and gives each a copy of the result with its own names.
+//! Converts Ingresses that differ only in their names (that have the same [`Shape`]) once, with placeholders for the names. The
+//! result is a template, and each Ingress gets a copy of it with its own names filled in.
 //!
-//! A template is kept only if its first copy equals the conversion of the real Ingress. That rules out shapes whose names end up
-//! in a field or form that this module does not restore.
+//! A template is kept only if its first copy equals the conversion of the real Ingress. That rules out templates with a
+//! placeholder in a field or form that this module does not fill in.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -94,8 +95,8 @@ impl Templates {
 }
 
 impl Template {
-    /// Converts an Ingress with placeholder names. Returns `None` if a path fails, or a Service has an ExternalName, which may
-    /// contain the real namespace.
+    /// Makes a template by converting an Ingress whose names are placeholders. Returns `None` if the conversion has an error or
+    /// an unsupported setting, or if it reads an ExternalName Service, whose DNS name may contain the real namespace.
     fn new(shape: &Shape, options: &Options, cluster: &dyn Cluster) -> Option<Self> {
         let key = kinds::key(&shape.ingress.metadata);
         let members = Members::from([(&key, Arc::new(shape.ingress.clone()))]);
@@ -110,7 +111,8 @@ impl Template {
         (!has_alias && !fails && outcome.refusals.is_empty()).then_some(Self { outcome, answers })
     }
 
-    /// Returns whether the template's recorded lookups give the same results for the real names behind `shape`.
+    /// Returns whether the template can be reused for the Ingress of `shape`: the Services, ConfigMaps and Secrets that the
+    /// converter looked up for the template must give the same answers under that Ingress's real names.
     fn fits(&self, shape: &Shape, cluster: &dyn Cluster) -> bool {
         self.answers.iter().all(|(key, answer)| {
             let key = restored(shape, key);
